@@ -1,6 +1,7 @@
 /**
- * What a consumer of a group does, in kafkajs's words only: the same cases for our client over WebSocket and for kafkajs over
- * TCP. Every wait is for something to happen, with the time limit of the test.
+ * The behavior of a group consumer, using only the kafkajs API. The same cases run against our
+ * client over WebSocket and against kafkajs over TCP. Every wait is for an event, bounded by the
+ * test's timeout.
  */
 import { randomUUID } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
@@ -177,7 +178,7 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
       expect(Math.abs(Date.now() - Number(message.timestamp))).toBeLessThan(60_000);
     });
 
-    it('goes on where the group has committed', async () => {
+    it("resumes at the group's committed offset", async () => {
       await newTopic(1);
       await send(0, 5);
       const before = hearing(5);
@@ -190,7 +191,7 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
       expect(await after.all).toEqual(numbers(5, 8));
     });
 
-    it('gives what was not committed again', async () => {
+    it('redelivers records that were not committed', async () => {
       await newTopic(1);
       await send(0, 4);
       const before = hearing(4);
@@ -206,7 +207,7 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
       expect(await after.all).toEqual(numbers(2, 4));
     });
 
-    it('shares the partitions with another, and takes them over again', async () => {
+    it('shares the partitions with another member, and takes them back when it leaves', async () => {
       await newTopic(4);
       for (const partition of [0, 1, 2, 3]) await send(0, 3, partition);
       const begun = hearing(12);
@@ -233,7 +234,7 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
       await whole.promise;
     });
 
-    it('seeks in a run, and pauses and resumes', async () => {
+    it('seeks, pauses and resumes while running', async () => {
       await newTopic(1);
       await send(0, 4);
       const first = hearing(4);
@@ -268,7 +269,7 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
       expect(await heard.all).toEqual(['3']);
     });
 
-    it('resolves a part of a batch, and gets the rest again', async () => {
+    it('resolves part of a batch, and receives the rest again', async () => {
       await newTopic(1);
       await send(0, 6);
       const batches: string[][] = [];
@@ -292,7 +293,7 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
       ]);
     });
 
-    it('calls a handler again that has failed, from the record that failed', async () => {
+    it('retries a failed handler from the record that failed', async () => {
       await newTopic(1);
       await send(0, 3);
       const heard: string[] = [];
@@ -308,7 +309,7 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
       expect(heard).toEqual(['0', '1', '1', '2']);
     });
 
-    it('reads a paused partition again when it has crashed and started anew', async () => {
+    it('resumes a paused partition after a crash and restart', async () => {
       await newTopic(2);
       await send(0, 1, 0);
       const consumer = client.consumer({
@@ -344,7 +345,7 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
       expect(consumer.paused()).toEqual([]);
     });
 
-    it('works on several partitions at once, on each in order', async () => {
+    it('processes several partitions concurrently, each in order', async () => {
       await newTopic(3);
       for (const partition of [0, 1, 2]) await send(0, 20, partition);
       const heard = hearing(60);
@@ -357,7 +358,7 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
     });
 
     it.each(['reads', 'is away'])(
-      'begins at the end, and reads partitions that are added while it %s from their beginning',
+      'starts at the end, but reads partitions added while it %s from the beginning',
       async (doing) => {
         await newTopic(1);
         await send(0, 5);
@@ -405,7 +406,7 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
       expect([group.groupId, group.state, group.members.length]).toEqual([groupId, 'Stable', 1]);
     });
 
-    it('refuses what makes no sense', async () => {
+    it('rejects invalid calls and options', async () => {
       await newTopic(1);
       const idle = client.consumer({ groupId });
       const position = { topic, partition: 0, offset: '0' };

@@ -1,6 +1,7 @@
 /**
- * What programs without types hand to producers, consumers and admins: null, an empty text, numbers as text. Where kafkajs makes
- * sense of a value, our client does the same with it; what both refuse leaves nothing behind.
+ * Loosely typed input to producers, consumers and admins: null, empty strings, and numbers as
+ * strings. Where kafkajs accepts a value, our client treats it the same way. Input that both reject
+ * has no side effects.
  */
 import { inspect } from 'node:util';
 import type { Admin, Consumer, ConsumerConfig, Kafka, KafkaMessage, Producer } from 'kafkajs';
@@ -24,8 +25,8 @@ const loose = (value: unknown): never => value as never;
 const MINUTE_MS = 60_000;
 
 export function inputCases(rig: ContractRig): void {
-  describe('a producer that is given anything', () => {
-    it('takes timestamps in every form; null, undefined and the number 0 are now', async () => {
+  describe('a producer with loosely typed input', () => {
+    it('accepts timestamps in every form, and treats null, undefined and the number 0 as now', async () => {
       const topic = await rig.newTopic();
       const producer = await rig.newProducer();
       const given: [unknown, string][] = [
@@ -49,7 +50,7 @@ export function inputCases(rig: ContractRig): void {
       expect(read).toEqual(given.map(([, expected]) => expected));
     });
 
-    it('takes partitions as text, and chooses one where it is null', async () => {
+    it('accepts partitions as strings, and chooses one for null', async () => {
       const topic = await rig.newTopic(2);
       const producer = await rig.newProducer();
       const partitionOf = async (partition: unknown): Promise<number> => {
@@ -60,7 +61,7 @@ export function inputCases(rig: ContractRig): void {
       expect([0, 1]).toContain(await partitionOf(null));
     });
 
-    it('refuses what is no timestamp and no value, and writes nothing of it', async () => {
+    it('rejects invalid timestamps and values, and writes nothing', async () => {
       const topic = await rig.newTopic();
       const producer = await rig.newProducer({ retry: { retries: 1 } });
       const timestamps = ['', 'yesterday', '1.5', {}].map((timestamp) => ({ timestamp }));
@@ -73,7 +74,7 @@ export function inputCases(rig: ContractRig): void {
       expect(await admin.fetchTopicOffsets(topic)).toMatchObject([{ partition: 0, high: '0' }]);
     });
 
-    it('waits for the answer as long as a text says', async () => {
+    it('accepts a timeout given as a string', async () => {
       const topic = await rig.newTopic();
       const producer = await rig.newProducer();
       const record = { topic, messages: [{ value: 'v' }], timeout: loose('5000') };
@@ -81,8 +82,8 @@ export function inputCases(rig: ContractRig): void {
     });
   });
 
-  describe('a consumer that is given anything', () => {
-    it('seeks and commits by text and by number', async () => {
+  describe('a consumer with loosely typed input', () => {
+    it('seeks and commits with offsets as strings or numbers', async () => {
       const topic = await rig.newTopic();
       const producer = await rig.newProducer();
       await producer.send({ topic, messages: ['a', 'b', 'c'].map((value) => ({ value })) });
@@ -101,7 +102,7 @@ export function inputCases(rig: ContractRig): void {
       expect(await rig.committed(groupId, topic)).toBe('1');
     });
 
-    it('refuses what is no offset and no list of partitions', async () => {
+    it('rejects invalid offsets and partition lists', async () => {
       const topic = await rig.newTopic();
       const consumer = await rig.newConsumer();
       await consumer.subscribe({ topics: [topic] });
@@ -117,7 +118,7 @@ export function inputCases(rig: ContractRig): void {
       }
     });
 
-    it('commits nothing by itself with autoCommit: null', async () => {
+    it('does not commit automatically with autoCommit: null', async () => {
       const topic = await rig.newTopic();
       const producer = await rig.newProducer();
       await producer.send({ topic, messages: [{ value: 'a' }] });
@@ -135,7 +136,7 @@ export function inputCases(rig: ContractRig): void {
     });
   });
 
-  describe('an admin that is given anything', () => {
+  describe('an admin with loosely typed input', () => {
     it('finds offsets by time: null and -1 are the end, -2 the beginning', async () => {
       const topic = await rig.newTopic();
       const producer = await rig.newProducer();

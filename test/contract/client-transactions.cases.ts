@@ -1,4 +1,7 @@
-/** Transactions in kafkajs's words only: the same cases for our client and for kafkajs. */
+/**
+ * Transactions, using only the kafkajs API. The same cases run against our client and against
+ * kafkajs.
+ */
 import { randomUUID } from 'node:crypto';
 import type { ConsumerConfig, Producer } from 'kafkajs';
 import { describe, expect, it } from 'vitest';
@@ -33,7 +36,7 @@ export function transactionCases(rig: ContractRig): void {
   };
 
   describe('a transaction', () => {
-    it('shows when it commits; only readUncommitted shows one that aborted', async () => {
+    it('is visible after it commits, and only with readUncommitted after it aborts', async () => {
       const topic = await rig.newTopic();
       const producer = await newProducer();
       const aborted = await producer.transaction();
@@ -55,7 +58,7 @@ export function transactionCases(rig: ContractRig): void {
       ]);
     });
 
-    it('moves the offsets of a group only when it commits', async () => {
+    it("updates a group's offsets only when it commits", async () => {
       const topic = await rig.newTopic();
       const consumerGroupId = `g-${randomUUID()}`;
       const producer = await newProducer();
@@ -71,7 +74,7 @@ export function transactionCases(rig: ContractRig): void {
       await expect.poll(() => rig.committed(consumerGroupId, topic), { timeout: 30_000 }).toBe('3');
     });
 
-    it('needs a transactional id, is the only one of its producer, and ends once', async () => {
+    it('needs a transactional id, cannot overlap another of its producer, and ends only once', async () => {
       const misuse = { name: 'KafkaJSNonRetriableError' };
       await expect((await rig.newProducer()).transaction()).rejects.toMatchObject(misuse);
       const producer = await newProducer();

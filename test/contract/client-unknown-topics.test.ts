@@ -1,4 +1,5 @@
-// A topic that nobody has made, where the brokers may not make it by themselves: kafkajs and our client agree.
+// kafkajs and our client behave the same for an unknown topic when the brokers do not create topics
+// automatically.
 import { Kafka as KafkaJS, logLevel, Partitioners, type Kafka as Client } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Kafka } from '../../src/client/node/kafka.ts';
@@ -22,7 +23,7 @@ describe.each([
     () => new Kafka({ brokers: cluster.urls, logLevel: 0, retry }) as unknown as Client,
   ],
 ])('%s, when auto.create.topics.enable is false', (_, open) => {
-  it('makes no topic for a producer or a consumer, only for an admin', async () => {
+  it('creates topics only for an admin, not for a producer or a consumer', async () => {
     const client = open();
     const admin = client.admin();
     const producer = client.producer({

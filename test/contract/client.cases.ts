@@ -1,6 +1,7 @@
 /**
- * What producers and admins do, in kafkajs's words only: the same cases for our client over WebSocket and for kafkajs over TCP.
- * Consumers have client-consumer.cases.ts; here one reads back what was written.
+ * The behavior of producers and admins, using only the kafkajs API. The same cases run against our
+ * client over WebSocket and against kafkajs over TCP. Consumers are covered in
+ * client-consumer.cases.ts; here a consumer only reads back what was written.
  */
 import { randomUUID } from 'node:crypto';
 import type {
@@ -101,7 +102,7 @@ export function clientCases(
     };
 
     describe('a producer', () => {
-      it('tells the offset of the first record for each partition', async () => {
+      it('returns the offset of the first record for each partition', async () => {
         const topic = await newTopic(2);
         const producer = await newProducer();
         const to = (partition: number, ...values: string[]): Promise<RecordMetadata[]> =>
@@ -113,7 +114,7 @@ export function clientCases(
         expect(await to(1, 'd')).toMatchObject([{ partition: 1, baseOffset: '0' }]);
       });
 
-      it('writes keys, values, headers and timestamps as they are read again', async () => {
+      it('writes keys, values, headers and timestamps that read back unchanged', async () => {
         const topic = await newTopic();
         const producer = await newProducer();
         const timestamp = String(Date.now() - 1000);
@@ -149,7 +150,7 @@ export function clientCases(
         expect((twice as Buffer[]).map(String)).toEqual(['1', '2']);
       });
 
-      it('puts a key where Java puts it, and names win over keys', async () => {
+      it('partitions keys as Java does, unless the message specifies a partition', async () => {
         const topic = await newTopic(3);
         const producer = await newProducer();
         // (murmur2 & 0x7fffffff) % 3 of Kafka's own vectors.
@@ -182,7 +183,7 @@ export function clientCases(
         expect(inOrder(sent.map(({ partition }) => partition))).toEqual([0, 1, 2]);
       });
 
-      it('asks its own partitioner', async () => {
+      it('uses a custom partitioner', async () => {
         const topic = await newTopic(3);
         const producer = await newProducer({
           createPartitioner:
@@ -213,7 +214,7 @@ export function clientCases(
         expect(await readBack(other, 101)).toHaveLength(101);
       });
 
-      it('goes on when its topic is deleted and made again, with idempotence too', async () => {
+      it('continues after its topic is deleted and re-created, with or without idempotence', async () => {
         const admin = await newAdmin();
         const producer = await newProducer({ idempotent: true });
         const topic = `t-${randomUUID()}`;
@@ -229,7 +230,7 @@ export function clientCases(
         }
       });
 
-      it('refuses what cannot be sent', async () => {
+      it('rejects invalid sends', async () => {
         const producer = await newProducer();
         const nonRetriable = { name: 'KafkaJSNonRetriableError', retriable: false };
         await expect(producer.send({ topic: '', messages: [] })).rejects.toMatchObject(
@@ -247,7 +248,7 @@ export function clientCases(
         );
       });
 
-      it('says that it is connected and disconnected, and what it asked', async () => {
+      it('emits connect, disconnect and request events', async () => {
         const topic = await newTopic();
         const producer = client.producer();
         const seen: string[] = [];
@@ -267,7 +268,7 @@ export function clientCases(
     });
 
     describe('an admin', () => {
-      it('creates, lists, describes, enlarges and deletes topics', async () => {
+      it('creates, lists, describes and deletes topics, and adds partitions', async () => {
         const admin = await newAdmin();
         const topic = `t-${randomUUID()}`;
         const topics = [{ topic, numPartitions: 2, replicationFactor: 3 }];
@@ -285,7 +286,7 @@ export function clientCases(
         await expect.poll(() => admin.listTopics()).not.toContain(topic);
       });
 
-      it('tells in one error what was wrong with each topic', async () => {
+      it('reports the failure of each topic in one error', async () => {
         const admin = await newAdmin();
         const topics = [
           { topic: 'not/legal' },
@@ -333,7 +334,7 @@ export function clientCases(
         expect(after['retention.ms']).not.toBe('60000');
       });
 
-      it('finds offsets, by time too', async () => {
+      it('lists offsets, also by timestamp', async () => {
         const topic = await newTopic(2);
         const admin = await newAdmin();
         const producer = await newProducer();
@@ -384,7 +385,7 @@ export function clientCases(
         );
       });
 
-      it('refuses to delete a group that has members, and names it', async () => {
+      it('rejects deleting a group that has members, and names the group', async () => {
         const topic = await newTopic();
         const admin = await newAdmin();
         const groupId = `g-${randomUUID()}`;

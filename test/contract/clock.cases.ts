@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { sleep, type World } from '../support/worlds.ts';
 
 export function clockCases(makeWorld: () => World): void {
-  it('a timer fires once, not before its time by the monotonic clock', async () => {
+  it('a timer fires once, and not before it is due on the monotonic clock', async () => {
     const { clock, run } = makeWorld();
     let fired = 0;
     await run(async () => {
@@ -19,7 +19,7 @@ export function clockCases(makeWorld: () => World): void {
     expect(fired).toBe(1);
   });
 
-  it('timers fire in the order of their times, and of their making when these are equal', async () => {
+  it('timers fire in order of due time, then in order of creation', async () => {
     const { clock, run } = makeWorld();
     const fired: string[] = [];
     await run(async () => {
@@ -31,7 +31,7 @@ export function clockCases(makeWorld: () => World): void {
     expect(fired).toEqual(['a', 'b', 'c']);
   });
 
-  it('a cancelled timer does not fire, and cancelling twice or too late is harmless', async () => {
+  it('a canceled timer does not fire, and canceling twice or too late is harmless', async () => {
     const { clock, run } = makeWorld();
     let fired = 0;
     await run(async () => {
@@ -45,7 +45,7 @@ export function clockCases(makeWorld: () => World): void {
     expect(fired).toBe(10);
   });
 
-  it('a timer of zero or of the past fires, but not inside of setTimer', async () => {
+  it('a timer with a zero or negative delay fires, but not synchronously', async () => {
     const { clock, run } = makeWorld();
     let fired = 0;
     await run(async () => {
@@ -80,7 +80,7 @@ export function clockCases(makeWorld: () => World): void {
     expect(clock.now()).toBeGreaterThan(Date.UTC(2020));
   });
 
-  it('a delay that is not a number is a programmer error', () => {
+  it('a delay that is not a number is a programming error', () => {
     const { clock } = makeWorld();
     expect(() => clock.setTimer(NaN, () => {})).toThrow('finite');
     expect(() => clock.setTimer(Infinity, () => {})).toThrow('finite');

@@ -1,4 +1,4 @@
-// Goal: whoever takes a Clock cannot tell the simulated one from the real one. Method: one suite over both.
+// Goal: the simulated Clock behaves like the real one. Method: run one suite against both.
 import { describe } from 'vitest';
 import { systemClock } from '../../src/client/system-clock.ts';
 import { realWorld, simulatedWorld } from '../support/worlds.ts';

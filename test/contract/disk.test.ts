@@ -1,5 +1,5 @@
-// Goal: whoever takes a Disk cannot tell the simulated one from the real one. Method: one suite over the real disk, the
-// simulated disk with latencies, and the simulated disk that stands alone.
+// Goal: the simulated Disk behaves like the real one. Method: run one suite against the real disk,
+// the simulated disk with latencies, and the standalone simulated disk.
 import { removeSync } from 'fs-extra/esm';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -32,7 +32,7 @@ describe('SimDisk in a simulation', () => {
   });
 });
 
-describe('SimDisk alone', () => {
+describe('standalone SimDisk', () => {
   diskCases(async () => {
     const disk = new SimDisk();
     await disk.makeDirectory('/data');

@@ -1,6 +1,7 @@
 /**
- * What every Log must do with gaps, which a follower gets from its leader in place of removed batches. A position inside a gap was a
- * boundary once, so reads and truncations may begin and end there.
+ * How every Log must handle gaps, which a follower receives from its leader in place of removed
+ * batches. A position inside a gap used to be a boundary, so reads and truncations may start and
+ * end there.
  */
 import { describe, expect, it } from 'vitest';
 import { offset, term } from '../../src/model/ids.ts';
@@ -56,7 +57,7 @@ async function filled(fixture: LogFixture, entries: readonly LogEntry[]): Promis
 
 export function gapCases(name: string, fixture: LogFixture): void {
   describe(`${name}, with gaps`, () => {
-    it('gives back its entries from any position to any other, of a gap the part between', async () => {
+    it('returns the entries between any two positions, including partial gaps', async () => {
       const { entries } = mixture();
       const log = await filled(fixture, entries);
       const positions = [...positionsOf(entries), log.lastPosition];
@@ -67,7 +68,7 @@ export function gapCases(name: string, fixture: LogFixture): void {
       }
     });
 
-    it('reads the next batch behind a gap, and nothing where a gap is all there is', async () => {
+    it('reads the next batch after a gap, and nothing if the range is only a gap', async () => {
       const { entries } = mixture();
       const log = await filled(fixture, entries);
       const positions = positionsOf(entries).map(({ nextOffset }) => nextOffset);
@@ -84,7 +85,7 @@ export function gapCases(name: string, fixture: LogFixture): void {
       }
     });
 
-    it('answers with boundaries, and gets to its end from any position', async () => {
+    it('returns valid boundaries, and reaches its end from any position', async () => {
       const { entries } = mixture();
       const log = await filled(fixture, entries);
       for (const from of positionsOf(entries)) {
@@ -117,7 +118,7 @@ export function gapCases(name: string, fixture: LogFixture): void {
       }
     });
 
-    it('cuts a gap that is on its way to the disk, and reports no more than what is left', async () => {
+    it('truncates a gap that is still being written, and reports only the remainder as persisted', async () => {
       const log = await fixture.open();
       const recorder = new LogRecorder(log);
       const maker = new EntryMaker();
@@ -133,7 +134,7 @@ export function gapCases(name: string, fixture: LogFixture): void {
       expect(await log.readEntries(position(0, 0), log.lastPosition)).toEqual([start, rest]);
     });
 
-    it('finds records by time and the ends of epochs beyond gaps', async () => {
+    it('finds records by timestamp and epoch end offsets across gaps', async () => {
       const maker = new EntryMaker();
       const entries = [maker.gap(5), maker.batch({ timestampMs: 50 }), maker.gap(BIG)];
       maker.backTo(maker.position);
@@ -148,7 +149,7 @@ export function gapCases(name: string, fixture: LogFixture): void {
       expect(log.endOfEpoch(term(2))).toEqual({ epoch: 2, endOffset: BIG + 12 });
     });
 
-    it('starts inside a gap when the records before that are deleted', async () => {
+    it('starts inside a gap after the earlier records are deleted', async () => {
       const { entries } = mixture();
       const log = await filled(fixture, entries);
       await log.deleteBefore(offset(BIG), log.lastPosition, () => new Uint8Array());

@@ -1,6 +1,6 @@
 /**
- * What every Log must do, whatever is behind it. Entries are made so that each tells where it belongs; what a log gives
- * back is compared with what it was given.
+ * The behavior that every Log implementation must have. Each test entry encodes its own position,
+ * and what a log returns is compared with what was appended.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, it } from 'vitest';
@@ -60,7 +60,7 @@ function bytesOf(entries: readonly LogEntry[]): Uint8Array[] {
 
 export function logCases(name: string, fixture: LogFixture): void {
   describe(name, () => {
-    it('begins empty at its base', async () => {
+    it('starts empty at its base', async () => {
       const { log } = await start(fixture);
       expect(log.recovered).toEqual({
         base: BASE,
@@ -77,7 +77,7 @@ export function logCases(name: string, fixture: LogFixture): void {
       await log.close();
     });
 
-    it('takes an append into memory at once and reports it when it is synced', async () => {
+    it('accepts an append in memory immediately, and reports it once it is synced', async () => {
       const { log, recorder } = await start(fixture);
       const { entries, maker } = mixture();
       log.append(entries);
@@ -91,7 +91,7 @@ export function logCases(name: string, fixture: LogFixture): void {
       await log.close();
     });
 
-    it('gives back what it was given, from any boundary to any other', async () => {
+    it('returns the appended entries between any two boundaries', async () => {
       const { log, recorder } = await start(fixture);
       const { entries } = mixture();
       for (const entry of entries) {
@@ -108,7 +108,7 @@ export function logCases(name: string, fixture: LogFixture): void {
       await log.close();
     });
 
-    it('reads batches without markers, at least one, and no more bytes than asked beyond the first', async () => {
+    it('reads batches without markers, and exceeds the byte limit only for the first batch', async () => {
       const { log, recorder } = await start(fixture);
       const { entries, maker } = mixture();
       log.append(entries);
@@ -128,7 +128,7 @@ export function logCases(name: string, fixture: LogFixture): void {
       await log.close();
     });
 
-    it('reads no batch that begins at or behind the end of the range', async () => {
+    it('reads no batch that starts at or after the end of the range', async () => {
       const { log, recorder } = await start(fixture);
       const maker = new EntryMaker();
       const entries = maker.batches(6, { records: 2 });
@@ -139,7 +139,7 @@ export function logCases(name: string, fixture: LogFixture): void {
       await log.close();
     });
 
-    it('answers only with true boundaries, and moves on from each', async () => {
+    it('returns only real entry boundaries, and makes progress from each', async () => {
       const { log, recorder } = await start(fixture);
       const { entries, maker } = mixture();
       log.append(entries);
@@ -166,7 +166,7 @@ export function logCases(name: string, fixture: LogFixture): void {
       await log.close();
     });
 
-    it('forgets what a truncation drops, at once, and goes on from there', async () => {
+    it('drops truncated entries immediately, and continues from the truncation point', async () => {
       for (let kept = 0; kept < mixture().entries.length; kept += 1) {
         const { log, recorder } = await start(fixture);
         const { entries, maker } = mixture();
@@ -188,7 +188,7 @@ export function logCases(name: string, fixture: LogFixture): void {
       }
     });
 
-    it('never reports as persisted what was truncated meanwhile', async () => {
+    it('never reports entries as persisted that were truncated in the meantime', async () => {
       const { log, recorder } = await start(fixture);
       const maker = new EntryMaker();
       const first = maker.batches(2);
@@ -252,7 +252,7 @@ export function logCases(name: string, fixture: LogFixture): void {
       await log.close();
     });
 
-    it('moves its base for a snapshot, and keeps what lies behind it', async () => {
+    it('advances its base for a snapshot, and keeps the later entries', async () => {
       const { log, recorder } = await start(fixture);
       const { entries, maker } = mixture();
       log.append(entries);
@@ -270,7 +270,7 @@ export function logCases(name: string, fixture: LogFixture): void {
       await log.close();
     });
 
-    it('starts where it is told to, in the middle of whatever, and never behind what is committed', async () => {
+    it('advances its start to any requested offset, but never past the committed position', async () => {
       const { log, recorder } = await start(fixture);
       const { entries, maker } = mixture();
       log.append(entries);
@@ -287,7 +287,7 @@ export function logCases(name: string, fixture: LogFixture): void {
       await log.close();
     });
 
-    it('finds the first record at or after a time, exactly', async () => {
+    it('finds exactly the first record at or after a timestamp', async () => {
       const { log, recorder } = await start(fixture);
       const maker = new EntryMaker();
       // The times do not rise: a late record at offset 4, then earlier ones again.
@@ -308,7 +308,7 @@ export function logCases(name: string, fixture: LogFixture): void {
       await log.close();
     });
 
-    it('knows where each epoch ends, also one whose records are gone', async () => {
+    it('knows where each epoch ends, even if its records are deleted', async () => {
       const { log, recorder } = await start(fixture);
       const maker = new EntryMaker(ORIGIN, 2);
       log.append([maker.termStart(), ...maker.batches(3)]);
@@ -327,7 +327,7 @@ export function logCases(name: string, fixture: LogFixture): void {
       await log.close();
     });
 
-    it('refuses entries that do not go on where it ends, and cuts below its base', async () => {
+    it('rejects appends that do not continue at its end, and truncation below its base', async () => {
       const { log } = await start(fixture);
       const maker = new EntryMaker(position(5, 0));
       expect(() => log.append([maker.batch()])).toThrow('entries go on where the log ends');
@@ -342,7 +342,7 @@ export function logCases(name: string, fixture: LogFixture): void {
 }
 
 function reopenCases(fixture: LogFixture, reopen: (log: Log) => Promise<Log>): void {
-  it('is the same log after it was closed and opened', async () => {
+  it('is unchanged after it is closed and reopened', async () => {
     const { log } = await start(fixture);
     const { entries, maker } = mixture();
     log.append(entries);
@@ -366,7 +366,7 @@ function reopenCases(fixture: LogFixture, reopen: (log: Log) => Promise<Log>): v
     await third.close();
   });
 
-  it('keeps over a restart from where its records are deleted', async () => {
+  it('keeps the start offset set by a record deletion across a restart', async () => {
     const { log, recorder } = await start(fixture);
     const { entries, maker } = mixture();
     log.append(entries);
@@ -383,7 +383,7 @@ function reopenCases(fixture: LogFixture, reopen: (log: Log) => Promise<Log>): v
     await again.close();
   });
 
-  it('keeps base, log start and state over a restart', async () => {
+  it('keeps its base, log start and state across a restart', async () => {
     const { log, recorder } = await start(fixture);
     const base = { position: position(50, 1), term: term(3), configuration: configurationOf(7) };
     log.reset(base, offset(60), Uint8Array.of(4));

@@ -172,7 +172,7 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
     },
   );
 
-  it('a pause from inside of a frame holds the next frame back', async () => {
+  it('pausing inside a frame handler holds back the next frame', async () => {
     const world = makeWorld();
     await world.run(async () => {
       const seen: string[] = [];
@@ -281,7 +281,7 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
     }
   });
 
-  it('a port that is taken is an address in use', async () => {
+  it('listening on a port that is taken fails with address-in-use', async () => {
     const world = makeWorld();
     await world.run(async () => {
       const listener = await world.server.listen({ host: world.host, port: 0 }, () => {});
@@ -291,7 +291,7 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
     });
   });
 
-  it('a port where nobody listens refuses', async () => {
+  it('connecting to a port without a listener is refused', async () => {
     const world = makeWorld();
     await world.run(async () => {
       const listener = await world.server.listen({ host: world.host, port: 0 }, () => {});

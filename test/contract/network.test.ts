@@ -1,4 +1,4 @@
-// Goal: whoever takes a Network cannot tell the simulated one from TCP, nor from TLS. Method: one suite over all.
+// Goal: the simulated Network behaves like TCP and TLS. Method: run one suite against all of them.
 import { afterAll, describe } from 'vitest';
 import { createTestPeer } from '../support/test-peer.ts';
 import { TestAuthority } from '../support/certificates.ts';

@@ -1,4 +1,5 @@
-// Goal: what a writer wrote a reader reads, and no reader believes what is not there. Method: random values, random bytes.
+// Goal: a reader returns what a writer wrote, and never trusts a length beyond its input. Method:
+// random values and random bytes.
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ByteReader, MalformedBytes } from '../../../src/base/byte-reader.ts';
@@ -46,7 +47,7 @@ describe('writer and reader', () => {
     );
   });
 
-  it('agree on every fixed width, at its ends and beside each other', () => {
+  it('agree on every fixed-width type, at its limits and in sequence', () => {
     const bytes = new ByteWriter(1)
       .uint8(255)
       .uint16(65_535)
@@ -67,7 +68,7 @@ describe('writer and reader', () => {
     expect(reader.remaining).toBe(0);
   });
 
-  it('keep a byte order mark: two names that differ in it are two names', () => {
+  it('preserve a byte order mark, so names that differ only in it stay distinct', () => {
     const bytes = new ByteWriter().string('\ufeffa').finish();
     expect(new ByteReader(bytes).string()).toBe('\ufeffa');
   });
@@ -95,8 +96,8 @@ describe('writer and reader', () => {
   });
 });
 
-describe('the bytes', () => {
-  it('are those of Kafka: big-endian, zigzag varints', () => {
+describe('the written bytes', () => {
+  it("match Kafka's encoding: big-endian, with zigzag varints", () => {
     const hex = (write: (writer: ByteWriter) => unknown): string => {
       const writer = new ByteWriter();
       write(writer);
@@ -112,7 +113,7 @@ describe('the bytes', () => {
     expect(hex((w) => w.string('é'))).toBe('0002c3a9');
   });
 
-  it('of a finished writer do not change with later writes', () => {
+  it('do not change when the writer continues after finish', () => {
     const writer = new ByteWriter(8).uint32(1);
     const finished = writer.finish();
     writer.setUint32(0, 2);
@@ -122,7 +123,7 @@ describe('the bytes', () => {
 });
 
 describe('a reader', () => {
-  it('refuses what is cut short, at every length', () => {
+  it('rejects truncated input of every length', () => {
     const bytes = new ByteWriter().int64(5).string('abc').varint(100_000).finish();
     for (let length = 0; length < bytes.length; length += 1) {
       const reader = new ByteReader(bytes.subarray(0, length));
@@ -134,7 +135,7 @@ describe('a reader', () => {
     }
   });
 
-  it('answers any bytes with values or MalformedBytes, and never reads past the end', () => {
+  it('returns values or throws MalformedBytes for any input, and never reads past the end', () => {
     const reads = [
       (r: ByteReader) => r.varint(),
       (r: ByteReader) => r.int64(),
@@ -163,13 +164,13 @@ describe('a reader', () => {
     ['text that is not UTF-8', '0002c328', (r: ByteReader) => r.string()],
     ['a negative length', '00', (r: ByteReader) => r.bytes(-1)],
     ['a length of gigabytes', '7fffffff00', (r: ByteReader) => r.bytes(r.int32())],
-  ])('refuses %s', (_, hex, take) => {
+  ])('rejects %s', (_, hex, take) => {
     expect(() => take(new ByteReader(Buffer.from(hex, 'hex')))).toThrow(MalformedBytes);
   });
 });
 
 describe('a writer', () => {
-  it('refuses what its fields cannot hold', () => {
+  it('rejects values that do not fit their fields', () => {
     expect(() => new ByteWriter().int64(2 ** 53)).toThrow('safe integer');
     expect(() => new ByteWriter().int64(0.5)).toThrow('safe integer');
     expect(() => new ByteWriter().string('x'.repeat(65_536))).toThrow('65,535');

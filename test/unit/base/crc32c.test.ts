@@ -30,7 +30,7 @@ describe('crc32c', () => {
     expect(crc32c(bytes)).toBe(expected);
   });
 
-  it('is what the polynomial says, for any bytes at any alignment', () => {
+  it('matches the polynomial definition for any bytes at any alignment', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), fc.nat(7), (bytes, shift) => {
         const shifted = Uint8Array.from([...new Uint8Array(shift), ...bytes]).subarray(shift);
@@ -39,7 +39,7 @@ describe('crc32c', () => {
     );
   });
 
-  it('of two pieces chains to that of the whole', () => {
+  it('can be chained over two chunks', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(300), (bytes, cut) => {
         const [a, b] = [bytes.subarray(0, cut), bytes.subarray(cut)];
@@ -48,7 +48,7 @@ describe('crc32c', () => {
     );
   });
 
-  it('goes to the native version only where it pays', () => {
+  it('uses the native version only for large enough inputs', () => {
     const lengths: number[] = [];
     installNativeCrc32c((bytes, seed) => {
       lengths.push(bytes.length);

@@ -1,4 +1,5 @@
-// Goal: however a stream is cut into pieces, the same frames come out. Method: random frames, random cuts.
+// Goal: the same frames come out however the stream is split into chunks. Method: random frames and
+// random split points.
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FrameAssembler, frameHeader, FrameTooLong } from '../../../src/base/frame-assembler.ts';
@@ -24,7 +25,7 @@ const pieceSizes = fc.array(
 );
 
 describe('a frame assembler', () => {
-  it('gives the frames that were sent, however the stream is cut', () => {
+  it('returns the frames that were sent, however the stream is split', () => {
     const frames = fc.array(fc.uint8Array({ maxLength: 12_000 }), { maxLength: 8 });
     fc.assert(
       fc.property(frames, pieceSizes, (sent, sizes) => {
@@ -43,7 +44,7 @@ describe('a frame assembler', () => {
     );
   });
 
-  it('holds little more than the bytes of a frame that comes byte by byte', () => {
+  it('uses little more memory than the frame size when a frame arrives byte by byte', () => {
     const assembler = new FrameAssembler(1 << 20);
     assembler.push(frameHeader(1 << 20));
     for (let i = 0; i < 200_000; i += 1) assembler.push(Uint8Array.of(i));
@@ -51,7 +52,7 @@ describe('a frame assembler', () => {
     expect((assembler as unknown as { pieces: unknown[] }).pieces.length).toBeLessThan(8);
   });
 
-  it('gives the same frames when the rest of large ones is read into its place', () => {
+  it('returns the same frames when large ones are read directly into their buffer', () => {
     const frames = fc.array(
       fc.oneof(fc.nat(2000), fc.integer({ min: 127 * KIB, max: 129 * KIB }), fc.nat(700 * KIB)),
       { minLength: 1, maxLength: 6 },
@@ -94,7 +95,7 @@ describe('a frame assembler', () => {
     );
   });
 
-  describe('what it allocates for a large frame', () => {
+  describe('the buffer for a large frame', () => {
     const allocated: number[] = [];
     const allocate = (bytes: number): Uint8Array => {
       allocated.push(bytes);
@@ -109,7 +110,7 @@ describe('a frame assembler', () => {
       }
     };
 
-    it('is twice of what came, not what was announced', () => {
+    it('is twice the bytes received, not the declared size', () => {
       allocated.length = 0;
       const assembler = new FrameAssembler(64 * MIB, allocate);
       assembler.push(frameHeader(60 * MIB));
@@ -123,7 +124,7 @@ describe('a frame assembler', () => {
       expect(allocated.length).toBeLessThan(8);
     });
 
-    it('is all of it at once when the frame before was as large, up to 4 MiB', () => {
+    it('is allocated in full if the previous frame was as large, up to 4 MiB', () => {
       const assembler = new FrameAssembler(64 * MIB, allocate);
       const send = (bytes: number): number | undefined => {
         allocated.length = 0;
@@ -142,7 +143,7 @@ describe('a frame assembler', () => {
       expect(send(MIB)).toBe(200 * KIB);
     });
 
-    it('is nothing for a small frame, between frames, and for one that is whole', () => {
+    it('is not offered for a small frame, between frames, or for a complete frame', () => {
       const assembler = new FrameAssembler(64 * MIB, allocate);
       expect(assembler.room()).toBeUndefined();
       assembler.push(frameHeader(1000));
@@ -158,7 +159,7 @@ describe('a frame assembler', () => {
     });
   });
 
-  it('refuses a frame over the limit by its header alone, and takes one at the limit', () => {
+  it('rejects an oversized frame by its header alone, and accepts one at the limit', () => {
     const assembler = new FrameAssembler(4);
     assembler.push(Uint8Array.of(0, 0, 0, 4, 1, 2, 3, 4, 0, 0, 0, 5));
     expect(assembler.next()).toHaveLength(4);
@@ -167,7 +168,7 @@ describe('a frame assembler', () => {
 });
 
 describe('coalescing', () => {
-  it('keeps the bytes, joins small neighbours, and does not copy large chunks', () => {
+  it('keeps the bytes, joins small adjacent chunks, and does not copy large ones', () => {
     fc.assert(
       fc.property(
         fc.array(fc.constantFrom(0, 1, 4, 100, 4096, 4097, 20_000), { maxLength: 30 }),

@@ -1,5 +1,6 @@
-// Goal: large frames of many connections become whole one after the other, within a bound, and whoever only announces one
-// holds nothing. Method: connections that grow by steps whenever they may, in any order.
+// Goal: large frames on many connections complete one after another within a memory limit, and
+// merely declaring a frame reserves nothing. Method: frames that grow in steps whenever they are
+// allowed to, in any order.
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FrameAssembler, frameHeader } from '../../../src/base/frame-assembler.ts';
@@ -17,8 +18,8 @@ class Sender implements RoomHolder {
   }
 }
 
-describe('room for frames', () => {
-  it('is shared: each becomes whole, and never more than the bound, a step of each and one frame are held', () => {
+describe('the memory budget for frames', () => {
+  it('lets every frame complete, and is exceeded by at most one step per connection plus one frame', () => {
     const [bytesMax, frameBytes, step] = [100, 60, 10];
     fc.assert(
       fc.property(
@@ -47,7 +48,7 @@ describe('room for frames', () => {
     );
   });
 
-  it('lets only the oldest go on while it is full, and all others once it is not', () => {
+  it('lets only the oldest frame continue while it is full, and all others afterwards', () => {
     const room = new FrameRoom(10);
     const [first, second, third] = [new Sender(), new Sender(), new Sender()];
     expect(room.hold(first, 6)).toBe(true);
@@ -63,7 +64,7 @@ describe('room for frames', () => {
   });
 });
 
-describe('the watch over a frame', () => {
+describe('a frame watch', () => {
   function watched(room?: FrameRoom) {
     const assembler = new FrameAssembler(100 * MIB);
     const reasons: string[] = [];
@@ -88,7 +89,7 @@ describe('the watch over a frame', () => {
     return { receive, reasons, timeOut: () => timer!() };
   }
 
-  it('holds no room for what is only announced', () => {
+  it('reserves no memory for bytes that are only declared', () => {
     const room = new FrameRoom(4 * MIB);
     const announcing = Array.from({ length: 50 }, () => watched(room));
     for (const { receive } of announcing) expect(receive(frameHeader(100 * MIB))).toBe(true);
@@ -100,7 +101,7 @@ describe('the watch over a frame', () => {
     expect(next.receive(new Uint8Array(3 * MIB))).toBe(false);
   });
 
-  it('gives a frame more time as long as it gets on, and says how much was there when it does not', () => {
+  it('extends the timeout while a frame makes progress, and reports the bytes received when it stalls', () => {
     const { receive, reasons, timeOut } = watched();
     receive(frameHeader(MIB));
     receive(new Uint8Array(PROGRESS_BYTES_MIN));

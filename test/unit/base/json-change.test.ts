@@ -15,7 +15,7 @@ const { tree } = fc.letrec<{ tree: Json }>((tie) => ({
 }));
 
 describe('a change between two JSON values', () => {
-  it('makes one into the other, also when it was written as JSON', () => {
+  it('transforms one into the other, even after a round trip through JSON', () => {
     fc.assert(
       fc.property(fc.array(tree, { minLength: 2, maxLength: 5 }), (states) => {
         let [shown] = states as [Json];
@@ -29,7 +29,7 @@ describe('a change between two JSON values', () => {
     );
   });
 
-  it('is undefined between equal values only', () => {
+  it('is undefined only for equal values', () => {
     fc.assert(
       fc.property(tree, (value) => {
         expect(changeBetween(value, structuredClone(value))).toBeUndefined();
@@ -37,7 +37,7 @@ describe('a change between two JSON values', () => {
     );
   });
 
-  it('names what differs, and keeps the rest as the same objects', () => {
+  it('contains only the differences, and preserves the identity of unchanged parts', () => {
     const before = { brokers: [{ id: 1 }, { id: 2, lag: 5 }], gone: true, same: { a: 1 } };
     const after = { brokers: [{ id: 1 }, { id: 2, lag: 6 }, { id: 3 }], same: { a: 1 } };
     const change = changeBetween(before, after)!;

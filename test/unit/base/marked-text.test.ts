@@ -3,7 +3,7 @@ import { textOf } from '../../../src/base/marked-text.ts';
 
 const MARK = '\uFEFF';
 
-it('a byte order mark is no part of a secret, whatever the encoding', () => {
+it('a byte order mark is stripped from a secret in any encoding', () => {
   const bigEndian = Buffer.from(`${MARK}geheim`, 'utf16le').swap16();
   const files = [`${MARK}geheim`, 'geheim'].map((text) => Buffer.from(text));
   for (const bytes of [...files, Buffer.from(`${MARK}geheim`, 'utf16le'), bigEndian]) {

@@ -1,12 +1,12 @@
-// Goal: a command that the product suggests does what it says when it is pasted, whatever a group is called.
-// Method: a real shell splits the words, and the command line parser of the CLI reads them.
+// Goal: a suggested command works when it is pasted, whatever the group's name is. Method: a real
+// shell splits the words, and the CLI's argument parser reads them.
 import { execFileSync } from 'node:child_process';
 import { Command } from 'commander';
 import { expect, test } from 'vitest';
 import { shellOperand } from '../../../src/base/shell-word.ts';
 
 test.each(['plain', '-x', '--help', '$(id)', "it's -a b"])(
-  'the name %s arrives as it is',
+  'the name %s reaches the CLI unchanged',
   (name) => {
     const line = `printf '%s\\n' ${shellOperand(name, '--set a=1')}`;
     const words = execFileSync('sh', ['-c', line], { encoding: 'utf8' }).trimEnd().split('\n');

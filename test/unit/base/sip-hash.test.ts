@@ -1,4 +1,5 @@
-// Goal: the hash is SipHash-2-4 with 128 bits, so it is as hard to break as that. Method: the vectors of its authors.
+// Goal: the hash is exactly SipHash-2-4 with 128-bit output, and therefore as secure. Method: the
+// reference test vectors.
 import { expect, it } from 'vitest';
 import { SipHash } from '../../../src/base/sip-hash.ts';
 
@@ -8,7 +9,7 @@ it.each([
   [15, '5493e99933b0a8117e08ec0f97cfc3d9'],
   [16, '6ee2a4ca67b054bbfd3315bf85230577'],
   [63, '5150d1772f50834a503e069a973fbd7c'],
-])('hashes %i bytes as its authors do', (length, expected) => {
+])('matches the reference vector for %i bytes', (length, expected) => {
   const hash = new SipHash(Uint8Array.from({ length: 16 }, (_, i) => i));
   const bytes = Uint8Array.from({ length: length + 3 }, (_, i) => i - 3);
   hash.of(bytes, 3, length + 3);

@@ -1,8 +1,8 @@
-// Goal: pieces share blocks, and never a byte.
+// Goal: slices share blocks, but never overlap.
 import { expect, test } from 'vitest';
 import { smallBytes } from '../../../src/base/small-bytes.ts';
 
-test('each piece begins as zeros, and keeps what was written to it', () => {
+test('each slice starts zeroed, and keeps what was written to it', () => {
   const pieces = Array.from({ length: 1200 }, (_, length) => {
     const piece = smallBytes(length);
     expect([piece.length, piece.some((byte) => byte !== 0)]).toEqual([length, false]);

@@ -9,7 +9,7 @@ import { isUuidText, uuidToBytes, uuidToText } from '../../../src/base/uuid.ts';
 describe('a uuid', () => {
   const uuidBytes = fc.uint8Array({ minLength: 16, maxLength: 16 });
 
-  it('goes to text and back, as base64url does', () => {
+  it('round-trips through base64url text', () => {
     fc.assert(
       fc.property(uuidBytes, (bytes) => {
         const text = uuidToText(bytes);
@@ -26,14 +26,14 @@ describe('a uuid', () => {
     'AAAAAAAAAAAAAAAAAAAAAAA',
     'AAAAAAAAAAAAAAAAAAAAAB',
     'AAAAAAAAAAAAAAAAAAAA+A',
-  ])('is not %j', (text) => {
+  ])('cannot be %j', (text) => {
     expect(isUuidText(text)).toBe(false);
     expect(() => uuidToBytes(text)).toThrow(InvariantViolation);
   });
 });
 
 describe('a bounded queue', () => {
-  it('is first in, first out, and full at its bound, as a plain array is', () => {
+  it('is first in, first out and full at its limit, like a reference array', () => {
     const operations = fc.array(fc.boolean(), { maxLength: 6000, size: 'max' });
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 3000 }), operations, (itemsMax, offers) => {
@@ -54,7 +54,7 @@ describe('a bounded queue', () => {
     );
   });
 
-  it('forgets what was taken', () => {
+  it('frees the slots of removed items', () => {
     const queue = new BoundedQueue<object>(10_000);
     for (let i = 0; i < 50_000; i += 1) {
       queue.offer({});
@@ -64,8 +64,8 @@ describe('a bounded queue', () => {
   });
 });
 
-describe('a seeded random', () => {
-  it('gives the same numbers for ever: traces and seeds in the tests depend on them', () => {
+describe('a seeded random generator', () => {
+  it('always produces the same numbers, because test traces and seeds depend on them', () => {
     const random = new SeededRandom(42);
     const draws = Array.from({ length: 4 }, () => random.uint32());
     expect(draws).toMatchInlineSnapshot(`
@@ -78,14 +78,14 @@ describe('a seeded random', () => {
     `);
   });
 
-  it('tells seeds apart in their high bits too', () => {
+  it('distinguishes seeds that differ only in their high bits', () => {
     const first = (seed: number): number => new SeededRandom(seed).uint32();
     expect(new Set([0, 1, 2 ** 32, 2 ** 32 + 1, 2 ** 52].map(first)).size).toBe(5);
   });
 });
 
 describe('a uniform integer', () => {
-  it('is within its bounds, both included', () => {
+  it('is within its inclusive bounds', () => {
     const random = new SeededRandom(1);
     const draw = (): number => random.uint32();
     fc.assert(
@@ -100,20 +100,20 @@ describe('a uniform integer', () => {
     expect([...dice].sort((a, b) => a - b)).toEqual([-1, 0, 1]);
   });
 
-  it('draws again what would favour the low numbers', () => {
+  it('discards samples that would bias it toward low numbers', () => {
     const draws = [0xffff_ffff, 7];
     expect(uniformInteger(() => draws.shift()!, 0, 9)).toBe(7);
     expect(draws).toEqual([]);
   });
 
-  it('is evenly spread', () => {
+  it('is evenly distributed', () => {
     const random = new SeededRandom(3);
     const counts = [0, 0, 0, 0, 0, 0];
     for (let i = 0; i < 60_000; i += 1) counts[uniformInteger(() => random.uint32(), 0, 5)]! += 1;
     for (const count of counts) expect(Math.abs(count - 10_000)).toBeLessThan(400);
   });
 
-  it('refuses bounds that are none', () => {
+  it('rejects invalid bounds', () => {
     const draw = (): number => 0;
     expect(() => uniformInteger(draw, 2, 1)).toThrow('not above');
     expect(() => uniformInteger(draw, 0, 0.5)).toThrow('safe integers');
@@ -122,7 +122,7 @@ describe('a uniform integer', () => {
 });
 
 describe('an invariant', () => {
-  it('names the fact that broke', () => {
+  it('names the violated condition', () => {
     expect(() => invariant(true, 'fine')).not.toThrow();
     expect(() => invariant(false, 'terms never decrease')).toThrow(
       new InvariantViolation('terms never decrease'),

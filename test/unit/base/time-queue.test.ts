@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { TimeQueue } from '../../../src/base/time-queue.ts';
 
 describe('the time queue', () => {
-  it('gives items by time, and by the order of the pushes where the times are equal', () => {
+  it('returns items in time order, and in insertion order for equal times', () => {
     const operations = fc.array(fc.option(fc.nat(20)), { maxLength: 200 });
     fc.assert(
       fc.property(operations, (pushesAndPops) => {

@@ -1,4 +1,4 @@
-// What all clients are built from: retries, events, log, errors.
+// The building blocks of all clients: retries, events, logging and errors.
 import { describe, expect, it } from 'vitest';
 import { logLevel } from '../../../src/client/constants.ts';
 import { toKafkaJSError } from '../../../src/client/error-mapping.ts';
@@ -17,7 +17,7 @@ const sim = new Simulation({ seed: 1, settle });
 const deps = { clock: sim.clock('c'), random: sim.random('r') };
 
 describe('retrying', () => {
-  it('waits longer each time, around kafkajs its means, up to the longest', () => {
+  it('backs off exponentially around the kafkajs defaults, up to the maximum', () => {
     const backoff = new Backoff({ maxRetryTime: 2000 }, deps.random);
     const waits = Array.from({ length: 6 }, () => backoff.next());
     expect(waits[0]).toBeGreaterThanOrEqual(240);
@@ -27,7 +27,7 @@ describe('retrying', () => {
     expect(waits.at(-1)).toBe(2000);
   });
 
-  it('ends with the retries, and its error holds the last one', async () => {
+  it('stops when the retries are used up, with the last error as the cause', async () => {
     let tries = 0;
     const attempt = (): Promise<never> => {
       tries += 1;
@@ -42,7 +42,7 @@ describe('retrying', () => {
     });
   });
 
-  it('stops at once at what no retry mends, and at its signal', async () => {
+  it('stops immediately on a non-retriable error or an aborted signal', async () => {
     const fatal = new errors.KafkaJSNonRetriableError('no');
     await expect(retry(deps, {}, () => Promise.reject(fatal))).rejects.toBe(fatal);
     const bug = new TypeError('a bug');
@@ -60,7 +60,7 @@ describe('retrying', () => {
 });
 
 describe('events', () => {
-  it('go to who listens; a listener that throws is logged and hurts nobody', async () => {
+  it('reach their listeners, and a listener that throws is only logged', async () => {
     const entries: LogEntry[] = [];
     const logCreator = () => (entry: LogEntry) => void entries.push(entry);
     const logger = createLogger({ level: logLevel.ERROR, logCreator, clock: deps.clock });
@@ -86,7 +86,7 @@ describe('events', () => {
 });
 
 describe('the log', () => {
-  it('has kafkajs its shape, and levels for all or for one namespace', () => {
+  it('has the kafkajs format, with global and per-namespace levels', () => {
     const entries: LogEntry[] = [];
     const logCreator = () => (entry: LogEntry) => void entries.push(entry);
     const root = createLogger({ level: logLevel.WARN, logCreator, clock: deps.clock });
@@ -111,27 +111,27 @@ describe('errors', () => {
     ['NOT_COORDINATOR', { type: 'NOT_COORDINATOR_FOR_GROUP', code: 16, retriable: true }],
     ['UNKNOWN_SERVER_ERROR', { type: 'UNKNOWN', code: -1, retriable: false }],
     ['INVALID_RECORD', { type: 'INVALID_RECORD', code: 87, retriable: false }],
-  ] as const)('%s is kafkajs its protocol error', (name, expected) => {
+  ] as const)('%s maps to a kafkajs protocol error', (name, expected) => {
     const error = toKafkaJSError(new BrokerError(name, 'The sentence.'));
     expect(error).toBeInstanceOf(errors.KafkaJSProtocolError);
     expect(error).toMatchObject({ name: 'KafkaJSProtocolError', message: 'The sentence.' });
     expect(error).toMatchObject(expected);
   });
 
-  it('a lost connection is kafkajs its connection error, of that broker', () => {
+  it('a lost connection maps to a kafkajs connection error that names the broker', () => {
     const error = toKafkaJSError(new BrokerError('NETWORK_EXCEPTION'), 'ws://b1');
     expect(error).toBeInstanceOf(errors.KafkaJSConnectionError);
     expect(error).toMatchObject({ name: 'KafkaJSConnectionClosedError', broker: 'ws://b1' });
   });
 
-  it('anything else stays what it is', () => {
+  it('other errors pass through unchanged', () => {
     const bug = new TypeError('a bug');
     expect(toKafkaJSError(bug)).toBe(bug);
     expect(toKafkaJSError('text')).toBeInstanceOf(errors.KafkaJSError);
   });
 });
 
-it('who has left an abort signal is not called, also while others are', () => {
+it('an abort callback is not called if an earlier callback cancels it', () => {
   const controller = new AbortController();
   const called: string[] = [];
   onAbort(controller.signal, () => {
@@ -144,7 +144,7 @@ it('who has left an abort signal is not called, also while others are', () => {
   expect(called).toEqual(['first', 'third']);
 });
 
-it('bytes in a browser give their text, and so do their parts', () => {
+it('bytes in a browser convert to text, and so do their slices', () => {
   const bytes = new Utf8Bytes(new TextEncoder().encode('{"ä":1}'));
   expect(String(bytes)).toBe('{"ä":1}');
   expect(String(bytes.subarray(0, 1))).toBe('{');

@@ -1,5 +1,5 @@
-// What a page loads of the client. Method: bundles as esbuild makes them, whose `browser` field puts tables in the place of
-// generated code. Sizes are of the minified bundle after gzip, in bytes.
+// What a page loads of the client. Method: bundle with esbuild, where the `browser` field replaces
+// generated code with tables. Sizes are in bytes, minified and gzipped.
 import { describe, expect, it } from 'vitest';
 import { type BrowserEntry, modulesForBrowser } from '../../support/browser-bundle.ts';
 

@@ -1,5 +1,6 @@
-// The client as a browser runs it. Method: the same door, with the standard WebSocket interface of `ws` as the global; and the
-// modules that a bundler would take in must not lead to Node.
+// The client as it runs in a browser. Method: the real gateway, with the standard WebSocket
+// interface of `ws` as the global. The modules that a bundler would include must not import
+// anything from Node.
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -83,7 +84,7 @@ describe('the client in a browser', () => {
     expect(await client.closed).toContain('closed by the client');
   });
 
-  it('sees that a large message is leaving, and takes a small one for no sign of life', async () => {
+  it('counts sending progress of a large message as activity, but not that of a small one', async () => {
     let buffered = 0;
     class Socket extends EventTarget {
       binaryType = '';
@@ -111,7 +112,7 @@ describe('the client in a browser', () => {
     expect([hasMoved(0, 800), hasMoved(100, 850), hasMoved(100, 950)]).toEqual([true, true, false]);
   });
 
-  it('leaves no timer behind when a connection is lost with much unsent, which browsers go on counting', async () => {
+  it('leaves no timer behind when a connection is lost with unsent bytes that the browser still reports', async () => {
     class Socket extends EventTarget {
       binaryType = '';
       readonly bufferedAmount = 1e9;
@@ -136,7 +137,7 @@ describe('the client in a browser', () => {
     }
   });
 
-  it('says which broker did not answer', async () => {
+  it('reports which broker did not respond', async () => {
     const [port] = await freePorts(1);
     const silent = `ws://${HOST}:${port}`;
     await expect(connect(silent)).rejects.toMatchObject({
@@ -150,7 +151,7 @@ describe('the client in a browser', () => {
   it.each([
     ['a page of another server', { host: 'localhost:5173', origin: 'http://localhost:5173' }],
     ['a page from a file', { host: '', origin: 'null' }],
-  ])('%s is told of allowed.origins if a broker answers', async (_, location) => {
+  ])('%s gets a hint about allowed.origins if a broker responds', async (_, location) => {
     vi.stubGlobal('location', location);
     vi.stubGlobal('WebSocket', socketsOfPage(location.origin));
     await expect(connect(`ws://${HOST}:${gateway.address.port}`)).rejects.toThrow(
@@ -160,14 +161,14 @@ describe('the client in a browser', () => {
     await expect(connect(`ws://${HOST}:${port}`)).rejects.toThrow('no web server answers there');
   });
 
-  it('says what is missing where there is no WebSocket, as in Node 20', async () => {
+  it('explains what is missing when there is no WebSocket, as in Node 20', async () => {
     vi.stubGlobal('WebSocket', undefined);
     await expect(connect(`http://127.0.0.1:${gateway.address.port}`)).rejects.toThrow(
       'There is no global WebSocket (Node has one from version 22 on); pass createSocket.',
     );
   });
 
-  it('takes in nothing of Node', () => {
+  it('imports nothing from Node', () => {
     const source = path.resolve(import.meta.dirname, '../../../src');
     const seen = new Set<string>();
     const visit = (file: string): void => {

@@ -1,5 +1,5 @@
-// Goal: a client that cannot connect over TLS is told the cause in one sentence. Method: servers with every fault that a
-// certificate can have, and without TLS.
+// Goal: when a TLS connection fails, the client reports the cause in one sentence. Method: servers
+// with every kind of invalid certificate, and without TLS.
 import { createServer as createPlainServer } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo, Server } from 'node:net';
@@ -41,19 +41,19 @@ it.each<[string, () => CertificateFiles, RegExp]>([
     () => authority.issue('other', { hosts: ['broker.example.org'] }),
     /is for DNS:broker.example.org, and not for this host/,
   ],
-])('when the certificate of the broker %s', async (_, issue, sentence) => {
+])("explains the failure when the broker's certificate %s", async (_, issue, sentence) => {
   const message = await failureAt(serverWith(issue()));
   expect(message).toMatch(/^Cannot connect to wss:.*: the certificate of the broker /);
   expect(message).toMatch(sentence);
 });
 
-it('when the broker wants a certificate of the client', async () => {
+it('explains the failure when the broker requires a client certificate', async () => {
   const options = { ca, requestCert: true, rejectUnauthorized: true };
   const message = await failureAt(serverWith(authority.issue('strict'), options));
   expect(message).toMatch(/wants a certificate of this client; set ssl.cert and ssl.key/);
 });
 
-it('when only one side speaks TLS', async () => {
+it('explains the failure when only one side uses TLS', async () => {
   expect(await failureAt(createPlainServer())).toMatch(/answers without TLS there; use ws:/);
   const message = await failureAt(serverWith(authority.issue('secure')), 'ws');
   expect(message).toMatch(/closed without an answer; .* use wss:\/\/ if it wants TLS/);

@@ -1,4 +1,5 @@
-// A broker that is frozen holds nobody who wants to go. Method: a door that says hello and then reads nothing more.
+// A frozen broker must not block a client that disconnects. Method: a listener that completes the
+// handshake and then stops reading.
 import type { AddressInfo } from 'node:net';
 import { expect, it } from 'vitest';
 import { WebSocketServer } from 'ws';

@@ -1,6 +1,6 @@
 /**
- * What people write with kafkajs, after the chapters of its documentation, with the import changed: it need only compile.
- * (docs/examples has a whole program, which is run.)
+ * Typical kafkajs code, following the chapters of its documentation, with only the import changed.
+ * It only has to compile. (docs/examples has a complete program that is also run.)
  */
 import {
   CompressionTypes,

@@ -51,8 +51,8 @@ export const intoOurs = (
   ];
 };
 
-describe('what kafkajs exports', () => {
-  it('is exported here under the same names', async () => {
+describe('the kafkajs exports', () => {
+  it('are exported here under the same names', async () => {
     // kafkajs is CommonJS: its names are on `default`.
     const { default: theirs } = (await import('kafkajs')) as unknown as {
       default: Record<string, unknown>;
@@ -66,7 +66,7 @@ describe('what kafkajs exports', () => {
     );
   });
 
-  it('events and errors have the same names', async () => {
+  it('have the same event and error names here', async () => {
     const theirs = await import('kafkajs');
     const config = { brokers: ['localhost:1'], logLevel: 0 };
     const [one, other] = [new flotilla.Kafka(config as never), new theirs.Kafka(config)];
@@ -85,6 +85,6 @@ describe('what kafkajs exports', () => {
   });
 });
 
-it('what people write with kafkajs compiles here', () => {
+it('typical kafkajs code compiles against this client', () => {
   expect(examples.configuring()).toBeInstanceOf(flotilla.Kafka);
 });

@@ -52,7 +52,7 @@ test.each([
   ['a compacted record', letterOf(recordAt(7)), 'gone'],
   ['the last offset, which is compacted', letterOf(recordAt(END - 1)), 'gone'],
   ['an offset that the topic has not reached', letterOf(recordAt(END)), 'mismatched'],
-])('looks up the original of a letter with %s', async (_what, letter, expected) => {
+])('looks up the original of a dead letter with %s', async (_what, letter, expected) => {
   expect(await source().find(letter)).toBe(expected);
 });
 
@@ -75,7 +75,7 @@ test.each(['UNKNOWN_TOPIC_OR_PARTITION', 'TOPIC_AUTHORIZATION_FAILED'] as const)
 test.each([
   ['REQUEST_TIMED_OUT', true],
   ['TOPIC_AUTHORIZATION_FAILED', false],
-] as const)('%s is reported for a letter with hasRecord: %s', async (errorName, hasRecord) => {
+] as const)('%s is reported for a dead letter with hasRecord: %s', async (errorName, hasRecord) => {
   await expect(source(errorName).find(letterOf(recordAt(6), hasRecord))).rejects.toMatchObject({
     errorName,
   });

@@ -1,5 +1,6 @@
-// How the client logs in: what it sends, when it renews a login, and what it says when the broker refuses. Method: a real door whose
-// authentication knows the test's tokens, and the RFC's example for SCRAM.
+// How the client logs in: what it sends, when it renews a login, and what it reports when the
+// broker rejects it. Method: a real gateway that knows the test's tokens, and the RFC's example for
+// SCRAM.
 import { afterEach, expect, it, vi } from 'vitest';
 import { connect, connectAny } from '../../../src/client/connection/connection.ts';
 import { Kafka } from '../../../src/client/index.ts';
@@ -46,7 +47,7 @@ async function failureOf(promise: Promise<unknown>): Promise<Error> {
   );
 }
 
-it('gets a token for each connection, and before the last one expires', async () => {
+it('gets a token for each connection, and renews it before it expires', async () => {
   const clock = new ManualClock();
   const url = await start({ clock, authentication: authenticationOf({ tokens: TOKENS }, clock) });
   const given = ['short', 'short', 'good'].values();
@@ -66,7 +67,7 @@ it('gets a token for each connection, and before the last one expires', async ()
   expect(getToken).toHaveBeenCalledTimes(3);
 });
 
-it('is told when its login has expired, and tries again until then', async () => {
+it('retries a failed renewal until the login expires, and then reports the expiry', async () => {
   const clock = new ManualClock();
   const url = await start({ clock, authentication: authenticationOf({ tokens: TOKENS }, clock) });
   const getToken = vi.fn((): string => {
@@ -83,7 +84,7 @@ it('is told when its login has expired, and tries again until then', async () =>
   expect(await connection.closed).toBe('the login has expired (4401)');
 });
 
-it('does not try another broker with a login that is refused', async () => {
+it('does not try another broker after a login is rejected', async () => {
   const urls = [await start(), await start()];
   const error = await failureOf(connectAny(urls, { getToken: () => 'bad' }));
   expect(error).toMatchObject({
@@ -92,7 +93,7 @@ it('does not try another broker with a login that is refused', async () => {
   });
 });
 
-it('sends no password where the broker does not offer that', async () => {
+it('sends no password if the broker does not offer the mechanism', async () => {
   const sasl = { mechanism: 'plain', username: 'alice', password: 'secret' } as const;
   const error = await failureOf(connect(await start(), { sasl }));
   expect(error.message).toBe('This listener does not offer PLAIN, but OAUTHBEARER, TWO-STEPS.');
@@ -102,7 +103,7 @@ it('sends no password where the broker does not offer that', async () => {
   await connection.close();
 });
 
-it('does not trust a broker that greets before it has shown that it knows the password', async () => {
+it('does not trust a broker that completes the handshake before proving that it knows the password', async () => {
   const { host, door, listener } = { host: '127.0.0.1', door: 'http', listener: 'HTTP' } as const;
   const principal = { name: 'alice', shownBy: 'password', host, door, listener } as const;
   const url = await start({
@@ -122,7 +123,7 @@ it('does not trust a broker that greets before it has shown that it knows the pa
   expect(error).toMatchObject({ errorName: 'SASL_AUTHENTICATION_FAILED' });
 });
 
-it('says so as kafkajs does, and at once', async () => {
+it('reports a rejected login immediately, with the kafkajs error', async () => {
   const brokers = [await start()];
   const wrong = { mechanism: 'oauthbearer', oauthBearerProvider: async () => ({ value: 'bad' }) };
   for (const config of [{}, { sasl: wrong as never }, { sasl: { mechanism: 'aws' } as never }]) {
@@ -136,7 +137,7 @@ it('says so as kafkajs does, and at once', async () => {
   await admin.disconnect();
 });
 
-it('speaks SCRAM as the example of RFC 7677', async () => {
+it('reproduces the SCRAM example of RFC 7677', async () => {
   const text = (bytes: unknown): string => Buffer.from(bytes as Uint8Array).toString();
   const say = (message: string): Uint8Array => new TextEncoder().encode(message);
   const messages = scram('SHA-256', 'user', 'pencil', 'rOprNGfwEbeRWgbNEkqO');
@@ -155,7 +156,7 @@ it.each([
   ['r=nonce!,s=%,i=4096', 'v='],
   ['', 'v='],
   ['r=nonce!,s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096', 'v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4='],
-])('does not trust a broker that answers %s, then %s', async (challenge, verdict) => {
+])('does not trust a broker that responds with %s, then %s', async (challenge, verdict) => {
   const messages = scram('SHA-256', 'user', 'pencil', 'nonce');
   await messages.next(Buffer.from(''));
   const error = await failureOf(

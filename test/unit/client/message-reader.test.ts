@@ -1,5 +1,6 @@
-// Goal: whatever a broker sends, and however the socket cuts it, messages come whole and `ws` gets the rest. Method: random
-// messages in random frames, handed over in random reads; the seeds are fixed.
+// Goal: messages arrive complete and `ws` gets everything else, whatever the broker sends and
+// however the socket splits it. Method: random messages in random frames and random reads, with
+// fixed seeds.
 import { describe, expect, it } from 'vitest';
 import { MessageReader } from '../../../src/client/node/message-reader.ts';
 import { SimRandom } from '../../../src/sim/sim-random.ts';
@@ -45,7 +46,7 @@ function read(
 const text = (...frames: readonly Buffer[]): string => Buffer.concat(frames).toString('latin1');
 
 describe('a message reader', () => {
-  it.each(Array.from({ length: 40 }, (_, seed) => seed))('gives what was sent, seed %i', (seed) => {
+  it.each(Array.from({ length: 40 }, (_, seed) => seed))('delivers the messages that were sent, seed %i', (seed) => {
     const random = new SimRandom(seed, 'messages');
     const sizes = [0, 1, 125, 126, 4000, 20_000, 65_535, 65_536];
     const payload = (): Buffer => {
@@ -80,7 +81,7 @@ describe('a message reader', () => {
     expect(found.passed).toBe(text(...others));
   });
 
-  it('keeps nothing of the place where other messages are read', () => {
+  it('returns messages that do not alias the shared read buffer', () => {
     const [one, two] = ['one', 'two'].map((word) => Buffer.from(word));
     const bytes = Buffer.concat([Buffer.from(ANSWER), frame(BINARY, one!), frame(BINARY, two!)]);
     const found = read(bytes, () => 5);
@@ -104,7 +105,7 @@ describe('a message reader', () => {
     ['what is too long', [answer], [frame(BINARY, Buffer.alloc(MESSAGE_BYTES_MAX + 1))], []],
     ['a start within a message', [answer], [start], [start]],
     ['a text within a message', [answer], [frame(TEXT, some)], [start]],
-  ])('leaves %s to ws', (_, before, bad, taken) => {
+  ])('passes %s on to ws', (_, before, bad, taken) => {
     const sent = [...before, ...taken, ...bad, later];
     const { messages, passed } = read(Buffer.concat(sent));
     expect(messages).toEqual([]);

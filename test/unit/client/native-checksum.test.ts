@@ -11,13 +11,13 @@ const OPTIONAL = ['snappy', 'lz4-napi', '@toondepauw/node-zstd'];
 afterEach(() => installNativeCrc32c(crc32cPure));
 
 describe('the native checksum of the client', () => {
-  it('is found, and gives the same numbers', () => {
+  it('is found, and computes the same values', () => {
     expect(installNativeChecksum()).toBe(true);
     const bytes = Uint8Array.from({ length: 1000 }, (_, at) => at);
     expect(crc32c(bytes)).toBe(crc32cPure(bytes));
   });
 
-  it('is nothing that a bundler has to take', async () => {
+  it('is not pulled in by bundlers', async () => {
     const options = { bundle: true, platform: 'node', format: 'esm', write: false } as const;
     const entryPoints = [CLIENT];
     const { warnings } = await build({ ...options, entryPoints, external: OPTIONAL });

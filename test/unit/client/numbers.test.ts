@@ -1,4 +1,4 @@
-// Numbers and times as programs without types give them, in the one place that reads them, and in the options of each client.
+// Numbers and times from untyped applications: the shared parser, and the options of each client.
 import { describe, expect, it } from 'vitest';
 import { KafkaCore } from '../../../src/client/kafka-core.ts';
 import { Kafka } from '../../../src/client/kafka.ts';
@@ -20,19 +20,19 @@ describe('a number', () => {
     [new Date(1000), 1000],
     [{ toString: () => '12' }, 12],
     ['Infinity', Infinity],
-  ])('is read from %o', (given, expected) => {
+  ])('is parsed from %o', (given, expected) => {
     expect(toNumber(given)).toBe(expected);
   });
 
   it.each([null, undefined, '', ' ', [], {}, true, false, 'x', '5 s', Number.NaN])(
-    'is not read from %o',
+    'is not parsed from %o',
     (given) => {
       expect(toNumber(given)).toBeNaN();
       expect(() => wholeNumber('offset', given)).toThrow(/^Invalid offset '.*' \(\w+\)/);
     },
   );
 
-  it('is whole, exact and in its range where it counts something', () => {
+  it('must be a safe integer within its range if it is a count', () => {
     expect(wholeNumber('offset', String(Number.MAX_SAFE_INTEGER))).toBe(Number.MAX_SAFE_INTEGER);
     for (const given of [1.5, -1, 2 ** 53, Infinity]) {
       expect(() => wholeNumber('offset', given, 0)).toThrow('a whole number of 0 or more');
@@ -45,23 +45,23 @@ describe('an option', () => {
   const read = (lingerMs: unknown): number =>
     optionalNumber({ lingerMs: loose(lingerMs) }, 'lingerMs', 9);
 
-  it('has its default when it is left out, undefined or null', () => {
+  it('has its default when it is omitted, undefined or null', () => {
     expect(optionalNumber({}, 'lingerMs' as never, 9)).toBe(9);
     expect([read(undefined), read(null)]).toEqual([9, 9]);
   });
 
-  it('may be text from the environment, but not an empty one', () => {
+  it('may be a string from the environment, but not an empty one', () => {
     expect(read('20')).toBe(20);
     expect(() => read('')).toThrow("Invalid lingerMs '' (string): it must be a number.");
     expect(() => read(Number(undefined))).toThrow("Invalid lingerMs 'NaN'");
   });
 
-  it('is at least its minimum, and finite', () => {
+  it('is clamped to its minimum, and is finite', () => {
     expect(read(-5)).toBe(0);
     expect(read(Infinity)).toBe(Number.MAX_SAFE_INTEGER);
   });
 
-  it('of retries goes from the general level to the special one, past what is not set', () => {
+  it('for retries is overridden by more specific levels, unless they leave it unset', () => {
     const special = loose({ retries: null, factor: '0.5', maxRetryTime: undefined });
     const general = { retries: 3, factor: 0, maxRetryTime: 10 };
     expect(retryOptions(general, null, special)).toEqual({
@@ -72,7 +72,7 @@ describe('an option', () => {
   });
 });
 
-describe('every numeric option of', () => {
+describe('numeric options', () => {
   const config: KafkaConfig = { brokers: ['ws://127.0.0.1:1'], logLevel: 0 };
   const kafka = new Kafka(config, nodePlatform);
   const names = {
@@ -104,17 +104,17 @@ describe('every numeric option of', () => {
     options.map((name) => [kind as keyof typeof names, name] as const),
   );
 
-  it.each(cases)('the %s refuses an empty %s and takes null', (kind, name) => {
+  it.each(cases)('the %s rejects an empty %s and accepts null', (kind, name) => {
     expect(() => make[kind]({ [name]: '' })).toThrow(`Invalid ${name}`);
     expect(() => make[kind]({ [name]: null })).not.toThrow();
   });
 
-  it.each(['Kafka', 'producer', 'consumer'] as const)('the %s reads its retries', (kind) => {
+  it.each(['Kafka', 'producer', 'consumer'] as const)('the %s validates its retry options', (kind) => {
     expect(() => make[kind]({ retry: { retries: 'many' } })).toThrow("Invalid retries 'many'");
     expect(() => make[kind]({ retry: null })).not.toThrow();
   });
 
-  it('the client takes null for what it does not have', () => {
+  it('the client accepts null or undefined for unused options', () => {
     expect(() => make.Kafka({ ssl: null, sasl: null, socketFactory: undefined })).not.toThrow();
   });
 });

@@ -1,5 +1,6 @@
-// Goal: the manual and the types say which defaults the client has. Method: make the tables anew and compare; compare the
-// defaults that the comments name with the settings of a client without options.
+// Goal: the manual and the types state the client's real defaults. Method: regenerate the tables
+// and compare them, and compare the defaults in the comments with the settings of a client without
+// options.
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { optionsOf, PAGES, withOptions } from '../../../config/tooling/client-options.ts';

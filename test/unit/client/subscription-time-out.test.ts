@@ -1,4 +1,4 @@
-// A subscription whose start comes too late must not go on at the broker without anybody who takes its records.
+// A subscription that starts after the client has timed out must not keep running on the broker.
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { deferred } from '../../../src/client/deferred.ts';
 import { connect } from '../../../src/client/connection/connection.ts';
@@ -30,7 +30,7 @@ beforeEach(async () => {
 });
 afterEach(() => gateway.close());
 
-it('ends at the broker, too, when its start took longer than the client waits', async () => {
+it('a subscription whose start times out is also ended on the broker', async () => {
   log.append();
   const late = deferred<void>();
   const fetch = log.api.fetch.bind(log.api);

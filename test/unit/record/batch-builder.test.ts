@@ -1,5 +1,5 @@
-// Goal: what the builder writes is what Java and kafkajs write, and what our own reader gives back.
-// Method: bytes written by hand from the format (test/golden/bytes), and random records there and back.
+// Goal: the builder writes the same bytes as Java and kafkajs, and our reader decodes them. Method:
+// hand-written bytes that follow the format (test/golden/bytes), and round trips of random records.
 import * as fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { installRecordCodecs } from '../../../src/nodejs/record-codecs.ts';
@@ -12,12 +12,12 @@ import { anyRecords, batchOf, bytesOf, simpleBatch, T } from './samples.ts';
 beforeAll(installRecordCodecs);
 
 describe('the builder writes the golden bytes', () => {
-  it('of one record', () => {
+  it('for one record', () => {
     const record = { key: bytesOf('k'), value: bytesOf('v'), timestampMs: T };
     expect(batchOf([record])).toEqual(goldenBytes('one-record'));
   });
 
-  it('of nulls, empty values, headers, and a record older than the first', () => {
+  it('for nulls, empty values, headers, and a record older than the first', () => {
     const batch = batchOf([
       {
         key: null,
@@ -35,7 +35,7 @@ describe('the builder writes the golden bytes', () => {
     expect(batch).toEqual(goldenBytes('nulls-and-headers'));
   });
 
-  it('of an idempotent producer, once a leader has stamped them', () => {
+  it('for an idempotent producer, once a leader has stamped the batch', () => {
     const batch = batchOf(
       [
         { key: bytesOf('a'), value: bytesOf('b'), timestampMs: T },
@@ -49,7 +49,7 @@ describe('the builder writes the golden bytes', () => {
 });
 
 describe('the builder', () => {
-  it('gives back every record, with its offset, time and headers', () => {
+  it('round-trips every record with its offset, timestamp and headers', () => {
     fc.assert(
       fc.property(anyRecords, fc.constantFrom(undefined, 1 as const), (records, compression) => {
         const batch = batchOf(records, compression === undefined ? {} : { compression });
@@ -63,7 +63,7 @@ describe('the builder', () => {
     );
   });
 
-  it('gives plain bytes, also where gzip made the records smaller', () => {
+  it('returns a plain Uint8Array, even when gzip compressed the records', () => {
     const value = new Uint8Array(1000);
     const batch = batchOf([{ key: null, value, headers: [], timestampMs: 0 }], { compression: 1 });
     expect(batch.length).toBeLessThan(value.length);
@@ -72,7 +72,7 @@ describe('the builder', () => {
     expect(record?.value?.constructor).toBe(Uint8Array);
   });
 
-  it('says its size exactly, and beforehand at least what a record adds', () => {
+  it('reports its exact size, and an upper bound for a record before it is appended', () => {
     fc.assert(
       fc.property(anyRecords, (records) => {
         const builder = new BatchBuilder({ capacityBytes: 0 });
@@ -88,7 +88,7 @@ describe('the builder', () => {
     );
   });
 
-  it('hands over bytes that the next batch does not touch', () => {
+  it('returns bytes that the next batch does not modify', () => {
     const builder = new BatchBuilder();
     builder.append({ key: null, value: bytesOf('first'), timestampMs: T });
     const first = builder.finish();
@@ -99,7 +99,7 @@ describe('the builder', () => {
     expect(first).toEqual(copy);
   });
 
-  it('counts the sequence on over batches, and wraps behind 2^31 - 1', () => {
+  it('continues the sequence across batches, and wraps after 2^31 - 1', () => {
     const builder = new BatchBuilder({
       producer: { id: 1, epoch: 0, baseSequence: 0x7fff_fffe },
     });
@@ -119,7 +119,7 @@ describe('the builder', () => {
     expect(repetitive.length).toBeLessThan(simpleBatch(500).length);
   });
 
-  it('refuses to finish an empty batch', () => {
+  it('throws when an empty batch is finished', () => {
     expect(() => new BatchBuilder().finish()).toThrow('at least one record');
   });
 });

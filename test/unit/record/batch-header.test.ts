@@ -1,5 +1,5 @@
-// Goal: each field of the header is read and patched where the format has it.
-// Method: golden bytes written by hand, at an odd place of a larger buffer; patched fields read back.
+// Goal: each header field is read and patched at the offset that the format specifies. Method:
+// hand-written golden bytes at an odd offset of a larger buffer, and reading back patched fields.
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
@@ -26,7 +26,7 @@ const EXPECTED = {
 };
 
 describe('a batch header', () => {
-  it('is read wherever it lies', () => {
+  it('is read at any offset of a buffer', () => {
     const shifted = new Uint8Array(STAMPED.length + AT).fill(0xee);
     shifted.set(STAMPED, AT);
     expect(header.readBatchHeader(STAMPED)).toEqual(EXPECTED);
@@ -46,7 +46,7 @@ describe('a batch header', () => {
     expect(header.crcIsTrue(STAMPED.subarray(0, 60))).toBe(false);
   });
 
-  it('takes a base offset and leader epoch without touching the checksum', () => {
+  it('is stamped with a base offset and leader epoch without changing the checksum', () => {
     fc.assert(
       fc.property(fc.maxSafeNat(), fc.integer({ min: 0, max: 0x7fff_ffff }), (offset, epoch) => {
         const batch = simpleBatch(3);
@@ -60,7 +60,7 @@ describe('a batch header', () => {
     );
   });
 
-  it('takes LogAppendTime, with a new checksum', () => {
+  it('is stamped with LogAppendTime and a new checksum', () => {
     const batch = simpleBatch(2);
     header.stampLogAppendTime(batch, T + 5000);
     expect(header.attributesAt(batch)).toBe(header.LOG_APPEND_TIME_BIT);
@@ -69,7 +69,7 @@ describe('a batch header', () => {
     expect(header.crcIsTrue(batch)).toBe(true);
   });
 
-  it('has a checksum that notices any flipped bit from the attributes on, and in itself', () => {
+  it('has a checksum that detects any flipped bit from the attributes on, and in the checksum itself', () => {
     const batch = simpleBatch(2);
     for (let bit = 17 * 8; bit < batch.length * 8; bit += 1) {
       flipBit(batch, bit);

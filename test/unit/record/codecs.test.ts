@@ -1,5 +1,6 @@
-// Goal: a broker reads what clients compress, whoever wrote it, within its bound, and damage does no worse than an error.
-// Method: recorded batches of three clients, frames with everything that their formats allow, and frames that lie.
+// Goal: a broker can decompress any client's batches within its size limit, and corrupt data only
+// causes an error. Method: recorded batches of three clients, frames with every feature of their
+// formats, and frames that misstate their size.
 import * as fc from 'fast-check';
 import { compressFrameSync, decompressFrameSync } from 'lz4-napi';
 import { compressSync, uncompressSync } from 'snappy';
@@ -55,8 +56,8 @@ const somePlain = fc
 describe.each([
   { name: 'snappy', write: compressSnappy, own: decompressSnappy, other: uncompressSync },
   { name: 'lz4', write: compressLz4, own: decompressLz4, other: decompressFrameSync },
-])('what the broker writes as $name', ({ write, own, other }) => {
-  it('is read here and by the library that clients use', () => {
+])("the broker's $name output", ({ write, own, other }) => {
+  it('is readable by the broker and by the library that clients use', () => {
     const check = (plain: Uint8Array): number => {
       const written = write(plain);
       expect(Buffer.compare(own(written, plain.length), plain)).toBe(0);
@@ -83,7 +84,7 @@ describe.each(CODECS)('$name', ({ name, compress, decompress }) => {
     expect(Buffer.from(plain).includes('value of record 39')).toBe(true);
   });
 
-  it('gives back what was compressed, long and short matches and plain bytes alike', () => {
+  it('round-trips long matches, short matches and literals', () => {
     fc.assert(
       fc.property(somePlain, (plain) => {
         const again = decompress(compress(plain), plain.length + MIB);
@@ -93,13 +94,13 @@ describe.each(CODECS)('$name', ({ name, compress, decompress }) => {
     );
   });
 
-  it('refuses what decompresses to more than the bound', () => {
+  it('rejects data that decompresses beyond the limit', () => {
     const bomb = compress(Buffer.alloc(8 * MIB));
     expect(decompress(bomb, 9 * MIB)).toHaveLength(8 * MIB);
     expect(() => decompress(bomb, 7 * MIB)).toThrow('more than');
   });
 
-  it('throws, or gives no more than the bound, whatever is damaged', () => {
+  it('throws or stays within the limit for any corrupt input', () => {
     const sound = compress(LONG_TEXT.subarray(0, 3000));
     const run = (bytes: Uint8Array): void => {
       try {
@@ -117,12 +118,12 @@ describe.each(CODECS)('$name', ({ name, compress, decompress }) => {
   });
 });
 
-it('an LZ4 frame may have checksums, its size, and blocks that refer to earlier ones', () => {
+it('an LZ4 frame may have checksums, a content size, and linked blocks', () => {
   const frame = goldenBytes('compressed/frame-lz4-everything');
   expect(Buffer.compare(decompressLz4(frame, MIB), LONG_TEXT)).toBe(0);
 });
 
-it('a Zstandard frame may ask for any window: no more than its content takes is allocated', () => {
+it('a Zstandard frame allocates no more than its content size, whatever window it requests', () => {
   const frame = goldenBytes('compressed/frame-zstd-stream');
   const windowAt = 5;
   const [ofTwoGib, largestOfAll] = [21 << 3, 0xff];
@@ -132,7 +133,7 @@ it('a Zstandard frame may ask for any window: no more than its content takes is 
   }
 });
 
-it('the content of Zstandard frames is that of all, and a skippable frame has none', () => {
+it('Zstandard frames are concatenated, and skippable frames are ignored', () => {
   const frames = ['one ', 'two ', 'three'].map((text) =>
     new Encoder(3).encodeSync(Buffer.from(text)),
   );
@@ -146,7 +147,7 @@ it('the content of Zstandard frames is that of all, and a skippable frame has no
   }
 });
 
-it('a Zstandard frame is measured by what comes out, not by what its blocks may hold', () => {
+it('a Zstandard frame is limited by its actual output, not by the maximum size of its blocks', () => {
   const frame = goldenBytes('compressed/frame-zstd-stream');
   expect(zstdBytesMax(frame)).toBeGreaterThan(LONG_TEXT.length);
   expect(decompressZstd(frame, LONG_TEXT.length)).toHaveLength(LONG_TEXT.length);

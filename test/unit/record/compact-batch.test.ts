@@ -1,5 +1,6 @@
-// Goal: compaction leaves the newest record of each key where it was, and deletions for as long as somebody needs them.
-// Method: any records against a plain list of what must be left, and the cases where others lost data.
+// Goal: compaction keeps the newest record of each key at its offset, and tombstones for as long as
+// they are needed. Method: compare random records with a simple model, and cover cases in which
+// other systems lost data.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { installBackgroundCodecs } from '../../../src/nodejs/background-codecs.ts';
@@ -67,7 +68,7 @@ function shown(bytes: Uint8Array | undefined): unknown[] {
   ]);
 }
 
-it('keeps exactly the newest record of each key, with all that it says', async () => {
+it('keeps exactly the newest record of each key, with all its fields', async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(anyRecord, { minLength: 1, maxLength: 20 }),
@@ -98,7 +99,7 @@ it('keeps exactly the newest record of each key, with all that it says', async (
   );
 });
 
-it('returns the same bytes if nothing changes, and looks at nothing beyond the range', async () => {
+it('returns the same bytes if nothing changes, and ignores records beyond the range', async () => {
   const bytes = batch(record('a', '1'), record('b', '2'));
   expect((await leftOfBatch(bytes, rules({ a: BASE }))).bytes).toBe(bytes);
   expect((await leftOfBatch(bytes, rules({ a: 5000, b: 5000 }, { before: BASE }))).bytes).toBe(
@@ -111,7 +112,7 @@ it('returns the same bytes if nothing changes, and looks at nothing beyond the r
   expect(shown(left)).toEqual([[BASE + 1, 'b', '2', 0]]);
 });
 
-it('keeps a deletion until its time is over, and no replica has an older record', async () => {
+it('keeps a tombstone until it expires and no replica has an older record', async () => {
   const bytes = batch(record('a', null, T + 5), record('b', '2', T + 9));
   expect(await leftOfBatch(bytes, rules({}, { cleanEverywhere: BASE + 1 }))).toEqual({
     bytes,
@@ -148,7 +149,7 @@ it('keeps a deletion until its time is over, and no replica has an older record'
   expect(last.horizonMs).toBeUndefined();
 });
 
-it('does not mark a deletion that is to stay for ever, or whose time is absurd', async () => {
+it('sets no delete horizon on a tombstone that is kept forever or has an absurd timestamp', async () => {
   const bytes = batch(record('a', null), record('b', '2'));
   const forEver = { newHorizonMs: T + Number.MAX_SAFE_INTEGER };
   expect(await leftOfBatch(bytes, rules({}, forEver))).toEqual({ bytes });
@@ -170,19 +171,19 @@ it('keeps the header of a batch by which a retry of its producer is known', asyn
   expect((await leftOfBatch(left!, rules({}))).bytes).toBeUndefined();
 });
 
-it('drops records without a key, which were there before the topic was compacted', async () => {
+it('drops records without a key, which were written before the topic became compacted', async () => {
   const { bytes } = await leftOfBatch(batch(record(null, '1'), record('', '2')), rules({}));
   expect(shown(bytes)).toEqual([[BASE + 1, '', '2', 0]]);
 });
 
-it('keeps the time that a leader gave', async () => {
+it('keeps the log append time set by a leader', async () => {
   const bytes = batch(record('a', '1', T), record('b', null, T));
   stampLogAppendTime(bytes, T + 77);
   const { bytes: left } = await leftOfBatch(bytes, rules({ a: 5000 }));
   expect(shown(left)).toEqual([[BASE + 1, 'b', null, 77]]);
 });
 
-it('leaves a batch as it is that nobody can read, or that would outgrow its bound', async () => {
+it('leaves a batch unchanged if it is unreadable or would outgrow its size limit', async () => {
   const bytes = batch(record('a', '1'), record('b', null));
   const broken = bytes.slice();
   broken[22] = 1;
@@ -202,7 +203,7 @@ it('pauses at least every 100 records of a large batch', async () => {
   expect(Math.max(...steps)).toBe(100);
 });
 
-it('leaves the same records when gzip runs on another thread', async () => {
+it('keeps the same records when gzip runs on another thread', async () => {
   installBackgroundCodecs();
   const records = Array.from({ length: 3000 }, (_, n) => record(`k${n}`, String(Math.sin(n))));
   const bytes = batchOf(records, { compression: 1 });

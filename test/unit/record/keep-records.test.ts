@@ -1,4 +1,5 @@
-// Goal: a batch without some of its records reads as the whole one would without them. Method: any records, and any of them left out.
+// Goal: a filtered batch reads like the original without the removed records. Method: random
+// records, with a random subset removed.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { gzipSync } from 'node:zlib';
@@ -16,7 +17,7 @@ import { anyRecords, batchOf, simpleBatch } from './samples.ts';
 
 installRecordCodecs();
 
-it('has the same records otherwise, at their offsets', () => {
+it('a filtered batch keeps the remaining records at their offsets', () => {
   fc.assert(
     fc.property(
       anyRecords,
@@ -42,7 +43,7 @@ it('has the same records otherwise, at their offsets', () => {
   );
 });
 
-it('is empty if it cannot be decoded', () => {
+it('a filtered batch is empty if the original cannot be decoded', () => {
   const broken = replaceRecords(simpleBatch(3), Uint8Array.of(1, 2, 3), 1);
   expect([...iterateRecords(keepRecords(broken, [new Uint8Array(0)]))]).toEqual([]);
   expect(() => everyKey(broken, [])).toThrow(MalformedBytes);

@@ -1,4 +1,4 @@
-// Goal: compaction takes a record for older only if readers get the newer one.
+// Goal: compaction treats a record as superseded only if readers can read the newer one.
 import { expect, it } from 'vitest';
 import { findKey } from '../../../src/record/keys.ts';
 import { batchOf, bytesOf, T, textOf } from './samples.ts';
@@ -16,7 +16,7 @@ async function keysOf(batch: Uint8Array, last?: string): Promise<[string[], numb
   return [keys, found];
 }
 
-it('finds the keys of a batch, and none if readers cannot get to its end', async () => {
+it('finds the keys of a batch, and none if the batch cannot be read to its end', async () => {
   const value = bytesOf('value');
   const records = ['a', null, 'b', 'c'].map((key) => {
     return { key: key === null ? null : bytesOf(key), value, timestampMs: T };

@@ -1,5 +1,6 @@
-// Goal: markers stand in the log as control batches that no client sees, and decode to the entry that they were.
-// Method: golden bytes; random configurations there and back; every bit flipped, every truncation.
+// Goal: markers are stored as control batches that no client sees, and decode to the original
+// entry. Method: golden bytes, round trips of random configurations, every bit flip and every
+// truncation.
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
@@ -71,12 +72,12 @@ describe('a marker', () => {
     expect(isMarkerAt(bytes)).toBe(true);
   });
 
-  it('is told from a batch of records', () => {
+  it('is distinguished from a batch of records', () => {
     expect(isMarkerAt(simpleBatch(1))).toBe(false);
     expect(() => decodeMarker(simpleBatch(1), position(0, 0))).toThrow('not a marker');
   });
 
-  it('gives back any configuration', () => {
+  it('round-trips any configuration', () => {
     fc.assert(
       fc.property(
         anyReplicas,
@@ -100,11 +101,11 @@ describe('a marker', () => {
     );
   });
 
-  it('is refused at another offset than its own', () => {
+  it('is rejected at an offset other than its own', () => {
     expect(() => decodeMarker(goldenBytes('marker-joint'), position(6, 0))).toThrow(MalformedBytes);
   });
 
-  it('is refused as a gap that ends at or before its start', () => {
+  it('is rejected if it is a gap that ends at or before its start', () => {
     for (const start of [5_000_000_012, 5_000_000_013]) {
       const bytes = goldenBytes('marker-gap');
       stampBatch(bytes, start, 3);
@@ -114,7 +115,7 @@ describe('a marker', () => {
     }
   });
 
-  it('is refused when it is cut anywhere or has bytes behind it', () => {
+  it('is rejected if it is truncated or has trailing bytes', () => {
     const bytes = goldenBytes('marker-configuration');
     for (let length = 0; length < bytes.length; length += 1) {
       expect(() => decodeMarker(bytes.slice(0, length), position(0, 0))).toThrow(MalformedBytes);
@@ -124,7 +125,7 @@ describe('a marker', () => {
     expect(() => decodeMarker(longer, position(0, 0))).toThrow(MalformedBytes);
   });
 
-  it('with any flipped bit is refused, or differs only in its term, which lies before the checksum', () => {
+  it('with any flipped bit is rejected, or differs only in its term, which the checksum does not cover', () => {
     const bytes = goldenBytes('marker-configuration');
     for (let bit = 0; bit < bytes.length * 8; bit += 1) {
       flipBit(bytes, bit);
@@ -152,7 +153,7 @@ describe('a marker', () => {
       [1, 2, 0, 2, ...Array(20).fill(0), ...Array(20).fill(0), 0, 0, 0],
       'twice',
     ],
-  ])('%s is refused although its checksum is true', (_, body, message) => {
+  ])('%s is rejected although its checksum is valid', (_, body, message) => {
     const bytes = new Uint8Array(BATCH_HEADER_BYTES + body.length);
     bytes.set(encodeMarker(termStart(0, 0, 1)).subarray(0, BATCH_HEADER_BYTES));
     bytes.set(body, BATCH_HEADER_BYTES);

@@ -12,25 +12,25 @@ test.each([
   ['a-little-bit-longer-string', -1486304829],
   ['lkjh234lh9fiuh90y23oiuhsafujhadof229phr9h19h89h8', -58897971],
   ['abc', 479470107],
-])('murmur2 of %s is what Kafka says', (text, hash) => {
+])("murmur2 of %s matches Kafka's value", (text, hash) => {
   expect(murmur2(encode(text))).toBe(hash);
 });
 
-test('the hash reads a view at any place of its buffer', () => {
+test('the hash reads a view at any offset of its buffer', () => {
   const buffer = encode('xxxfoobarxxx');
   expect(murmur2(buffer.subarray(3, 9))).toBe(-790332482);
 });
 
-test('a negative hash gives a partition that exists', () => {
+test('a negative hash maps to a valid partition', () => {
   expect(partitionForKey(encode('21'), 3)).toBe((-973932308 & 0x7fff_ffff) % 3);
 });
 
-test('a partition that was asked for wins over the key', () => {
+test('an explicitly requested partition takes precedence over the key', () => {
   const chooser = new PartitionChooser(3, { fixed: 2, first: 0 });
   expect(chooser.choose(encode('21'), 1)).toBe(2);
 });
 
-test('a partition that the record names wins over its key', () => {
+test('a partition set on the record takes precedence over its key', () => {
   const chooser = new PartitionChooser(3, { first: 0 });
   expect([0, 1, 2].map((named) => chooser.choose(encode('21'), named))).toEqual([0, 1, 2]);
 });
@@ -43,7 +43,7 @@ test('a key keeps its partition when batches are closed', () => {
   expect(chosen).toBe(partitionForKey(encode('abc'), 3));
 });
 
-test('without a key the partition stays until its batch is closed, then it is the next one', () => {
+test('records without a key stick to one partition until its batch is closed, then move to the next', () => {
   const chooser = new PartitionChooser(3, { first: 5 });
   expect([chooser.choose(null), chooser.choose(null)]).toEqual([2, 2]);
   chooser.batchClosed(2);

@@ -1,5 +1,5 @@
-// Goal: records read as they were written, and no damage to a batch does worse than a typed error.
-// Method: golden bytes; every bit flipped, every truncation, random bytes behind a true header.
+// Goal: records are read as they were written, and a corrupt batch only causes a typed error.
+// Method: golden bytes, every bit flip, every truncation, and random bytes after a valid header.
 import * as fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
@@ -71,16 +71,16 @@ describe('the records of a batch', () => {
     expect(record?.value?.buffer).toBe(batch.buffer);
   });
 
-  it('are read from kafkajs defaults and from gzip', () => {
+  it('are read from batches with kafkajs defaults and with gzip', () => {
     expect(valuesOf(goldenBytes('kafkajs-defaults'))).toEqual(['v']);
     expect(valuesOf(goldenBytes('gzip'))).toEqual(['y'.repeat(100), 'y'.repeat(100)]);
   });
 
-  it('are none in a marker', () => {
+  it('are empty for a marker', () => {
     expect([...iterateRecords(goldenBytes('marker-joint'))]).toEqual([]);
   });
 
-  it('may have gaps in their offsets, but never go back or past the end of the batch', () => {
+  it('may have gaps in their offsets, but never go backward or past the end of the batch', () => {
     const batch = (deltas: number[], last: number) => {
       const body = deltas.flatMap((delta) => [12, 0, 0, delta * 2, 1, 1, 0]);
       const bytes = batchAround(Uint8Array.from(body), deltas.length);
@@ -107,8 +107,8 @@ it('the key of a header keeps its byte order mark', () => {
   expect(record!.headers.map(({ key }) => key)).toEqual(['\ufeffh']);
 });
 
-describe('a damaged batch', () => {
-  it('is refused when it is cut anywhere', () => {
+describe('a corrupt batch', () => {
+  it('is rejected if it is truncated anywhere', () => {
     for (const name of goldenNames()) {
       const bytes = goldenBytes(name);
       for (let length = 0; length < bytes.length; length += 1) {
@@ -117,7 +117,7 @@ describe('a damaged batch', () => {
     }
   });
 
-  it('never gives more than a typed error for any flipped bit, even when the checksum is not asked', () => {
+  it('causes at worst a typed error for any flipped bit, even without a checksum check', () => {
     for (const name of goldenNames()) {
       const bytes = goldenBytes(name);
       for (let bit = 0; bit < bytes.length * 8; bit += 1) {
@@ -128,7 +128,7 @@ describe('a damaged batch', () => {
     }
   });
 
-  it('never gives more than a typed error for random records behind a true header', () => {
+  it('causes at worst a typed error for random records after a valid header', () => {
     fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 200 }),
@@ -142,26 +142,26 @@ describe('a damaged batch', () => {
     );
   });
 
-  it('cannot make the reader allocate or loop by what it claims', () => {
+  it('cannot make the reader allocate or loop based on its declared sizes', () => {
     expect(() => valuesOf(batchAround(new Uint8Array(7), 0x7fff_ffff))).toThrow('do not fit');
     const hugeHeaderCount = Uint8Array.from([22, 0, 0, 0, 1, 1, 0xfe, 0xff, 0xff, 0xff, 0x0f, 0]);
     expect(() => valuesOf(batchAround(hugeHeaderCount, 1))).toThrow('number of headers');
   });
 
-  it('is refused when it decompresses to more than the bound', () => {
+  it('is rejected if it decompresses beyond the limit', () => {
     const bomb = goldenBytes('gzip');
     expect(() => [...iterateRecords(bomb, 100)]).toThrow(MalformedBytes);
     expect([...iterateRecords(bomb, 1000)]).toHaveLength(2);
   });
 
-  it('is refused when its codec cannot read it, or is unknown', () => {
+  it('is rejected if its codec is unknown or cannot read it', () => {
     for (const codec of [1, 2, 3, 4, 5, 7]) {
       expect(() => valuesOf(batchAround(new Uint8Array(20), 1, codec))).toThrow(MalformedBytes);
     }
   });
 });
 
-it('a header key that is not UTF-8 stops no consumer: the broker takes such a batch, as Kafka does', () => {
+it('a header key that is not UTF-8 does not block consumers, since the broker accepts it as Kafka does', () => {
   const builder = new BatchBuilder();
   const headers = [{ key: 'a?b', value: null }];
   builder.append({ key: null, value: null, headers, timestampMs: T });

@@ -1,5 +1,6 @@
-// Goal: a producer's batch is taken whole and sound or refused with Kafka's error, never half understood.
-// Method: a sound batch with one field changed (and the checksum made true again); every bit flipped; every cut.
+// Goal: a produced batch is either valid and accepted whole, or rejected with Kafka's error.
+// Method: a valid batch with one field changed (and the checksum recomputed), every bit flip, and
+// every truncation.
 import * as fc from 'fast-check';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
@@ -63,7 +64,7 @@ describe('a batch for a compacted topic', () => {
     );
   });
 
-  it('names the first hundred', () => {
+  it('is rejected with a list of the first hundred records without a key', () => {
     const records = Array.from({ length: 1000 }, () => record(null));
     const named = Array.from({ length: 100 }, (_, at) => at);
     expect(() => validateIncomingBatch(batchOf(records), KEYED)).toThrow(
@@ -71,7 +72,7 @@ describe('a batch for a compacted topic', () => {
     );
   });
 
-  it('is not taken unseen: it is too large, or has to wait for its turn', () => {
+  it('is never accepted unchecked: it is rejected as too large, or throttled', () => {
     const tooLarge = batchOf([record('a', 17 * 1024 * 1024)], { compression: 1 });
     expect(errorOf(tooLarge, KEYED)).toBe('MESSAGE_TOO_LARGE');
     const large = batchOf([record('a', 3 * 1024 * 1024)], { compression: 1 });
@@ -81,7 +82,7 @@ describe('a batch for a compacted topic', () => {
     expect(errorOf(large, KEYED)).toBeUndefined();
   });
 
-  it('is found in time, however often several producers of large batches try', () => {
+  it('is accepted eventually, even if several producers keep sending large batches', () => {
     let nowMs = 0;
     const allowance = new ReadAllowance({ monotonic: () => nowMs } as Clock);
     const large = batchOf([record('a', 8 * 1024 * 1024)], { compression: 1 });
@@ -96,7 +97,7 @@ describe('a batch for a compacted topic', () => {
   });
 });
 
-describe('a sound batch', () => {
+describe('a valid batch', () => {
   it('is accepted, and its header returned', () => {
     const batch = simpleBatch(3);
     expect(validateIncomingBatch(batch, LIMITS)).toEqual(readBatchHeader(batch));
@@ -118,14 +119,14 @@ describe('a sound batch', () => {
     expect(errorOf(batch)).toBeUndefined();
   });
 
-  it('gets the max timestamp that its records have', () => {
+  it('has its max timestamp corrected to match its records', () => {
     const batch = changed((view) => view.setBigInt64(35, BigInt(T + 999)));
     expect(validateIncomingBatch(batch, LIMITS).maxTimestamp).toBe(T + 2);
     expect(maxTimestampAt(batch)).toBe(T + 2);
     expect(crcIsTrue(batch)).toBe(true);
   });
 
-  it('gets it also when it is compressed and its client has left it out, as older saramas do', () => {
+  it('also gets a max timestamp if it is compressed and omits it, as with older sarama versions', () => {
     const records = [3, 9, 5].map((ms) => {
       return { key: null, value: new Uint8Array(1000), timestampMs: T + ms };
     });
@@ -135,14 +136,14 @@ describe('a sound batch', () => {
     expect(crcIsTrue(batch)).toBe(true);
   });
 
-  it('may decompress to more than the broker reads, which is then taken unseen', () => {
+  it("is accepted unchecked if it decompresses beyond the broker's read limit", () => {
     const value = new Uint8Array(17 * 1024 * 1024);
     const batch = batchOf([{ key: null, value, timestampMs: T }], { compression: 1 });
     expect(batch.length).toBeLessThan(20_000);
     expect(validateIncomingBatch(batch, LIMITS).maxTimestamp).toBe(T);
   });
 
-  it('is taken unseen when it is large and others have just been, so that the broker does not stand still', () => {
+  it('is accepted unchecked if it is large and other batches have used up the read allowance', () => {
     let nowMs = 0;
     const clock = { monotonic: () => nowMs } as Clock;
     const limits = { ...LIMITS, allowance: new ReadAllowance(clock) };
@@ -170,7 +171,7 @@ describe('a sound batch', () => {
   });
 });
 
-describe('a batch is refused', () => {
+describe('a batch is rejected', () => {
   const cases: [string, ErrorName, Uint8Array][] = [
     ['with magic 1', 'UNSUPPORTED_FOR_MESSAGE_FORMAT', changed((view) => view.setInt8(16, 1))],
     ['with magic 3', 'UNSUPPORTED_FOR_MESSAGE_FORMAT', changed((view) => view.setInt8(16, 3))],
@@ -247,7 +248,7 @@ describe('a batch is refused', () => {
     return replaceRecords(changed(change ?? (() => undefined)), records, 1);
   }
 
-  it('when its compressed records are not as many as it says, or none at all', () => {
+  it('when the number of compressed records differs from its count, or there are none', () => {
     const records = gzipSync(simpleBatch(3).subarray(BATCH_HEADER_BYTES));
     const count = (records: number) => (view: DataView) => {
       view.setInt32(23, records - 1);
@@ -267,7 +268,7 @@ describe('a batch is refused', () => {
     expect(errorOf(batch, { ...LIMITS, bytesMax: batch.length - 1 })).toBe('MESSAGE_TOO_LARGE');
   });
 
-  it('when two come at once', () => {
+  it('when two batches are sent together', () => {
     const one = simpleBatch(1);
     const two = new Uint8Array(one.length * 2);
     two.set(one);
@@ -286,14 +287,14 @@ describe('a batch is refused', () => {
     expect(allow(5000, 6999)).toBe('INVALID_TIMESTAMP');
   });
 
-  it('when it is cut anywhere', () => {
+  it('when it is truncated anywhere', () => {
     const batch = goldenBytes('nulls-and-headers');
     for (let length = 0; length < batch.length; length += 1) {
       expect(errorOf(batch.slice(0, length))).toBe('INVALID_RECORD');
     }
   });
 
-  it('with any flipped bit but in base offset and leader epoch', () => {
+  it('with any flipped bit outside the base offset and leader epoch', () => {
     const batch = goldenBytes('nulls-and-headers');
     for (let bit = 0; bit < batch.length * 8; bit += 1) {
       const byte = bit >> 3;
@@ -304,7 +305,7 @@ describe('a batch is refused', () => {
     }
   });
 
-  it('with random records behind a true header, or passes as a whole', () => {
+  it('with random records after a valid header, unless they are all valid', () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 21, maxLength: 21 }), (garbage) => {
         const batch = simpleBatch(3);
@@ -316,7 +317,7 @@ describe('a batch is refused', () => {
     );
   });
 
-  it('as text, in one sentence', () => {
+  it('when it is plain text, such as an HTTP request', () => {
     expect(errorOf(bytesOf('GET / HTTP/1.1\r\n'))).toBe('INVALID_RECORD');
     expect(errorOf(bytesOf('GET / HTTP/1.1\r\nHost: example.org\r\n\r\n'.repeat(3)))).toBe(
       'UNSUPPORTED_FOR_MESSAGE_FORMAT',

@@ -1,4 +1,5 @@
-// Goal: an Avro value is shown as its writer meant it. Method: values encoded by hand from the specification.
+// Goal: an Avro value is decoded as its writer intended. Method: values encoded by hand from the
+// specification.
 import { expect, it } from 'vitest';
 import { showRegistered } from '../../../src/schema/registered-value.ts';
 import type { AvroType } from '../../../src/schema/schema.ts';
@@ -74,7 +75,7 @@ it('shows a float with the digits that were written', () => {
   expect(shown('float', 'ffff7f7f')).toBe(3.4028235e38);
 });
 
-it('names the record of a union that has several', () => {
+it('names the record type in a union of several records', () => {
   const [locked, unlocked] = [
     record('door.Locked', { id: 'int' }),
     record('Unlocked', { id: 'int' }),

@@ -1,5 +1,5 @@
-// Goal: a Protobuf value is shown as its writer meant it. Method: values encoded by hand from the encoding guide, and a
-// comparison with the JSON mapping of protobufjs.
+// Goal: a Protobuf value is decoded as its writer intended. Method: values encoded by hand from the
+// encoding guide, and a comparison with the JSON mapping of protobufjs.
 import protobuf from 'protobufjs';
 import protojson from 'protobufjs/ext/protojson.js';
 import { expect, it } from 'vitest';
@@ -188,7 +188,7 @@ it('shows well-known types as the JSON mapping does', () => {
   expect(shown(text, `00${Buffer.from(bytes).toString('hex')}`)).toEqual(json);
 });
 
-it('says which nested message it took when writers may count map entries', () => {
+it('names the nested message that it chose when the indexes may include map entries', () => {
   const text = (type: string) =>
     `message O { map<string, string> labels = 1; message Paid { string by = 1; } message Refunded { ${type} why = 1; } }`;
   const ann = '0a03616e6e';

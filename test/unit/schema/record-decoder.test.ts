@@ -44,7 +44,7 @@ it('reads ids and message indexes from headers', async () => {
   expect(decoder.decode({ key: null, value: null, headers })).toBeUndefined();
 });
 
-it('asks again ten seconds after the registry has failed', async () => {
+it('retries ten seconds after the registry has failed', async () => {
   const { decoder, state } = decoderWith(() => {
     if (state.nowMs === 0) throw new BrokerError('INVALID_CONFIG', 'Denied \u001b[2J.');
     return { type: 'JSON' };

@@ -1,5 +1,6 @@
-// Goal: values with a schema are shown as what they say, and other bytes are not taken for one. Method: the examples of Avro's
-// specification, messages that protobufjs encodes, and every cut of both.
+// Goal: values with a schema are decoded correctly, and other bytes are not mistaken for such
+// values. Method: the examples of Avro's specification, messages encoded by protobufjs, and every
+// truncation of both.
 import protobuf from 'protobufjs';
 import { describe, expect, it } from 'vitest';
 import { protobufSchema } from '../../../src/nodejs/protobuf-schema.ts';
@@ -66,7 +67,7 @@ describe('Avro', () => {
     expect(shown(value(hex), schema)).toEqual(expected);
   });
 
-  it('is not shown with bytes too few or too many, or with a schema that is none', () => {
+  it('is not decoded with too few or too many bytes, or with an invalid schema', () => {
     for (const hex of ['3606666f', '3606666f6f00', '']) {
       expect(shown(value(hex), avro(test))).toBeUndefined();
     }
@@ -75,7 +76,7 @@ describe('Avro', () => {
     }
   });
 
-  it('of a few bytes that claim a billion items, or endless depth, ends soon', () => {
+  it('fails quickly on a few bytes that claim a billion items or endless nesting', () => {
     const nulls = avro({ type: 'array', items: 'null' });
     expect(shown(value('feffffff0f'), nulls)).toBeUndefined();
     expect(shown(value('0202'.repeat(10_000)), avro(longs))).toBeUndefined();
@@ -113,7 +114,7 @@ describe('Protobuf', () => {
     notes: ['a', 'b'],
   };
 
-  it('is shown by the indexes of its message', () => {
+  it('is decoded as the message that its indexes select', () => {
     const bytes = encode('shop.Order', order);
     expect(shown(value('0202', bytes), schema)).toEqual({
       ...order,
@@ -129,7 +130,7 @@ describe('Protobuf', () => {
     expect(shown(value('0208', bytes), schema)).toBeUndefined();
   });
 
-  it('shows fields that the schema lacks by their numbers, and no cut message as a whole one', () => {
+  it('shows unknown fields by number, and never shows a truncated message as complete', () => {
     const bytes = encode('shop.Order', order);
     expect(shown(value('00', bytes.subarray(0, 0)), schema)).toEqual({ unused: false });
     expect(shown(value('00', Buffer.from('1005', 'hex')), schema)).toEqual({ unused: false, 2: 5 });
@@ -155,12 +156,12 @@ it.each([
   [['null', ['int']]],
   [{ type: 'fixed', name: 'a', size: -1 }],
   [{ type: 'enum', name: 'a', symbols: [1, {}] }],
-])('a value stays as it is when its schema makes no sense', (type: unknown) => {
+])('a value is left undecoded if its schema is invalid', (type: unknown) => {
   const schema = { type: 'AVRO', schemas: [type as string] } as const;
   expect(shown(value('0201'), schema)).toBeUndefined();
 });
 
-it('JSON is what stands behind the id', () => {
+it('a JSON value is the text after the schema id', () => {
   expect(showRegistered(value(Buffer.from('{"a":1}')), { type: 'JSON' })).toBe('{"a":1}');
   expect(shown(value(Buffer.from('{"a":')), { type: 'JSON' })).toBeUndefined();
 });

@@ -1,5 +1,5 @@
-// Goal: the application under test lives in the time of its cluster. Method: a reminder that an application sends later, in both
-// kinds of clusters.
+// Goal: the application under test runs on its cluster's clock. Method: an application sends a
+// delayed reminder, in both kinds of cluster.
 import { afterEach, expect, it, vi } from 'vitest';
 import { simulate, startCluster, type ClusterClock } from '../../../src/testing/index.ts';
 
@@ -37,7 +37,7 @@ it('the clock of startCluster moves with `advance`', async () => {
   await slept;
 });
 
-it('the clock of simulate passes while the test waits', async () => {
+it('the clock of simulate advances while the test waits', async () => {
   await simulate({ brokers: 1 }, async (cluster) => {
     const sent: number[] = [];
     const startMs = cluster.clock.now();
@@ -53,7 +53,7 @@ it('the clock of simulate passes while the test waits', async () => {
   });
 });
 
-it('brokers and clients go on beside fake timers of Vitest', async () => {
+it("brokers and clients keep running under Vitest's fake timers", async () => {
   await using cluster = await startCluster({ topics: { orders: 1 } });
   vi.useFakeTimers({ toFake: ['Date', 'setTimeout', 'clearTimeout', 'setInterval'] });
   const sent: number[] = [];

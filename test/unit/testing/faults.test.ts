@@ -1,5 +1,5 @@
-// Goal: the faults and the clock that flotilla/testing gives to users' tests do what they say.
-// Method: clusters of startCluster under each of them, and the driven clock alone.
+// Goal: the faults and the clock that flotilla/testing offers to users work as documented. Method:
+// apply each to a startCluster cluster, and test the driven clock on its own.
 import { describe, expect, it } from 'vitest';
 import { DrivenClock } from '../../../src/testing/driven-clock.ts';
 import { millisecondsOf, type Duration } from '../../../src/testing/duration.ts';
@@ -18,7 +18,7 @@ async function read(cluster: TestCluster): Promise<string[]> {
 
 describe('crash', () => {
   it.each([false, true])(
-    'what was acknowledged survives the power cut of every broker at once (tornWrite %s)',
+    'acknowledged records survive a simultaneous power failure of all brokers (tornWrite %s)',
     async (tornWrite) => {
       await using cluster = await startCluster({ seed: 5, topics: { orders: 1 } });
       await write(cluster, 'first', 'second');
@@ -31,7 +31,7 @@ describe('crash', () => {
     },
   );
 
-  it('takes from one broker what its slow disk had not synced, and keeps it for the cluster', async () => {
+  it("the cluster keeps a record that the crashed broker's slow disk had not synced", async () => {
     await using cluster = await startCluster({ topics: { orders: 1 } });
     const leader = await cluster.leaderOf('orders');
     cluster.slowDisk(leader, HOUR_MS);
@@ -45,7 +45,7 @@ describe('crash', () => {
     expect(await read(cluster)).toEqual(['kept by the others']);
   });
 
-  it('a record that only a slow disk has had is not acknowledged, and its crash takes it', async () => {
+  it('a record that only reached a slow disk is not acknowledged, and is lost in a crash', async () => {
     await using cluster = await startCluster({ brokers: 1, topics: { orders: 1 } });
     cluster.slowDisk(1, HOUR_MS);
     const client = await cluster.client();
@@ -61,7 +61,7 @@ describe('crash', () => {
     expect(await read(cluster)).toEqual([]);
   });
 
-  it('a write waits for slow disks, in memory and on the machine', async () => {
+  it('a write waits for slow disks, both in memory and real', async () => {
     for (const storage of ['memory', 'disk'] as const) {
       await using cluster = await startCluster({ storage, topics: { orders: 1 } });
       await write(cluster, 'fast');
@@ -73,7 +73,7 @@ describe('crash', () => {
     }
   });
 
-  it('is refused where the disk is that of the machine', async () => {
+  it('is rejected with a real disk', async () => {
     await using cluster = await startCluster({ brokers: 1, storage: 'disk' });
     await expect(cluster.crash(1)).rejects.toThrow(/storage "memory"/);
     expect(cluster.brokers[0]!.isRunning).toBe(true);
@@ -81,7 +81,7 @@ describe('crash', () => {
 });
 
 describe('isolateLeader', () => {
-  it('gives the old leader, and another follows it', async () => {
+  it('returns the old leader, and another broker takes over', async () => {
     await using cluster = await startCluster({ topics: { orders: 1 } });
     await write(cluster, 'before');
     const isolated = await cluster.isolateLeader('orders');
@@ -110,7 +110,7 @@ describe('advance', () => {
       .toMatchObject([{ partition: 0, low: '2', high: '3' }]);
   });
 
-  it('a group goes on where it was after a night without a sign of life', async () => {
+  it('a group resumes at its offsets after being silent overnight', async () => {
     await using cluster = await startCluster({ topics: { orders: 1 } });
     const kafka = cluster.kafka();
     await using consumer = kafka.consumer({ groupId: 'kitchen' });
@@ -128,7 +128,7 @@ describe('advance', () => {
     await expect.poll(() => seen, { timeout: 10_000 }).toEqual(['evening', 'morning']);
   });
 
-  it('expires the offsets of a group that nobody used', async () => {
+  it('expires the offsets of an unused group', async () => {
     await using cluster = await startCluster({ topics: { orders: 1 } });
     await using admin = cluster.kafka().admin();
     await admin.connect();
@@ -142,7 +142,7 @@ describe('advance', () => {
     await expect.poll(offsets).toMatchObject([{ partitions: [{ offset: '-1' }] }]);
   });
 
-  it('elects nobody', async () => {
+  it('triggers no election', async () => {
     await using cluster = await startCluster({ topics: { orders: 1 } });
     const leaders = async (): Promise<unknown> =>
       (await (await cluster.client()).describeTopics(['orders']))[0]!.partitions.map(
@@ -156,7 +156,7 @@ describe('advance', () => {
 });
 
 describe('DrivenClock', () => {
-  it('calls what is due in the order in which it was due, once, and keeps the rest', async () => {
+  it('fires due timers once and in order, and keeps the rest', async () => {
     const clock = new DrivenClock();
     const fired: string[] = [];
     clock.setTimer(2 * HOUR_MS, () => fired.push('second'));
@@ -191,7 +191,7 @@ describe('durations', () => {
     expect(millisecondsOf(duration)).toBe(ms);
   });
 
-  it.each(['7 days', '', 'd', '-1s', -1, Number.NaN, Infinity])('"%s" is refused', (duration) => {
+  it.each(['7 days', '', 'd', '-1s', -1, Number.NaN, Infinity])('"%s" is rejected', (duration) => {
     expect(() => millisecondsOf(duration as Duration)).toThrow(/is not a duration; give/);
   });
 });

@@ -1,5 +1,6 @@
-// Goal: after the end of a life nothing of the broker runs: no timer fires, no operation of the disk completes or
-// begins, no file stays open. Method: a life over a simulated disk that stands still until it is told.
+// Goal: after an incarnation ends, nothing of the broker runs: no timer fires, no disk operation
+// starts or completes, and no file stays open. Method: an incarnation on a simulated disk that only
+// makes progress when the test lets it.
 import { expect, it } from 'vitest';
 import { NodeClock } from '../../../src/nodejs/clock.ts';
 import type { Disk, DiskFile } from '../../../src/platform/disk.ts';
@@ -42,7 +43,7 @@ function slowDisk(): { disk: Disk; open: Set<DiskFile>; release: () => void } {
   };
 }
 
-it('the clock of a life fires, until the life ends', async () => {
+it("an incarnation's timers fire only until it ends", async () => {
   const incarnation = new Incarnation();
   const fired: string[] = [];
   await new Promise<void>((resolve) => {
@@ -62,7 +63,7 @@ it('the clock of a life fires, until the life ends', async () => {
   expect(fired).toEqual(['first']);
 });
 
-it('what was under way completes unheard, and no file stays open', async () => {
+it('operations in flight complete without being reported, and no file stays open', async () => {
   const { disk, open, release } = slowDisk();
   const incarnation = new Incarnation();
   const view = incarnation.disk(disk);
@@ -80,7 +81,7 @@ it('what was under way completes unheard, and no file stays open', async () => {
   expect(await (await disk.open('/log', 'read')).read(0, 10)).toEqual(new Uint8Array([1, 2, 3]));
 });
 
-it('nothing begins after the end', async () => {
+it('no operation starts after the incarnation ends', async () => {
   const disk = new SimDisk();
   const incarnation = new Incarnation();
   const view = incarnation.disk(disk);
@@ -95,7 +96,7 @@ it('nothing begins after the end', async () => {
   expect(await (await disk.open('/log', 'read')).size()).toBe(0);
 });
 
-it('a file that opens while its life ends is closed', async () => {
+it('a file that is being opened when the incarnation ends is closed', async () => {
   const { disk, open } = slowDisk();
   const incarnation = new Incarnation();
   void incarnation.disk(disk).open('/log', 'write');

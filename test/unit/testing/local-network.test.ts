@@ -1,5 +1,5 @@
-// Goal: whoever takes a Network cannot tell the one of flotilla/testing from TCP, and cuts behave as cuts under TCP do.
-// Method: the contract suite of networks, then links that are cut, healed, and ends that are killed.
+// Goal: the Network of flotilla/testing behaves like TCP, including when links are cut. Method: the
+// network contract suite, then cut and healed links, and killed endpoints.
 import { describe, expect, it } from 'vitest';
 import type { Network } from '../../../src/platform/network.ts';
 import { Lifetime } from '../../../src/sim/lifetime.ts';
@@ -67,7 +67,7 @@ describe('a cut link', () => {
     expect(far.texts).toEqual(['a', 'b']);
   });
 
-  it('holds back the news that the other end is dead', async () => {
+  it('delays the notification that the other end has died', async () => {
     const links = makeLinks();
     const { near, far } = await makePair(links);
     links.network.cut(CLIENT, SERVER);
@@ -83,7 +83,7 @@ describe('a cut link', () => {
     expect(near.closings).toEqual([]);
   });
 
-  it('keeps whoever connects waiting until it is healed, whichever direction is cut', async () => {
+  it('blocks connection attempts until it is healed, whichever direction is cut', async () => {
     for (const [from, to] of [
       [CLIENT, SERVER],
       [SERVER, CLIENT],
@@ -104,8 +104,8 @@ describe('a cut link', () => {
   });
 });
 
-describe('a life that ended', () => {
-  it('sends nothing, hears nothing, and neither listens nor connects', async () => {
+describe('an ended incarnation', () => {
+  it('cannot send, receive, listen or connect', async () => {
     const links = makeLinks();
     const { near, far, listener } = await makePair(links);
     far.connection.send([text('under way')]);
@@ -122,7 +122,7 @@ describe('a life that ended', () => {
     expect(far.frames).toEqual([]);
   });
 
-  it('frees its ports, and whoever connects to one waits for the next life', async () => {
+  it('frees its ports, and connection attempts to them wait for the next incarnation', async () => {
     const links = makeLinks();
     const port = 9091;
     await links.server.listen({ host: HOST, port }, () => undefined);

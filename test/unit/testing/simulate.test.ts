@@ -1,5 +1,6 @@
-// Goal: a test in virtual time is what it says: the same seed is the same run, a failure names its seed, faults and the clock
-// work as in startCluster, days pass in no time. Method: whole simulated brokers with the client that ships.
+// Goal: simulate works as documented: the same seed gives the same run, a failure reports its seed,
+// faults and the clock work as in startCluster, and days pass instantly. Method: complete simulated
+// brokers with the real client.
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { simulate, TestingError, type SimulatedCluster } from '../../../src/testing/index.ts';
 
@@ -33,7 +34,7 @@ async function readAll(cluster: SimulatedCluster): Promise<string[]> {
 const ONE_TOPIC = { topics: { orders: 1 } } as const;
 
 describe('simulate', () => {
-  it('the same seed is the same run, another seed another', async () => {
+  it('the same seed gives the same run, and another seed a different one', async () => {
     const incarnation = async (seed: number): Promise<string> => {
       let trace = '';
       await simulate({ ...ONE_TOPIC, seed }, async (cluster) => {
@@ -57,7 +58,7 @@ describe('simulate', () => {
     expect(other).not.toBe(first);
   });
 
-  it('an isolated leader is replaced, and what was acknowledged survives crashes with torn writes', async () => {
+  it('an isolated leader is replaced, and acknowledged records survive crashes with torn writes', async () => {
     await simulate({ ...ONE_TOPIC, seed: 1, runs: 5 }, async (cluster) => {
       await send(cluster, 'before');
       const isolated = await cluster.isolateLeader('orders');
@@ -71,7 +72,7 @@ describe('simulate', () => {
     });
   });
 
-  it('a slow disk takes its time, and a majority of fast ones does not wait for it', async () => {
+  it('a slow disk delays its broker, but a majority of fast disks does not wait for it', async () => {
     await simulate({ ...ONE_TOPIC, seed: 3 }, async (cluster) => {
       const msOf = async (value: string): Promise<number> => {
         const startMs = cluster.now;
@@ -106,7 +107,7 @@ describe('simulate', () => {
     });
   });
 
-  it('a stopped broker comes back, and whatever is asked of one in the wrong state is refused', async () => {
+  it('a stopped broker can restart, and operations on a broker in the wrong state are rejected', async () => {
     await simulate({ ...ONE_TOPIC, seed: 2 }, async (cluster) => {
       await cluster.stop(2);
       expect(cluster.brokers.map(({ isRunning }) => isRunning)).toEqual([true, false, true]);
@@ -122,7 +123,7 @@ describe('simulate', () => {
 });
 
 describe('a failing test', () => {
-  it('names the seed, keeps the error, and is replayed by the environment', async () => {
+  it('reports the seed, keeps the error, and is replayed through the environment variable', async () => {
     const seeds: number[] = [];
     const test = async (cluster: SimulatedCluster): Promise<void> => {
       seeds.push(cluster.seed);
@@ -143,7 +144,7 @@ describe('a failing test', () => {
     await expect(simulate(options, test)).rejects.toThrow('FLOTILLA_SEED cannot be abc; give');
   });
 
-  it('names the seed also in the error of an aborted signal, whose message has no setter', async () => {
+  it('also reports the seed in the error of an aborted signal, whose message has no setter', async () => {
     const failing = simulate({ brokers: 1, seed: 14 }, async () =>
       AbortSignal.abort().throwIfAborted(),
     );
@@ -153,12 +154,12 @@ describe('a failing test', () => {
     });
   });
 
-  it('that waits for what virtual time does not bring is told so', async () => {
+  it('gets an explanation if it waits for something outside virtual time', async () => {
     const forever = simulate({ brokers: 1, virtualTimeMax: '2s' }, () => new Promise(() => {}));
     await expect(forever).rejects.toThrow(/had not finished after 2s of virtual time; wait with/);
   });
 
-  it('whoever keeps the cluster is told that it has ended', async () => {
+  it('gets an error if it uses the cluster after the simulation has ended', async () => {
     let kept: SimulatedCluster | undefined;
     await simulate({ brokers: 1 }, async (cluster) => void (kept = cluster));
     await expect(kept!.kill(1)).rejects.toThrow(TestingError);
@@ -169,7 +170,7 @@ describe('a failing test', () => {
     [{ seed: -1 }, /seed cannot be -1/],
     [{ runs: 0 }, /cannot be 0 runs/],
     [{ brokers: 99 }, /cannot have 99 brokers/],
-  ])('%j is refused', async (options, text) => {
+  ])('%j is rejected', async (options, text) => {
     await expect(simulate(options, async () => {})).rejects.toThrow(text);
   });
 });

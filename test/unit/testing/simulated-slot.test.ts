@@ -1,11 +1,12 @@
-// Goal: a simulated broker that cannot start is down, and may be started again. Method: its port is taken by another.
+// Goal: a simulated broker that fails to start is down, and can be started again. Method: occupy
+// its port.
 import { expect, it } from 'vitest';
 import { hostOf, SimCluster } from '../../../src/sim/cluster.ts';
 import { Simulation } from '../../../src/sim/simulation.ts';
 import { GATEWAY_PORT, SimulatedSlot } from '../../../src/testing/simulated-slot.ts';
 import { settle } from '../../support/settle.ts';
 
-it('a start that failed leaves the broker down, and the next one works', async () => {
+it('a failed start leaves the broker down, and the next start works', async () => {
   const simulation = new Simulation({ seed: 1, settle });
   const slot = new SimulatedSlot(1, {
     simulation,

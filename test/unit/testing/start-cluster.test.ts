@@ -1,5 +1,6 @@
-// Goal: a cluster of startCluster is a cluster: what is acknowledged survives kills and partitions, leaders change,
-// brokers come back. Method: real brokers in this process, real sockets to them.
+// Goal: startCluster behaves like a real cluster: acknowledged records survive kills and
+// partitions, leaders change, and brokers restart. Method: real brokers in this process, reached
+// through real sockets.
 import { removeSync } from 'fs-extra/esm';
 import { mkdtempSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,7 +10,7 @@ import { startCluster, type ClusterOptions } from '../../../src/testing/index.ts
 import { produceText, readText } from '../../support/text-records.ts';
 
 describe.each(['memory', 'disk'] as const)('with storage %s', (storage) => {
-  it('every partition is led when it has started, and every broker takes every request', async () => {
+  it('every partition has a leader after startup, and every broker accepts every request', async () => {
     await using cluster = await startCluster({
       storage,
       topics: { orders: { partitions: 3 }, audit: 1 },
@@ -36,7 +37,7 @@ describe.each(['memory', 'disk'] as const)('with storage %s', (storage) => {
     expect(await readText(client, 'orders')).toEqual(['from 1', 'from 2', 'from 3']);
   });
 
-  it('what was acknowledged survives the kill of every broker, one after another and all at once', async () => {
+  it('acknowledged records survive killing every broker, one at a time and all at once', async () => {
     await using cluster = await startCluster({ storage, topics: { orders: 1 } });
     await produceText(await cluster.client(), 'orders', ['first']);
     for (const value of ['second', 'third', 'fourth']) {
@@ -56,7 +57,7 @@ describe.each(['memory', 'disk'] as const)('with storage %s', (storage) => {
     }
   });
 
-  it('a broker that was stopped comes back on the same port with what it had', async () => {
+  it('a stopped broker restarts on the same port with its data', async () => {
     await using cluster = await startCluster({ storage, brokers: 1, topics: { orders: 1 } });
     await produceText(await cluster.client(), 'orders', ['kept']);
     const { url } = cluster.brokers[0]!;
@@ -70,7 +71,7 @@ describe.each(['memory', 'disk'] as const)('with storage %s', (storage) => {
 });
 
 describe('kill and stop', () => {
-  it('a kill cuts the connections of clients, and the broker is out of reach until its restart', async () => {
+  it('a kill cuts client connections, and the broker is unreachable until it restarts', async () => {
     await using cluster = await startCluster();
     const client = await cluster.client({ broker: 2 });
     await cluster.kill(2);
@@ -81,7 +82,7 @@ describe('kill and stop', () => {
     expect((await cluster.client({ broker: 2 })).hello.nodeId).toBe(2);
   });
 
-  it('a stop hands leaderships over and tells clients goodbye', async () => {
+  it('a stop hands over leaderships and notifies clients', async () => {
     await using cluster = await startCluster({ topics: { orders: 3 } });
     const client = await cluster.client({ broker: 1 });
     await cluster.stop(1);
@@ -91,7 +92,7 @@ describe('kill and stop', () => {
     }
   });
 
-  it('a request that waits when its broker is killed fails at once', async () => {
+  it('a pending request fails immediately when its broker is killed', async () => {
     await using cluster = await startCluster({ topics: { orders: 1 } });
     const client = await cluster.client({ broker: 1 });
     const fetching = client.fetch({
@@ -124,7 +125,7 @@ describe('partition', () => {
     expect(await readText(client, 'orders')).toEqual(['of the majority']);
   });
 
-  it('in one direction only: a leader whose words do not arrive is replaced', async () => {
+  it('in one direction only: a leader whose messages do not arrive is replaced', async () => {
     await using cluster = await startCluster({ topics: { orders: 1 } });
     const old = await cluster.leaderOf('orders');
     const others = cluster.brokers.map(({ id }) => id).filter((id) => id !== old);
@@ -132,7 +133,7 @@ describe('partition', () => {
     expect(await cluster.leaderOf('orders')).not.toBe(old);
   });
 
-  it('a write to a minority has no known outcome, and no reader sees it before it is committed', async () => {
+  it('a write to a minority has an unknown outcome, and no reader sees it before it is committed', async () => {
     await using cluster = await startCluster({ topics: { orders: 1 } });
     const leader = await cluster.leaderOf('orders');
     const client = await cluster.client({ broker: leader });
@@ -174,13 +175,13 @@ describe('the options', () => {
     }
   });
 
-  it('brokers get the settings of config', async () => {
+  it('brokers get the settings from `config`', async () => {
     await using cluster = await startCluster({ brokers: 1, config: { 'num.partitions': 7 } });
     const client = await cluster.client();
     expect((await client.createTopic({ name: 'later' })).partitionCount).toBe(7);
   });
 
-  it('the same seed draws the same ids', async () => {
+  it('the same seed generates the same ids', async () => {
     await using first = await startCluster({ brokers: 1 });
     await using same = await startCluster({ brokers: 1, seed: first.seed });
     await using other = await startCluster({ brokers: 1, seed: first.seed === 7 ? 8 : 7 });
@@ -188,7 +189,7 @@ describe('the options', () => {
     expect(other.clusterId).not.toBe(first.clusterId);
   });
 
-  it('brokers log to whoever asks for it, and nowhere else', async () => {
+  it('brokers log only to the `log` callback', async () => {
     const lines: string[] = [];
     await using _ = await startCluster({ brokers: 1, log: (line) => lines.push(line) });
     expect(lines.some((line) => line.includes('role-changed') && line.includes('"broker":1'))).toBe(
@@ -197,8 +198,8 @@ describe('the options', () => {
   });
 });
 
-describe('the end', () => {
-  it('leaves no directory, closes the clients, and may be asked for twice', async () => {
+describe('disposing a cluster', () => {
+  it('leaves no directory, closes the clients, and can be done twice', async () => {
     const temporary = mkdtempSync(join(tmpdir(), 'flotilla-end-'));
     vi.stubEnv('TMPDIR', temporary);
     onTestFinished(() => {
@@ -214,7 +215,7 @@ describe('the end', () => {
     expect(readdirSync(temporary)).toEqual([]);
   });
 
-  it('may come while a broker is down, starts or stops', async () => {
+  it('works while a broker is down, starting or stopping', async () => {
     const cluster = await startCluster();
     await cluster.kill(1);
     const stopping = cluster.stop(2);
@@ -226,7 +227,7 @@ describe('the end', () => {
   });
 });
 
-describe('what cannot be is refused in one sentence with the next step', () => {
+describe('invalid use is rejected with one sentence that names the next step', () => {
   it.each<[object, string]>([
     [{ brokers: 0 }, 'A test cluster cannot have 0 brokers; give a number from 1 to 15.'],
     [
@@ -260,11 +261,11 @@ describe('what cannot be is refused in one sentence with the next step', () => {
     await expect(startCluster(options as ClusterOptions)).rejects.toThrow(sentence);
   });
 
-  it('by a topic that the brokers refuse, and nothing is left running', async () => {
+  it('for a topic that the brokers reject, and nothing is left running', async () => {
     await expect(startCluster({ topics: { 'no spaces': 1 } })).rejects.toThrow(/no spaces/);
   });
 
-  it('by a cluster that runs, and by one that has ended', async () => {
+  it('for a running cluster, and for one that has ended', async () => {
     const cluster = await startCluster({ brokers: 2, topics: { orders: 2 } });
     await expect(cluster.kill(3)).rejects.toThrow('There is no broker 3; this cluster has 1, 2.');
     await expect(cluster.restart(1)).rejects.toThrow(

@@ -1,4 +1,5 @@
-// When a client gives up a broker that answers but is cut off from its cluster. Method: answers and their times, one by one.
+// When a client leaves a broker that responds but is cut off from its cluster. Method: feed in
+// responses with their times, one by one.
 import { expect, it } from 'vitest';
 import { BrokerHealth } from '../../../../src/client/cluster/broker-health.ts';
 import { KafkaJSConnectionError } from '../../../../src/client/errors.ts';
@@ -8,7 +9,7 @@ import type { ErrorName } from '../../../../src/model/errors.ts';
 const failed = (brokerHealth: BrokerHealth, name: ErrorName, startedMs: number): void =>
   brokerHealth.failed(protocolError(name), { startedMs });
 
-it('a broker that knows no leader for longer than an election takes is out of touch', () => {
+it('a broker that knows no leader for longer than an election takes is unhealthy', () => {
   const brokerHealth = new BrokerHealth();
   failed(brokerHealth, 'LEADER_NOT_AVAILABLE', 100);
   failed(brokerHealth, 'COORDINATOR_NOT_AVAILABLE', 900);
@@ -16,13 +17,13 @@ it('a broker that knows no leader for longer than an election takes is out of to
   expect(brokerHealth.isLost(2100)).toBe(true);
 });
 
-it('a write that timed out counts from when it was asked for', () => {
+it('a write that timed out counts as failing from when it was sent', () => {
   const brokerHealth = new BrokerHealth();
   failed(brokerHealth, 'REQUEST_TIMED_OUT', 0);
   expect(brokerHealth.isLost(30_000)).toBe(true);
 });
 
-it('what is done well in between ends it, what is answered from memory does not', () => {
+it('a success resets the failure period, unless the broker answered from its own state', () => {
   const brokerHealth = new BrokerHealth();
   failed(brokerHealth, 'LEADER_NOT_AVAILABLE', 0);
   brokerHealth.succeeded('Metadata');
@@ -31,7 +32,7 @@ it('what is done well in between ends it, what is answered from memory does not'
   expect(brokerHealth.isLost(5000)).toBe(false);
 });
 
-it('errors that say nothing about the cluster do not count', () => {
+it('errors unrelated to cluster connectivity are ignored', () => {
   const brokerHealth = new BrokerHealth();
   failed(brokerHealth, 'UNKNOWN_TOPIC_OR_PARTITION', 0);
   failed(brokerHealth, 'NOT_ENOUGH_REPLICAS', 0);
@@ -42,7 +43,7 @@ it('errors that say nothing about the cluster do not count', () => {
 const PARTITION = 't/0';
 const OTHER = 't/1';
 
-it('what is done well for one partition says nothing about another', () => {
+it('a success for one partition does not reset the failures of another', () => {
   const brokerHealth = new BrokerHealth();
   brokerHealth.failed(protocolError('LEADER_NOT_AVAILABLE'), { startedMs: 0, about: PARTITION });
   brokerHealth.succeeded('Produce', OTHER);
@@ -51,7 +52,7 @@ it('what is done well for one partition says nothing about another', () => {
   expect(brokerHealth.isLost(2000)).toBe(false);
 });
 
-it('the next broker is given twice the time, until one does it well', () => {
+it('each further broker gets twice as much time, until one succeeds', () => {
   const brokerHealth = new BrokerHealth();
   const failing = (startedMs: number): void =>
     brokerHealth.failed(protocolError('LEADER_NOT_AVAILABLE'), { startedMs, about: PARTITION });
@@ -67,7 +68,7 @@ it('the next broker is given twice the time, until one does it well', () => {
   expect([brokerHealth.isLost(11_999), brokerHealth.isLost(12_000)]).toEqual([false, true]);
 });
 
-it('failures of the broker that is left are no news of the next one', () => {
+it('failures of the previous broker do not count against the next one', () => {
   const brokerHealth = new BrokerHealth();
   let timesLeft = 0;
   for (let partition = 0; partition < 5; partition += 1) {
@@ -83,7 +84,7 @@ it('failures of the broker that is left are no news of the next one', () => {
   expect([brokerHealth.isLost(33_999), brokerHealth.isLost(34_000)]).toEqual([false, true]);
 });
 
-it('what begins a minute after a broker was left is not held against the next one', () => {
+it('failures that begin a minute after leaving a broker get the initial time limit', () => {
   const brokerHealth = new BrokerHealth();
   const failing = (about: string, startedMs: number): void =>
     brokerHealth.failed(protocolError('LEADER_NOT_AVAILABLE'), { startedMs, about });

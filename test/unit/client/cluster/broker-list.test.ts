@@ -1,17 +1,17 @@
-// In which order a client asks its brokers.
+// The order in which a client tries its brokers.
 import { expect, it } from 'vitest';
 import { BrokerList } from '../../../../src/client/cluster/broker-list.ts';
 import { nodeId } from '../../../../src/model/ids.ts';
 
 const list = (): BrokerList => new BrokerList(['ws://a', 'ws://b', 'ws://c'], { isSecure: false });
 
-it('another one stands first each time', async () => {
+it('the first broker rotates on each call', async () => {
   const brokers = list();
   expect(await brokers.urls(0)).toEqual(['ws://a', 'ws://b', 'ws://c']);
   expect(await brokers.urls(0)).toEqual(['ws://b', 'ws://c', 'ws://a']);
 });
 
-it('those that were left stand last, in the order in which they were left, whoever would be first', async () => {
+it('brokers that the client left come last, in the order in which it left them', async () => {
   const brokers = list();
   brokers.left('ws://a', 0);
   brokers.left('ws://b', 1000);
@@ -22,7 +22,7 @@ it('those that were left stand last, in the order in which they were left, whoev
   expect(await brokers.urls(4000)).toEqual(['ws://c', 'ws://b', 'ws://a']);
 });
 
-it('brokers that were told of are asked last, with the scheme and the path of whoever told', async () => {
+it('discovered brokers come last, with the scheme and path of the broker that reported them', async () => {
   const brokers = new BrokerList(['wss://a/kafka'], { isSecure: false });
   const [one, two, three] = [8081, 443, 0].map((httpPort, at) => {
     const place = { host: at === 0 ? '::1' : 'b', httpPort, peerPort: 9090 };
@@ -35,7 +35,7 @@ it('brokers that were told of are asked last, with the scheme and the path of wh
   expect(await brokers.urls(0)).toEqual(['wss://a/kafka', 'ws://b:443']);
 });
 
-it('a minute later it counts no more that one was left', async () => {
+it('a broker that the client left returns to its normal position after a minute', async () => {
   const brokers = list();
   brokers.left('ws://a', 0);
   brokers.left('ws://b', 1000);
@@ -43,13 +43,13 @@ it('a minute later it counts no more that one was left', async () => {
   expect(await brokers.urls(61_000)).toEqual(['ws://b', 'ws://c', 'ws://a']);
 });
 
-it('one that was left and is not among the brokers any more is not asked', async () => {
+it('a broker that the client left is not tried once it is no longer listed', async () => {
   const brokers = new BrokerList(async () => ['ws://b'], { isSecure: false });
   brokers.left('ws://a', 0);
   expect(await brokers.urls(1)).toEqual(['ws://b']);
 });
 
-it('while the function fails, those that were told of are asked', async () => {
+it('discovered brokers are used while the `brokers` function fails', async () => {
   const brokers = new BrokerList(() => Promise.reject(new TypeError('fetch failed')), {
     isSecure: false,
   });

@@ -1,5 +1,5 @@
-// How a client finds its brokers, loses them and moves over. Method: producers in virtual time over two brokers; what they
-// tell by `status()` and to which broker they connect.
+// How a client finds brokers, loses them and fails over. Method: producers in virtual time with two
+// brokers, checking their `status()` and the broker that they connect to.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { CreateSocket } from '../../../../src/client/connection/open-connection.ts';
 import { sleep } from '../../../../src/client/retry.ts';
@@ -45,7 +45,7 @@ const send = (producer: Producer, value: string): Promise<unknown> =>
   producer.send({ topic: 't', messages: [message(value)] });
 
 describe('connecting', () => {
-  it('takes the next broker when the first is down', async () => {
+  it('tries the next broker when the first is down', async () => {
     world.down.add('b1');
     const producer = await world.producer();
     await world.sim.run(send(producer, 'a'));
@@ -53,7 +53,7 @@ describe('connecting', () => {
     expect(world.log().values).toEqual(['a']);
   });
 
-  it('asks a function for the brokers each time', async () => {
+  it('calls the `brokers` function for each attempt', async () => {
     const asked: string[][] = [];
     const brokers = async (): Promise<string[]> => {
       asked.push([URLS[asked.length]!]);
@@ -65,7 +65,7 @@ describe('connecting', () => {
     expect(world.connectedTo).toEqual(['b1', 'b2']);
   });
 
-  it('asks the function again while it fails or gives none, and sends wait for that', async () => {
+  it('retries while the `brokers` function fails or returns none, and sends wait for it', async () => {
     const answers = [new Error('no answer'), [], URLS, new Error('no answer')];
     const brokers = async (): Promise<string[]> => {
       await world.pause(50);
@@ -80,7 +80,7 @@ describe('connecting', () => {
     expect(world.log().values).toEqual(['a', 'b']);
   });
 
-  it('gives up after the retries, with kafkajs its error', async () => {
+  it('gives up after the retries with a kafkajs error', async () => {
     world.down.add('b1').add('b2');
     const producer = world.kafka({ retry: { retries: 2 } }).producer();
     await expect(world.sim.run(producer.connect())).rejects.toMatchObject({
@@ -93,7 +93,7 @@ describe('connecting', () => {
     await world.sim.run(producer.disconnect());
   });
 
-  it('gives a slow link more time with each round, and remembers it', async () => {
+  it('gives a slow link more time in each round, and remembers that timeout', async () => {
     const { clock, createSocket: direct } = world.platform();
     const createSocket: CreateSocket = async (url, signal) => {
       await sleep(clock, 1500, signal);
@@ -108,7 +108,7 @@ describe('connecting', () => {
     expect(seen.filter(({ kind }) => kind === 'reconnecting')).toHaveLength(1);
   });
 
-  it('is ended by its signal', async () => {
+  it('is aborted by its signal', async () => {
     world.down.add('b1').add('b2');
     const producer = world.kafka().producer();
     const giveUp = new AbortController();
@@ -120,7 +120,7 @@ describe('connecting', () => {
   });
 
   it.each([{ brokers: never }, { brokers: URLS, getToken: never }])(
-    'is ended by its signal while the application is asked (%o)',
+    'is aborted by its signal while it waits for an application callback (%o)',
     async (config) => {
       const producer = world.kafka(config).producer();
       const giveUp = new AbortController();
@@ -136,18 +136,18 @@ describe('connecting', () => {
     [{ brokers: [] }, 'No brokers are configured'],
     [{ ssl: {} as never }, 'for your own certificates, set createSocket'],
     [{ socketFactory: () => undefined } as never, 'set createSocket'],
-  ])('refuses %o at once', (config, text) => {
+  ])('rejects %o immediately', (config, text) => {
     expect(() => world.kafka(config)).toThrow(text);
   });
 
-  it.each([[undefined], ['kafka://b1:9080']])('refuses the address %s at once', async (url) => {
+  it.each([[undefined], ['kafka://b1:9080']])('rejects the address %s immediately', async (url) => {
     const producer = world.kafka({ brokers: [url as string] }).producer();
     const text = `"${url}" is not a broker address`;
     await expect(world.sim.run(producer.connect())).rejects.toThrow(text);
     expect(world.sim.now).toBe(0);
   });
 
-  it('tells of each try but the last, which throws', async () => {
+  it('logs each failed attempt except the last, which throws', async () => {
     world.down.add('b1').add('b2');
     const lines: string[] = [];
     const logCreator = () => (entry: { log: { message: string } }) => lines.push(entry.log.message);
@@ -157,21 +157,21 @@ describe('connecting', () => {
     expect(lines[0]).toContain('No broker answers; trying again');
   });
 
-  it('says so when the port is that of Kafka clients', async () => {
+  it('adds a hint when the port is the one for Kafka clients', async () => {
     world.down.add('b1');
     const config = { brokers: ['b1:9092'], retry: { retries: 0 } };
     const producer = world.kafka(config).producer({ idempotent: false });
     await expect(world.sim.run(producer.connect())).rejects.toThrow('9092 is for Kafka clients');
   });
 
-  it('does not add that to an error which already names the right port', async () => {
+  it('omits the hint if the error already names the right port', async () => {
     const createSocket = (): Promise<never> => Promise.reject(new Error('Use http.port.'));
     const config = { brokers: ['b1:9092'], createSocket, retry: { retries: 0 } };
     const connecting = world.sim.run(world.kafka(config).producer().connect());
     await expect(connecting).rejects.toThrow(/Use http\.port\.$/);
   });
 
-  it('with ssl goes to wss:// where no scheme is given', async () => {
+  it('uses wss:// with ssl if the address has no scheme', async () => {
     const urls: string[] = [];
     const createSocket = (url: string): Promise<never> => {
       urls.push(url);
@@ -205,7 +205,7 @@ describe('a lost connection', () => {
     expect(world.log().values).toEqual(['a']);
   });
 
-  it('is made anew in the background, first to another broker', async () => {
+  it('is re-established in the background, trying another broker first', async () => {
     const producer = await world.producer();
     const { kinds } = statusesOf(producer);
     world.cut();
@@ -217,7 +217,7 @@ describe('a lost connection', () => {
     expect(kinds.slice(4)).toEqual(['closed', 'end']);
   });
 
-  it('is tried for ever, and sends wait for it', async () => {
+  it('is retried indefinitely, and sends wait for it', async () => {
     const producer = await world.producer();
     await world.sim.run(send(producer, 'before'));
     const { seen } = statusesOf(producer);
@@ -233,7 +233,7 @@ describe('a lost connection', () => {
     expect(world.log().values).toEqual(['before', 'meanwhile']);
   });
 
-  it('goes to brokers that joined while it was there, when all that it knew at first are gone', async () => {
+  it('fails over to brokers that joined later when all initial brokers are gone', async () => {
     world.named = ['b1'];
     const producer = await world.producer({}, { brokers: URLS.slice(0, 1) });
     await world.sim.run(world.pause(1000));
@@ -246,7 +246,7 @@ describe('a lost connection', () => {
     expect(world.connectedTo.at(-1)).toBe('b2');
   });
 
-  it('is made anew ever later when each one ends at once, and soon after one that lasted', async () => {
+  it('is retried with growing backoff while connections are short-lived, and promptly after a stable one', async () => {
     const producer = await world.producer();
     const cutter = setCutter();
     await world.sim.run(world.pause(60_000), 90_000);
@@ -261,7 +261,7 @@ describe('a lost connection', () => {
     expect(world.connectedTo.length).toBe(before + 1);
   });
 
-  it('is made anew at once when the first one after a long outage ends soon', async () => {
+  it('is re-established immediately if the first connection after a long outage is short-lived', async () => {
     const producer = await world.producer();
     await world.sim.run(world.pause(2000));
     world.down.add('b1').add('b2');
@@ -275,7 +275,7 @@ describe('a lost connection', () => {
     expect(world.connectedTo.length).toBe(before + 1);
   });
 
-  it('that no request waits for ends with disconnect', async () => {
+  it('is no longer retried after disconnect', async () => {
     const producer = await world.producer();
     world.down.add('b1').add('b2');
     world.cut();
@@ -287,8 +287,8 @@ describe('a lost connection', () => {
   });
 });
 
-describe('a broker that drains', () => {
-  it('is left for another one; what is in flight gets its answer and nothing fails', async () => {
+describe('a draining broker', () => {
+  it('is replaced by another one, and requests in flight complete without errors', async () => {
     const producer = await world.producer();
     await world.sim.run(send(producer, 'first'));
     const { kinds } = statusesOf(producer);
@@ -306,8 +306,8 @@ describe('a broker that drains', () => {
   });
 });
 
-describe('a broker that hears nothing of the metadata', () => {
-  it('is left for one that does', async () => {
+describe('a broker that receives no metadata', () => {
+  it('is replaced by one that does', async () => {
     world.uninformed.add('b1');
     const producer = await world.producer();
     await world.sim.run(send(producer, 'a'));
@@ -317,7 +317,7 @@ describe('a broker that hears nothing of the metadata', () => {
 });
 
 describe('metadata', () => {
-  it('is asked for again after metadataMaxAge, and shared by those who wait for it', async () => {
+  it('is refreshed after metadataMaxAge, with one request for concurrent callers', async () => {
     const producer = await world.producer({ metadataMaxAge: 1000 });
     await world.sim.run(Promise.all([send(producer, 'a'), send(producer, 'b')]));
     world.partitions.set('t', 3);

@@ -1,5 +1,6 @@
-// How a client leaves a broker that is cut off from its cluster: once, and not before what is in flight there has its answer.
-// Method: the cluster of a client in virtual time over two brokers; requests whose answers come when the test says.
+// How a client leaves a broker that is cut off from its cluster: only once, and not before the
+// requests in flight have their responses. Method: a client's Cluster in virtual time with two
+// brokers, where the test controls when responses arrive.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Cluster } from '../../../../src/client/cluster/cluster.ts';
 import type { ApiName } from '../../../../src/client/cluster/request-observer.ts';
@@ -62,7 +63,7 @@ function beCutOff(): void {
   });
 }
 
-it('leaves once when several requests time out at one moment, and the next broker after twice the time', async () => {
+it('switches once when several requests time out together, and gives the next broker twice as long', async () => {
   for (let partition = 0; partition < 5; partition += 1) void timesOut(partition, 10_000);
   await pause(10_500);
   expect(world.lines.filter((line) => line.includes(LEAVES))).toHaveLength(1);
@@ -72,7 +73,7 @@ it('leaves once when several requests time out at one moment, and the next broke
   expect(world.connectedTo).toEqual(['b1', 'b2', 'b1']);
 });
 
-describe('the connection that was left ends', () => {
+describe('the abandoned connection closes', () => {
   it.each<[what: string, api: ApiName, answerMs: number, closedMs: number]>([
     ['soon when nothing is in flight', 'Heartbeat', 10, 1000],
     ['when a waiting request has its answer', 'JoinGroup', 5000, 5000],
@@ -94,7 +95,7 @@ describe('the connection that was left ends', () => {
     expect(tookMs).toBeGreaterThanOrEqual(closedMs);
   });
 
-  it('with the client', async () => {
+  it('when the client disconnects', async () => {
     const left = cluster.currentConnection()!;
     let isClosed = false;
     void left.closed.then(() => (isClosed = true));

@@ -1,4 +1,5 @@
-// What a client keeps, and how long it waits, while no broker answers. Method: producers and admins in virtual time over two brokers.
+// What a client retains, and how long it waits, while no broker responds. Method: producers and
+// admins in virtual time with two brokers.
 import { getEventListeners } from 'node:events';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { ProducerWorld, send } from '../producer/producer-world.ts';
@@ -15,7 +16,7 @@ function outage(): void {
   world.cut();
 }
 
-it('the buffer has its bound also for a topic that nobody can tell of', async () => {
+it('the buffer limit also applies to a topic whose metadata is unavailable', async () => {
   const producer = await world.producer({ bufferBytesMax: 5000, bufferWaitMsMax: 0 });
   outage();
   const outcomes: string[] = [];
@@ -33,7 +34,7 @@ it('the buffer has its bound also for a topic that nobody can tell of', async ()
   expect(outcomes.filter((outcome) => outcome === 'written').length).toBeGreaterThan(10);
 });
 
-it('a broker that knows no others yet does not make it forget them', async () => {
+it('the client keeps its known brokers when a broker reports an empty cluster', async () => {
   world.named = ['b1', 'b2'];
   const producer = await world.producer({}, { brokers: ['ws://b1:9080'] });
   await world.sim.run(world.pause(1000));
@@ -46,7 +47,7 @@ it('a broker that knows no others yet does not make it forget them', async () =>
   expect(world.connectedTo.at(-1)).toBe('b2');
 });
 
-it('a function `brokers` that never answers leaves those that a broker told of', async () => {
+it('the client uses discovered brokers when the `brokers` function never returns', async () => {
   world.named = ['b1', 'b2'];
   let calls = 0;
   const brokers = (): Promise<string[]> => {
@@ -64,7 +65,7 @@ it('a function `brokers` that never answers leaves those that a broker told of',
   expect(world.openTimers()).toBe(0);
 });
 
-it('an admin gives up after its retries, and not after as many rounds of connecting', async () => {
+it('an admin gives up after its retries, without waiting for a round of connection attempts on each', async () => {
   const admin = world.kafka().admin();
   await world.sim.run(admin.connect());
   outage();
@@ -76,7 +77,7 @@ it('an admin gives up after its retries, and not after as many rounds of connect
   await world.sim.run(admin.disconnect());
 });
 
-it('an admin says at once that there is no such topic', async () => {
+it('an admin reports an unknown topic immediately', async () => {
   const admin = world.kafka().admin();
   await world.sim.run(admin.connect());
   const startedMs = world.sim.now;
@@ -86,7 +87,7 @@ it('an admin says at once that there is no such topic', async () => {
   await world.sim.run(admin.disconnect());
 });
 
-it('an admin finds a topic of which its broker hears a moment later than others', async () => {
+it('an admin finds a topic that its broker learns of slightly later than the others', async () => {
   const admin = world.kafka().admin();
   await world.sim.run(admin.connect());
   world.sim.after(20, () => world.partitions.set('new', 1));
@@ -95,7 +96,7 @@ it('an admin finds a topic of which its broker hears a moment later than others'
   await world.sim.run(admin.disconnect());
 });
 
-it('a status that is asked for after the end says so, and ends', async () => {
+it('status() after disconnect yields the closed status and ends', async () => {
   const producer = await world.producer();
   await world.sim.run(producer.disconnect());
   const kinds: string[] = [];
@@ -103,7 +104,7 @@ it('a status that is asked for after the end says so, and ends', async () => {
   expect(kinds).toEqual(['closed']);
 });
 
-it('a hundred sends share one listener at their signal, and leave none', async () => {
+it('a hundred sends share one listener on their signal, and remove it afterwards', async () => {
   const producer = await world.producer();
   const { signal } = new AbortController();
   const messages = [{ value: 'x' }];

@@ -1,10 +1,11 @@
-// Goal: the network events of a client say how many requests are under way, also after some have failed.
+// Goal: a client's network events report the right number of requests in flight, even after
+// failures.
 import { expect, it } from 'vitest';
 import { RequestObserver } from '../../../../src/client/cluster/request-observer.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import { ManualClock } from '../../gateway/recording-connection.ts';
 
-it('the queue is empty when every request has its answer, good or bad', async () => {
+it('the queue is empty when every request has succeeded or failed', async () => {
   const sizes: number[] = [];
   const ends: string[] = [];
   const observer = new RequestObserver(new ManualClock(), 'client', {

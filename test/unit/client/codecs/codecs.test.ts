@@ -1,4 +1,5 @@
-// Compression as the client has it in Node and in browsers. Method: round trips of batches, and bytes that lie about their size.
+// The client's compression in Node and in browsers. Method: round trips of batches, and data that
+// misstates its size.
 import { describe, expect, it } from 'vitest';
 import { gzipSync } from 'node:zlib';
 import { compressFrameSync } from 'lz4-napi';
@@ -35,7 +36,7 @@ function batchOf(value: string, count = 100): Uint8Array {
 describe.each(KINDS)('%s', (kind) => {
   const type = CompressionTypes[kind];
 
-  it('gives a smaller batch with a true checksum, and the same records again', async () => {
+  it('produces a smaller batch with a valid checksum that decompresses to the same records', async () => {
     const plain = batchOf('the same text again and again', 5000);
     const compressed = await compressBatch(type, plain, toBytes);
     expect(compressed.length).toBeLessThan(plain.length / 2);
@@ -45,12 +46,12 @@ describe.each(KINDS)('%s', (kind) => {
     expect([...iterateRecords(again)]).toHaveLength(5000);
   });
 
-  it('leaves a batch as it is that would not become smaller', async () => {
+  it('leaves a batch unchanged if it would not shrink', async () => {
     const plain = batchOf('x', 1);
     expect(await compressBatch(type, plain, toBytes)).toBe(plain);
   });
 
-  it('refuses what decompresses to more than the bound, and what is damaged', async () => {
+  it('rejects data that is corrupt or decompresses beyond the limit', async () => {
     const compressed = await compressBatch(type, batchOf('bomb', 100_000), toBytes);
     await expect(decompressBatch(compressed, toBytes, 100_000)).rejects.toMatchObject({
       type: 'CORRUPT_MESSAGE',
@@ -63,8 +64,8 @@ describe.each(KINDS)('%s', (kind) => {
   });
 });
 
-describe('a bound', () => {
-  it('is known before anything is decompressed, and is close', () => {
+describe('the upper bound on the decompressed size', () => {
+  it('is known before decompression, and is close to the real size', () => {
     expect(lz4BytesMax(compressFrameSync(Buffer.from(ZEROS)))).toBeGreaterThanOrEqual(ZEROS.length);
     expect(lz4BytesMax(compressFrameSync(Buffer.from(ZEROS)))).toBeLessThan(ZEROS.length + 5e6);
     const zstd = new Encoder(3).encodeSync(Buffer.from(ZEROS));
@@ -85,7 +86,7 @@ describe('a bound', () => {
   );
 });
 
-it('reads all frames of a ZSTD batch, and measures what comes out of them', async () => {
+it('reads all frames of a ZSTD batch, and applies the limit to their actual output', async () => {
   const plain = batchOf('some text', 20_000);
   const records = plain.subarray(61);
   const halves = [records.subarray(0, 300_000), records.subarray(300_000)];
@@ -95,14 +96,14 @@ it('reads all frames of a ZSTD batch, and measures what comes out of them', asyn
   expect(Buffer.compare(again, plain)).toBe(0);
 });
 
-it('writes snappy as one bare block, the only form that every client reads', async () => {
+it('writes snappy as a single unframed block, the only form that every client reads', async () => {
   const plain = batchOf('some text', 1000);
   const compressed = await compressBatch(CompressionTypes.Snappy, plain, toBytes);
   const block = Buffer.from(compressed.subarray(61));
   expect(Buffer.compare(uncompressSync(block) as Buffer, plain.subarray(61))).toBe(0);
 });
 
-it('reads snappy in the frames of snappy-java too, as Java and kafka-python write it', async () => {
+it('also reads snappy-java framing, as written by Java and kafka-python', async () => {
   const plain = batchOf('some text', 10_000);
   const records = plain.subarray(61);
   const chunks: Uint8Array[] = [Buffer.from('82534e41505059000000000100000001', 'hex')];
@@ -117,7 +118,7 @@ it('reads snappy in the frames of snappy-java too, as Java and kafka-python writ
   expect(Buffer.compare(await decompressBatch(framed, toBytes), plain)).toBe(0);
 });
 
-it('needs a package to write what only a package can write, and says which', async () => {
+it('names the package to install when a codec needs one for compression', async () => {
   let tries = 0;
   const missing = new OptionalPackage('lz4-napi', () => {
     tries += 1;
@@ -133,7 +134,7 @@ it('needs a package to write what only a package can write, and says which', asy
   expect([await there.loaded(), await there.needed()]).toEqual(['module', 'module']);
 });
 
-it('takes a codec of the application, as kafkajs does', async () => {
+it('accepts a custom codec, as kafkajs does', async () => {
   const own = CompressionCodecs[CompressionTypes.GZIP];
   const plain = batchOf('some text', 1000);
   CompressionCodecs[CompressionTypes.GZIP] = () => ({

@@ -1,5 +1,5 @@
-// The client connection against a real door on a real port. Method: a broker whose answers the test chooses; every
-// method of BrokerApi goes over the wire and must come back as it was given.
+// The client connection against a real gateway on a real port. Method: a broker whose responses the
+// test chooses. Every BrokerApi method goes over the wire, and its values must arrive unchanged.
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
@@ -70,7 +70,7 @@ const produceDemo = { ...demo0, acks: -1 as const, timeoutMs: 1000, records: bat
 const fetchDemo = { ...demo0, offset: 0, bytesMin: 1, bytesMax: 1000, waitMsMax: 10 };
 
 describe('a connection', () => {
-  it('knows after the hello to whom it speaks and with which limits', async () => {
+  it("knows the broker's identity and limits after the handshake", async () => {
     const { client } = await open({});
     expect(client.hello).toMatchObject({
       protocolVersion: 1,
@@ -81,7 +81,7 @@ describe('a connection', () => {
     });
   });
 
-  it('carries every read of BrokerApi unchanged', async () => {
+  it('transmits every BrokerApi read operation unchanged', async () => {
     const topics = [
       {
         name: 'demo',
@@ -222,7 +222,7 @@ describe('a connection', () => {
     ]);
   });
 
-  it('carries every change of BrokerApi unchanged', async () => {
+  it('transmits every BrokerApi write operation unchanged', async () => {
     const asked: unknown[][] = [];
     const note = (...args: unknown[]): Promise<void> => {
       asked.push(args);
@@ -265,7 +265,7 @@ describe('a connection', () => {
     ]);
   });
 
-  it('carries records both ways as the same bytes, small and large', async () => {
+  it('transmits small and large records in both directions byte for byte', async () => {
     const batches = [batchOf(61, 1), batchOf(200_000, 2), batchOf(100, 3), batchOf(70_000, 4)];
     const produced: Uint8Array[] = [];
     const { client } = await open({
@@ -284,7 +284,7 @@ describe('a connection', () => {
     expect(result).toMatchObject({ highWatermark: 9, logStartOffset: 0, leaderEpoch: 3 });
   });
 
-  it('gives errors back with their names, and hides what is not a BrokerError', async () => {
+  it('returns errors with their names, and hides errors that are not BrokerErrors', async () => {
     const { client } = await open({
       produce: () => Promise.reject(new BrokerError('NOT_ENOUGH_REPLICAS', 'Two are away.')),
       fetch: () => Promise.reject(new Error('secret')),
@@ -300,7 +300,7 @@ describe('a connection', () => {
     });
   });
 
-  it('refuses numbers that the wire would change without a word', async () => {
+  it('rejects numbers that the wire format would silently change', async () => {
     const { client } = await open({});
     const absurd = [2 ** 32 + 3, 1.5, Number.NaN];
     for (const partition of absurd) {
@@ -316,7 +316,7 @@ describe('a connection', () => {
     });
   });
 
-  it('refuses a frame that the broker would close the connection for', async () => {
+  it('rejects a frame that would make the broker close the connection', async () => {
     const { client } = await open({ produce: () => Promise.resolve(RECEIPT) });
     const records = batchOf(9 * 1024 * 1024);
     await expect(client.produce({ ...produceDemo, records })).rejects.toMatchObject({
@@ -325,7 +325,7 @@ describe('a connection', () => {
     expect(await client.produce(produceDemo)).toEqual(RECEIPT);
   });
 
-  it('fails what is in flight with NETWORK_EXCEPTION when the broker goes, and everything after it', async () => {
+  it('fails in-flight and later requests with NETWORK_EXCEPTION when the broker goes away', async () => {
     const { client, door } = await open({ produce: () => new Promise(() => {}) });
     const inFlight = client.produce(produceDemo);
     inFlight.catch(() => {});
@@ -338,7 +338,7 @@ describe('a connection', () => {
     });
   });
 
-  it('gives up on an answer after its time, and lives on', async () => {
+  it('times out a request and stays usable', async () => {
     const { url } = await open({ produce: () => new Promise(() => {}) });
     const client = await connect(url, { requestTimeoutMs: 50 });
     ends.push(() => client.close());
@@ -350,7 +350,7 @@ describe('a connection', () => {
 });
 
 describe('connecting', () => {
-  it('fails in one sentence that says what to do when nobody listens', async () => {
+  it('fails with one sentence of advice when nothing is listening', async () => {
     const [url = ''] = await silentUrls(1);
     const sentence = `Cannot connect to ${url}: no broker listens there; start it, or correct the address (ECONNREFUSED).`;
     await expect(connect(url)).rejects.toMatchObject({
@@ -365,7 +365,7 @@ describe('connecting', () => {
     });
   });
 
-  it('says so when the port is not that of WebSockets', async () => {
+  it('explains the failure when the port is not a WebSocket port', async () => {
     const server = createServer((socket) => socket.once('data', () => socket.end()));
     await once(server.listen(0, '127.0.0.1'), 'listening');
     ends.push(() => new Promise((resolve) => server.close(resolve)));
@@ -374,7 +374,7 @@ describe('connecting', () => {
     await expect(connect(`ws://127.0.0.1:${port}`)).rejects.toMatchObject({ message });
   });
 
-  it('takes http URLs and bare addresses too', async () => {
+  it('also accepts http URLs and bare addresses', async () => {
     const { door } = await open({});
     for (const url of [`http://127.0.0.1:${door.address.port}`, `127.0.0.1:${door.address.port}`]) {
       const client = await connect(url);
@@ -383,7 +383,7 @@ describe('connecting', () => {
     }
   });
 
-  it('takes the first broker that answers', async () => {
+  it('uses the first broker that responds', async () => {
     const { url } = await open({});
     const silent = await silentUrls(2);
     const client = await connectAny([silent[0]!, url]);
@@ -396,7 +396,7 @@ describe('connecting', () => {
     await expect(connectAny([])).rejects.toMatchObject({ errorName: 'NETWORK_EXCEPTION' });
   });
 
-  it('can be given up, before the connection is open and before the hello is answered', async () => {
+  it('can be aborted before the connection opens and before the handshake completes', async () => {
     const { door } = await open({});
     const url = `ws://127.0.0.1:${door.address.port}`;
     await expect(connect(url, { signal: AbortSignal.abort() })).rejects.toMatchObject({

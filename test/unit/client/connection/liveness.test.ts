@@ -1,5 +1,5 @@
-// A client notices a broker that is gone without a word, and takes no live one for dead. Method: a connection that the test
-// answers or not, and driven time.
+// A client detects a broker that disappears silently, and never mistakes a live one for dead.
+// Method: a connection on which the test controls the responses, and a manual clock.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { BrokerClient } from '../../../../src/client/connection/broker-client.ts';
 import type { BrokerError } from '../../../../src/model/errors.ts';
@@ -76,14 +76,14 @@ async function pass(ms: number): Promise<void> {
 }
 
 describe('a silent broker', () => {
-  it('is asked, and kept when it answers', async () => {
+  it('is probed, and kept if it responds', async () => {
     await pass(300_000);
     expect(broker.asked).toBeGreaterThan(10);
     expect(broker.asked).toBeLessThan(16);
     expect(broker.closeReason).toBeUndefined();
   });
 
-  it('is given up when it does not: the connection ends and so does everything on it', async () => {
+  it('is dropped if it does not respond, which fails everything on the connection', async () => {
     broker.isAlive = false;
     const place = { topic: 'demo', partition: 0, offset: 0 };
     const pending = client.fetch({ ...place, bytesMin: 1, bytesMax: 1, waitMsMax: 60_000 });
@@ -97,7 +97,7 @@ describe('a silent broker', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('that only pings is alive, and is not asked', async () => {
+  it('is not probed as long as it sends pings', async () => {
     broker.isAlive = false;
     for (let i = 0; i < 20; i += 1) {
       await pass(15_000);
@@ -107,7 +107,7 @@ describe('a silent broker', () => {
     expect(broker.closeReason).toBeUndefined();
   });
 
-  it('is alive while parts of a message come in, and given up when they stop', async () => {
+  it('counts as alive while parts of a message arrive, and is dropped when they stop', async () => {
     broker.isAlive = false;
     broker.isMoving = true;
     await pass(600_000);
@@ -117,7 +117,7 @@ describe('a silent broker', () => {
     expect(broker.closeReason).toBe('no response for 30000 ms');
   });
 
-  it('has time for a large message that it has announced, as much as the slowest line takes', async () => {
+  it('gets as much time for an announced large message as the slowest link needs', async () => {
     broker.isAlive = false;
     broker.say(encodeResponse(0, { onTheWay: { bytes: 1_000_000 } }));
     await pass(125_000 + 29_000);
@@ -126,12 +126,12 @@ describe('a silent broker', () => {
     expect(broker.closeReason).toBe('no response for 30000 ms');
   });
 
-  it('is asked for such signs by a client that sees only whole messages', () => {
+  it('is asked to announce large messages if the client sees only complete ones', () => {
     void client.greet('0').catch(() => undefined);
     expect(broker.lastRequest?.hello).toMatchObject({ tellOnTheWay: true });
   });
 
-  it('is asked first after a sleep of this machine, whose clock went on', async () => {
+  it("is probed instead of dropped after the client's machine wakes from sleep", async () => {
     clock.pass(3_600_000);
     await settle();
     expect(broker.asked).toBe(1);
@@ -141,7 +141,7 @@ describe('a silent broker', () => {
 });
 
 describe('a drain notice', () => {
-  it('reaches every listener once, also one that comes later, but none that was taken away', () => {
+  it('reaches every listener once, including late ones, but not removed ones', () => {
     const heard: string[] = [];
     client.onDraining((ms) => heard.push(`first ${ms}`));
     const forget = client.onDraining(() => heard.push('second'));

@@ -1,5 +1,5 @@
-// Subscriptions of the client over a real door on a real port: their start, records, end, and what becomes of them when they are
-// closed or their connection goes.
+// Client subscriptions over a real gateway on a real port: their start, records and end, and what
+// happens when they are closed or lose their connection.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { connect } from '../../../../src/client/connection/connection.ts';
 import type { FlotillaConnection } from '../../../../src/client/connection/open-connection.ts';
@@ -56,7 +56,7 @@ function subscribe(options: Partial<SubscribeOptions> = {}): Subscription {
 }
 
 describe('a subscription', () => {
-  it('gets every record from its start on, and more for more credit', async () => {
+  it('receives every record from its start offset, and more when it adds credit', async () => {
     for (let i = 0; i < 10; i += 1) log.append();
     expect(client.hello.features).toContain('subscriptions');
     expect(client.hello.limits.subscriptionsMax).toBe(10_000);
@@ -76,7 +76,7 @@ describe('a subscription', () => {
     await expect.poll(() => offsets.slice(8)).toEqual([10, 11]);
   });
 
-  it('rejects its start with the error of the broker, and then says nothing more', async () => {
+  it("rejects `started` with the broker's error, and makes no further callbacks", async () => {
     const subscription = subscribe({ start: { offset: 5 } });
     const error = await subscription.started.catch((cause: BrokerError) => cause);
     expect(error).toMatchObject({
@@ -90,7 +90,7 @@ describe('a subscription', () => {
     expect(events).toEqual([]);
   });
 
-  it('says where it resumed', async () => {
+  it('reports where it resumed', async () => {
     for (let i = 0; i < 10; i += 1) log.append();
     log.dropBefore(5);
     expect(await subscribe({ start: { offset: 2 } }).started).toMatchObject({
@@ -99,7 +99,7 @@ describe('a subscription', () => {
     });
   });
 
-  it('gives nothing more from the moment in which it is closed', async () => {
+  it('delivers nothing after it is closed', async () => {
     const subscription = subscribe();
     await subscription.started;
     const closed = subscription.close();
@@ -120,7 +120,7 @@ describe('a subscription', () => {
     expect(offsets).toEqual([]);
   });
 
-  it('is told of a gap while it runs, and of its end', async () => {
+  it('is notified of a gap while it runs, and of its end', async () => {
     for (let i = 0; i < 10; i += 1) log.append();
     const subscription = subscribe({ creditRecords: 2 });
     await expect.poll(() => offsets).toEqual([0, 1]);
@@ -133,7 +133,7 @@ describe('a subscription', () => {
     await expect.poll(() => events[1]).toBe('UNKNOWN_TOPIC_OR_PARTITION at 10');
   });
 
-  it('is told that no leader answers, and by a call without records that one does again', async () => {
+  it('is notified when no leader responds, and of recovery by a call without records', async () => {
     let pushes = 0;
     const subscription = subscribe({
       onRecords: () => void (pushes += 1),
@@ -147,7 +147,7 @@ describe('a subscription', () => {
     await expect.poll(() => pushes, { timeout: 10_000 }).toBe(1);
   }, 30_000);
 
-  it('ends with the connection, at the next offset', async () => {
+  it('ends with the connection, and reports the next offset', async () => {
     log.append(3);
     const subscription = subscribe();
     await expect.poll(() => offsets).toEqual([0, 1, 2]);

@@ -1,4 +1,4 @@
-// Assignments and their bytes. Method: kafkajs's own encoder and assigner are there to compare with.
+// Assignments and their encoding. Method: compare with the encoder and assigner of kafkajs.
 import kafkajs from 'kafkajs';
 import { describe, expect, it } from 'vitest';
 import {
@@ -42,7 +42,7 @@ async function assignedBy(
 }
 
 describe('the consumer protocol', () => {
-  it('has the bytes that kafkajs has', () => {
+  it('is encoded exactly as in kafkajs', () => {
     const userData = Buffer.from('u');
     for (const topics of [[], ['a'], ['a', 'topic-ü']]) {
       const metadata = { version: 1, topics, userData };
@@ -56,14 +56,14 @@ describe('the consumer protocol', () => {
     expect(MemberAssignment.decode(bytes)).toEqual(assignment);
   });
 
-  it('reads no bytes as no assignment, and leaves later fields aside', () => {
+  it('reads empty input as no assignment, and ignores fields of later versions', () => {
     expect(MemberAssignment.decode(Buffer.alloc(0))).toBeNull();
     const metadata = { version: 3, topics: ['a'], userData: Buffer.alloc(0) };
     const later = Buffer.concat([MemberMetadata.encode(metadata), Buffer.from([0, 0, 0, 0])]);
     expect(MemberMetadata.decode(later)).toEqual(metadata);
   });
 
-  it('refuses a count that the bytes do not hold', () => {
+  it('rejects a count that exceeds the available bytes', () => {
     const claim = Buffer.from([0, 0, 0x7f, 0xff, 0xff, 0xff]);
     expect(() => MemberMetadata.decode(claim)).toThrow(MalformedBytes);
     expect(() => MemberAssignment.decode(claim)).toThrow(MalformedBytes);
@@ -71,7 +71,7 @@ describe('the consumer protocol', () => {
 });
 
 describe('round robin', () => {
-  it('assigns as kafkajs does when all subscribe to the same', async () => {
+  it('assigns as kafkajs does when all members have the same subscription', async () => {
     const ours = PartitionAssigners.roundRobin(config as never);
     const theirs: Assigner = kafkajs.PartitionAssigners.roundRobin(config as never);
     expect([ours.name, ours.version]).toEqual([theirs.name, theirs.version]);
@@ -84,7 +84,7 @@ describe('round robin', () => {
     }
   });
 
-  it('gives nobody a topic that he has not subscribed to', async () => {
+  it('never assigns a topic to a member that does not subscribe to it', async () => {
     const ours = PartitionAssigners.roundRobin(config as never);
     const subscriptions = { m1: ['a', 'b'], m2: ['b'], m3: [] };
     expect(await assignedBy(ours, subscriptions, ['a', 'b', 'c'])).toEqual({

@@ -1,5 +1,5 @@
-// `concurrency`: records at work side by side, those of one key in order, and no commit passes an unfinished one.
-// Method: whole consumers in virtual time.
+// `concurrency`: records are processed concurrently, those with the same key stay in order, and no
+// commit passes an unfinished record. Method: complete consumers in virtual time.
 import { afterEach, expect, it } from 'vitest';
 import { deferred } from '../../../../src/client/deferred.ts';
 import type { ConsumerRunConfig, EachMessagePayload } from '../../../../src/client/types.ts';
@@ -33,7 +33,7 @@ function slowly(held: Record<string, Promise<void>> = {}) {
 }
 
 describeInBoth('records side by side', (classicOnly) => {
-  it('take as long as the longest key, and each key is in order', async () => {
+  it('take only as long as the slowest key, and stay in order per key', async () => {
     await worldWith(['a', 'b', 'a', 'c', null, null, 'b', 'a']);
     const { seen, eachMessage } = slowly();
     await world.running({ eachMessage, concurrency: 50 });
@@ -49,7 +49,7 @@ describeInBoth('records side by side', (classicOnly) => {
     await world.until(() => committed() === 8);
   });
 
-  it('are no more than asked for, and with 1 in the order of the partition', async () => {
+  it('never exceed the concurrency limit, and stay in partition order with a limit of 1', async () => {
     await worldWith(['a', 'b', 'a', 'c', null, 'b']);
     const { begun, seen, eachMessage } = slowly();
     let mostAtWork = 0;
@@ -88,7 +88,7 @@ describeInBoth('records side by side', (classicOnly) => {
     },
   );
 
-  it('whose handler outlasts a rebalance keep their key waiting, and are not repeated', async () => {
+  it('block their key and are not repeated when their handler outlasts a rebalance', async () => {
     const held = deferred<void>();
     await worldWith(['slow', 'a', 'slow']);
     const { seen, begun, eachMessage } = slowly({ slow: held.promise });
@@ -151,7 +151,7 @@ describeInBoth('records side by side', (classicOnly) => {
   });
 
   it.each([{ concurrency: 10 }, {}])(
-    'come again when the consumer ends right after a seek (%o)',
+    'are redelivered when the consumer stops right after a seek (%o)',
     async (options) => {
       await worldWith(['a', 'b', 'slow']);
       const held = deferred<void>();
@@ -167,7 +167,7 @@ describeInBoth('records side by side', (classicOnly) => {
     },
   );
 
-  it('that fail hold up their key only, and come again first', async () => {
+  it('block only their own key when they fail, and are retried first', async () => {
     await worldWith(['a', 'b', 'a', 'b']);
     const seen: string[] = [];
     let failures = 0;
@@ -186,7 +186,7 @@ describeInBoth('records side by side', (classicOnly) => {
     await world.until(() => committed() === 4);
   });
 
-  it('that fail for good restart the consumer, which goes on with them', async () => {
+  it('restart the consumer when they run out of retries, and are then redelivered', async () => {
     await worldWith(['a', 'b']);
     let isBroken = true;
     const seen: string[] = [];
@@ -205,7 +205,7 @@ describeInBoth('records side by side', (classicOnly) => {
     expect(seen).toEqual(['1', '0']);
   });
 
-  it('of a paused partition wait; those at work end, and a seek waits for them', async () => {
+  it('wait while their partition is paused; running ones finish, and a seek waits for them', async () => {
     await worldWith(['a', 'b', 'a']);
     const { seen, eachMessage } = slowly();
     const consumer = await world.running({ eachMessage, concurrency: 10 });
@@ -222,7 +222,7 @@ describeInBoth('records side by side', (classicOnly) => {
     await world.until(() => committed() === 3);
   });
 
-  it('end before the consumer does, and what they finished is committed', async () => {
+  it('finish before the consumer stops, and are committed', async () => {
     await worldWith(['a', 'b', 'a']);
     const { seen, eachMessage } = slowly();
     const consumer = await world.running({ eachMessage, concurrency: 10 });
@@ -232,7 +232,7 @@ describeInBoth('records side by side', (classicOnly) => {
     expect(committed()).toBe(2);
   });
 
-  it('are committed by their number, if the application says so', async () => {
+  it('are committed by count when autoCommitThreshold is set', async () => {
     await worldWith(Array.from({ length: 10 }, (_, i) => `k${i}`));
     const held = deferred<void>();
     const { seen, eachMessage } = slowly({ k7: held.promise });
@@ -244,7 +244,7 @@ describeInBoth('records side by side', (classicOnly) => {
     await world.until(() => committed() === 10);
   });
 
-  it('stay within the memory of the partition while one of them never ends', async () => {
+  it("stay within the partition's memory limit while one of them never finishes", async () => {
     await worldWith([]);
     const held = deferred<void>();
     const { seen, eachMessage } = slowly({ slow: held.promise });
@@ -261,7 +261,7 @@ describeInBoth('records side by side', (classicOnly) => {
     await world.until(() => committed() === 800);
   });
 
-  it('of several partitions take turns', async () => {
+  it('are served round-robin across partitions', async () => {
     await worldWith([], 3);
     for (let partition = 0; partition < 3; partition += 1) world.broker.produce('t', 5, partition);
     const seen: number[] = [];
@@ -276,21 +276,21 @@ describeInBoth('records side by side', (classicOnly) => {
     expect(new Set(seen.slice(3, 9)).size).toBe(3);
   });
 
-  it('are handled without a group, too', async () => {
+  it('are also handled without a group', async () => {
     await worldWith(['a', 'b', 'a']);
     const { seen, eachMessage } = slowly();
     await world.running({ eachMessage, concurrency: 10 }, {});
     await world.until(() => seen.length === 3);
   });
 
-  it('are not handled with a concurrency that is no number', async () => {
+  it('are not handled if concurrency is not a number', async () => {
     await worldWith([]);
     const eachMessage = async (): Promise<void> => undefined;
     const running = world.running({ eachMessage, concurrency: Number('many') });
     await expect(running).rejects.toThrow("Invalid concurrency 'NaN'");
   });
 
-  it('cannot be committed by the application before those in front of them', async () => {
+  it('cannot be committed by the application while earlier ones are unfinished', async () => {
     await worldWith(['a', 'b']);
     const held = deferred<void>();
     const { seen, eachMessage } = slowly({ a: held.promise });
@@ -314,7 +314,7 @@ it.each<[string, ConsumerRunConfig]>([
   ['needs autoCommit', { eachMessage, concurrency: 5, autoCommit: false }],
   ["such as ['1s', '5s', '30s']", { eachMessage, retryLater: { delays: [] } }],
   ['Invalid delay "soon"', { eachMessage, retryLater: { delays: ['soon' as '1s'] } }],
-])('run says "%s"', async (sentence, run) => {
+])('run rejects invalid options with "%s"', async (sentence, run) => {
   await worldWith([]);
   await expect(world.running(run)).rejects.toThrow(sentence);
 });

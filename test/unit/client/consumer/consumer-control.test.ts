@@ -1,5 +1,5 @@
-// What an application does to a running consumer, topics that change, and consumers without a group. Method: whole consumers
-// in virtual time, as in consumer.test.ts.
+// Controlling a running consumer, topics that change, and consumers without a group. Method:
+// complete consumers in virtual time, as in consumer.test.ts.
 import { afterEach, describe, expect, it } from 'vitest';
 import type { EachMessagePayload } from '../../../../src/client/types.ts';
 import { ConsumerWorld, describeInBoth, eventsOf, GROUP, textOf } from './consumer-world.ts';
@@ -24,7 +24,7 @@ function collecting(seen: string[]) {
 }
 
 describeInBoth('what an application may do to a running consumer', (classicOnly) => {
-  it('seeks, back and forth, at once and during a batch', async () => {
+  it('seeks backward and forward, both immediately and during a batch', async () => {
     await worldWith(4);
     const seen: string[] = [];
     const consumer = await world.running({
@@ -51,7 +51,7 @@ describeInBoth('what an application may do to a running consumer', (classicOnly)
     await worldWith(3);
     const config = { groupId: GROUP, metadataMaxAge: 2500 };
     const consumer = await world.running({ eachMessage: collecting([]) }, config);
-    // The group begins anew between two heartbeats.
+    // The group rebalances between two heartbeats.
     const joined = eventsOf(consumer, 'consumer.group_join');
     world.broker.addTopic('t', 2);
     if (world.isClassic) await world.until(() => joined.length > 0);
@@ -59,7 +59,7 @@ describeInBoth('what an application may do to a running consumer', (classicOnly)
     expect([...world.timers]).toEqual([]);
   });
 
-  it('runs with topics and a handler only', async () => {
+  it('runs only with a subscription, a handler and valid options', async () => {
     await worldWith(1);
     const consumer = world.consumer();
     await world.sim.run(consumer.connect());
@@ -76,12 +76,12 @@ describeInBoth('what an application may do to a running consumer', (classicOnly)
     await world.sim.run(consumer.run(run));
   });
 
-  it.each([[''], [undefined], [5]])('has no group of the name %s', async (groupId) => {
+  it.each([[''], [undefined], [5]])('rejects the group id %s', async (groupId) => {
     await worldWith(0);
     expect(() => world.consumer({ groupId: groupId as string })).toThrow('non-empty string');
   });
 
-  it('seeks right after run, before there are partitions', async () => {
+  it('seeks right after run, before partitions are assigned', async () => {
     await worldWith(4);
     const seen: string[] = [];
     const consumer = world.consumer();
@@ -94,7 +94,7 @@ describeInBoth('what an application may do to a running consumer', (classicOnly)
     expect(seen).toEqual(['0:2', '0:3']);
   });
 
-  it('forgets a seek to a partition that another consumer has', async () => {
+  it('discards a seek on a partition that another consumer owns', async () => {
     await worldWith(2, 2);
     const seen: string[] = [];
     const run = { eachMessage: collecting(seen) };
@@ -123,7 +123,7 @@ describeInBoth('what an application may do to a running consumer', (classicOnly)
     expect(seen.slice(4)).toEqual([`${own}:1`, `${own}:1`, `${theirs}:2`]);
   });
 
-  it('commits a seek, so that it holds after a restart', async () => {
+  it('commits a seek, so that it survives a restart', async () => {
     await worldWith(4);
     const seen: string[] = [];
     const consumer = await world.running({ eachMessage: collecting(seen) });
@@ -133,7 +133,7 @@ describeInBoth('what an application may do to a running consumer', (classicOnly)
     await world.until(() => world.broker.committed(GROUP, 't') === 1);
   });
 
-  it('pauses and resumes a partition, also out of a handler', async () => {
+  it('pauses and resumes a partition, also from within a handler', async () => {
     await worldWith(2, 2);
     const seen: string[] = [];
     let resume: () => void = () => undefined;
@@ -192,7 +192,7 @@ describeInBoth('what an application may do to a running consumer', (classicOnly)
     expect(() => consumer.resume([{ topic: 't' }])).toThrow(/run must be called/);
   });
 
-  it('commits what it says, with metadata, and only what is sound', async () => {
+  it('commits explicit offsets with metadata, and rejects invalid ones', async () => {
     await worldWith(4);
     const consumer = await world.running({ autoCommit: false, eachMessage: async () => undefined });
     const offsets = [{ topic: 't', partition: 0, offset: '2', metadata: 'why' }];
@@ -255,7 +255,7 @@ describeInBoth('what an application may do to a running consumer', (classicOnly)
 });
 
 describeInBoth('topics that change', () => {
-  it('reads new partitions, and new topics that match', async () => {
+  it('reads new partitions, and new topics that match a pattern', async () => {
     await worldWith(1);
     const seen: string[] = [];
     const consumer = world.consumer({ groupId: GROUP, metadataMaxAge: 2000 });
@@ -277,7 +277,7 @@ describeInBoth('topics that change', () => {
     expect(seen.sort()).toEqual(['t-other/0', 't/0', 't/1']);
   });
 
-  it('tells a gap, and goes on as fromBeginning says', async () => {
+  it('reports a gap, and continues according to fromBeginning', async () => {
     await worldWith(0);
     const [partition] = world.broker.topics.get('t')!;
     const seen: string[] = [];
@@ -304,7 +304,7 @@ describe('a consumer without a group', () => {
     await expect(consumer.commitOffsets(offsets)).rejects.toThrow(/without a group/);
   });
 
-  it('reads what it assigns to itself, from where it says', async () => {
+  it('reads the assigned partitions from the given offsets', async () => {
     await worldWith(3, 3);
     const seen: string[] = [];
     const consumer = world.consumer({});
@@ -321,7 +321,7 @@ describe('a consumer without a group', () => {
     expect(() => world.consumer().assign([])).toThrow(/remove groupId/);
   });
 
-  it('reads partitions that are added, from their beginning', async () => {
+  it('reads added partitions from the beginning', async () => {
     await worldWith(1);
     const seen: string[] = [];
     const consumer = world.consumer({ metadataMaxAge: 1000 });

@@ -1,4 +1,7 @@
-/** Whole consumers in virtual time: the real client, a simulated network, the real door, and a broker in memory behind it. */
+/**
+ * Complete consumers in virtual time: the real client, a simulated network, the real gateway, and
+ * an in-memory broker behind it.
+ */
 import { afterAll, beforeAll, describe, it } from 'vitest';
 import type { ClientContext } from '../../../../src/client/context.ts';
 import { createConsumer } from '../../../../src/client/consumer/index.ts';

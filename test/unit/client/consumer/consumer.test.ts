@@ -1,5 +1,5 @@
-// Whole consumers, in virtual time. Method: the real client over the real door to a broker in memory with the real group
-// coordinator, whose answers to groups a test may change on their way.
+// Complete consumers in virtual time. Method: the real client and gateway, and an in-memory broker
+// with the real group coordinator, whose responses a test can modify.
 import { afterEach, expect, it } from 'vitest';
 import type { EachMessagePayload } from '../../../../src/client/types.ts';
 import { deferred } from '../../../../src/client/deferred.ts';
@@ -26,7 +26,7 @@ function collecting(seen: string[]) {
 }
 
 describeInBoth('a consumer of a group', (classicOnly) => {
-  it('reads from the beginning, commits, and another goes on there', async () => {
+  it('reads from the beginning and commits, and the next consumer resumes there', async () => {
     await worldWith(3);
     const seen: string[] = [];
     const first = await world.running({ eachMessage: collecting(seen) });
@@ -57,7 +57,7 @@ describeInBoth('a consumer of a group', (classicOnly) => {
     await world.until(() => world.broker.committed(GROUP, 't') === 3);
   });
 
-  it('stays in the group while a handler works longer than the session', async () => {
+  it('stays in the group while a handler runs longer than the session timeout', async () => {
     await worldWith(1);
     const gate = deferred<void>();
     const consumer = await world.running(
@@ -102,7 +102,7 @@ describeInBoth('a consumer of a group', (classicOnly) => {
     }
   });
 
-  it('shares the partitions with others, and takes theirs over when they go', async () => {
+  it('shares the partitions with other members, and takes theirs over when they leave', async () => {
     await worldWith(2, 4);
     const first: string[] = [];
     const second: string[] = [];
@@ -195,7 +195,7 @@ describeInBoth('a consumer of a group', (classicOnly) => {
   );
 
   it.each(['an old generation', 'an unknown member'])(
-    'commits nothing as %s, joins again, and reads from what was committed',
+    'commits nothing as %s, rejoins, and resumes at the committed offset',
     async (fault) => {
       await worldWith(2);
       const old = world.isClassic ? 'ILLEGAL_GENERATION' : 'FENCED_MEMBER_EPOCH';
@@ -237,7 +237,7 @@ describeInBoth('a consumer of a group', (classicOnly) => {
     expect([refused, seen]).toEqual([1, ['0:0', '0:1', '0:1']]);
   });
 
-  it('goes on over a fail-over of the coordinator without a rebalance', async () => {
+  it('continues through a coordinator failover without a rebalance', async () => {
     await worldWith(1);
     const seen: string[] = [];
     const consumer = await world.running({ eachMessage: collecting(seen) });
@@ -294,7 +294,7 @@ describeInBoth('a consumer of a group', (classicOnly) => {
     });
   });
 
-  it('comes back as a static member without a rebalance for the others', async () => {
+  it('rejoins as a static member without making the others rebalance', async () => {
     await worldWith(0, 2);
     const stay = await world.running({ eachMessage: async () => undefined });
     const joins = eventsOf(stay, 'consumer.group_join');
@@ -323,7 +323,7 @@ describeInBoth('the handler of a consumer', () => {
     expect(seen).toEqual(['0', '1', '1', '2']);
   });
 
-  it('crashes the consumer when retries do not help, and it starts again', async () => {
+  it('crashes the consumer when the retries are used up, and the consumer restarts', async () => {
     await worldWith(2);
     let calls = 0;
     const consumer = await world.running({
@@ -340,7 +340,7 @@ describeInBoth('the handler of a consumer', () => {
     expect(calls).toBe(6);
   });
 
-  it('crashes the consumer for good when the program itself is wrong, or restartOnFailure says no', async () => {
+  it('crashes the consumer permanently on a programming error, or if restartOnFailure returns false', async () => {
     await worldWith(1);
     const broken = await world.running({
       eachMessage: async () => {
@@ -380,7 +380,7 @@ describeInBoth('the handler of a consumer', () => {
     expect([seen, leaves.length]).toEqual([['0:0'], 2]);
   });
 
-  it('gets batches, and resolves as much of them as it wants', async () => {
+  it('receives batches, and can resolve them partially', async () => {
     await worldWith(4);
     const seen: string[][] = [];
     await world.running({
@@ -411,7 +411,7 @@ describeInBoth('the handler of a consumer', () => {
     ]);
   });
 
-  it('is told to stop, and a batch that it left then is not resolved as a whole', async () => {
+  it('does not have its batch resolved automatically after it was told to stop', async () => {
     await worldWith(3);
     const gate = deferred<void>();
     let begun = 0;
@@ -433,7 +433,7 @@ describeInBoth('the handler of a consumer', () => {
     expect(world.broker.committed(GROUP, 't')).toBe(1);
   });
 
-  it('works on several partitions at once when it may, and on each in order', async () => {
+  it('processes several partitions concurrently if allowed, each in order', async () => {
     await worldWith(0, 4);
     const atWork = new Set<number>();
     let most = 0;
@@ -458,7 +458,7 @@ describeInBoth('the handler of a consumer', () => {
     }
   });
 
-  it('commits after so many records, and after so much time', async () => {
+  it('commits by record count and by interval', async () => {
     await worldWith(0);
     const commits: number[] = [];
     world.broker.intercept = (request) => {

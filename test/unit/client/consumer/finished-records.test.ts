@@ -1,4 +1,5 @@
-// What a group keeps of records that finish in any order: nothing unfinished counts as finished, whoever reads the note.
+// What a group stores about records that finish out of order. No reader of the note ever treats an
+// unfinished record as finished.
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { FinishedRecords } from '../../../../src/client/consumer/finished-records.ts';
@@ -14,7 +15,7 @@ function read(records: FinishedRecords, count: number, { from = START, epoch = 7
   return open;
 }
 
-it('the next reader handles exactly what was not finished', () => {
+it('the next consumer handles exactly the unfinished records', () => {
   const finished = fc.array(fc.boolean(), { minLength: 1, maxLength: 60 });
   // Each reader may stop anywhere, before it has seen all of the note.
   const readers = fc.array(fc.tuple(finished, fc.nat(80)), { minLength: 1, maxLength: 4 });
@@ -42,7 +43,7 @@ it('the next reader handles exactly what was not finished', () => {
   );
 });
 
-it('a note counts neither beside another offset nor for records of a later epoch', () => {
+it('a note is ignored for another offset and for records of a later epoch', () => {
   const records = new FinishedRecords({ offset: START });
   read(records, 3);
   records.finish(101);
@@ -53,7 +54,7 @@ it('a note counts neither beside another offset nor for records of a later epoch
   expect(read(new FinishedRecords({ offset }, metadata), 3, { epoch: 8 })).toHaveLength(3);
 });
 
-it('a long note is cut, and what it leaves out is handled again', () => {
+it('a long note is truncated, and the omitted records are handled again', () => {
   const records = new FinishedRecords({ offset: 0 });
   const open = read(records, 10_000, { from: 0 });
   for (const offset of open) if (offset % 2 === 1) records.finish(offset);

@@ -1,4 +1,5 @@
-// Handlers that stand still, end their own consumer, or lose the network. Method: whole consumers in virtual time.
+// Handlers that make no progress, stop their own consumer, or hit network errors. Method: complete
+// consumers in virtual time.
 import { afterEach, expect, it } from 'vitest';
 import type { ConsumerRunConfig } from '../../../../src/client/types.ts';
 import { ConsumerWorld, eventsOf, GROUP, textOf } from './consumer-world.ts';
@@ -12,7 +13,7 @@ async function worldWith(records: number): Promise<void> {
   if (records > 0) world.broker.produce('t', records);
 }
 
-it('a handler that resolves nothing leaves the process to others, and sees what came meanwhile', async () => {
+it('a handler that resolves nothing is called again after a delay, with any new records', async () => {
   await worldWith(1);
   const sizes: number[] = [];
   const wanted: ConsumerRunConfig = {
@@ -30,7 +31,7 @@ it('a handler that resolves nothing leaves the process to others, and sees what 
   await world.until(() => world.broker.committed(GROUP, 't') === 3);
 });
 
-it('who stops the consumer first thing in its handler still finishes, and gets nothing twice', async () => {
+it('a handler that immediately stops its consumer still finishes, and gets no duplicates', async () => {
   await worldWith(2);
   const steps: string[] = [];
   const consumer = await world.running({
@@ -45,7 +46,7 @@ it('who stops the consumer first thing in its handler still finishes, and gets n
   expect(world.broker.committed(GROUP, 't')).toBe(1);
 });
 
-it('a lost network is no fault of the program, also when `fetch` tells of it', async () => {
+it('a network error is not treated as a programming error, even when `fetch` throws it', async () => {
   await worldWith(1);
   let calls = 0;
   const consumer = await world.running({
@@ -59,7 +60,7 @@ it('a lost network is no fault of the program, also when `fetch` tells of it', a
   expect([calls, crashes]).toEqual([2, []]);
 });
 
-it('a handler that ends because its partition is wanted back is no error in the log', async () => {
+it('a handler that ends because its partition is revoked is not logged as an error', async () => {
   await worldWith(1);
   let isAtWork = false;
   await world.running({
@@ -76,7 +77,7 @@ it('a handler that ends because its partition is wanted back is no error in the 
   expect(world.logs.filter((line) => line.includes('eachMessage failed'))).toEqual([]);
 });
 
-it('one stream may follow another at once', async () => {
+it('a new stream can start immediately after the previous one', async () => {
   await worldWith(0);
   const consumer = world.consumer();
   await world.sim.run(consumer.connect());
@@ -90,7 +91,7 @@ it('one stream may follow another at once', async () => {
   }
 });
 
-it('a crash repeats little of a long batch', async () => {
+it('a crash repeats only a small part of a long batch', async () => {
   await worldWith(20);
   let handled = 0;
   await world.running({

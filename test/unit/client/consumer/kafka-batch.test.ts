@@ -1,4 +1,5 @@
-// Record batches as an application sees them. Method: batches as the builder makes them, and with single bytes changed.
+// Record batches as an application sees them. Method: batches from the builder, intact and with
+// single bytes changed.
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { KafkaBatch } from '../../../../src/client/consumer/kafka-batch.ts';
@@ -30,7 +31,7 @@ function kafkaBatch(bytes: Uint8Array, from = 0): KafkaBatch {
 }
 
 describe('a batch', () => {
-  it('has its messages as kafkajs has them', () => {
+  it('presents its messages as kafkajs does', () => {
     const headers = [
       { key: 'a', value: text('1') },
       { key: 'b', value: null },
@@ -54,7 +55,7 @@ describe('a batch', () => {
     expect(Object.entries(messages[0]!.headers).at(-1)).toEqual(['__proto__', Buffer.from('x')]);
   });
 
-  it('begins at the offset that is wanted, and knows how far it is behind', () => {
+  it('starts at the requested offset, and reports its lag', () => {
     const batch = kafkaBatch(batchOf([{}, {}, {}, {}]), 12);
     expect(batch.messages.map(({ offset }) => offset)).toEqual(['12', '13']);
     expect([batch.firstOffset(), batch.lastOffset()]).toEqual(['12', '13']);
@@ -67,12 +68,12 @@ describe('a batch', () => {
     expect(batch.leaderEpochBefore(13)).toBe(3);
   });
 
-  it('is empty when nothing of it is wanted', () => {
+  it('is empty if it has no records at or after the requested offset', () => {
     const batch = kafkaBatch(batchOf([{}]), 11);
     expect([batch.isEmpty(), batch.firstOffset(), batch.offsetLagLow()]).toEqual([true, null, '0']);
   });
 
-  it('is refused when a byte has changed on its way', () => {
+  it('is rejected if a byte was corrupted in transit', () => {
     const bytes = batchOf([{ value: text('v') }]);
     bytes[bytes.length - 2]! ^= 1;
     expect(() => kafkaBatch(bytes).messages).toThrow(
@@ -81,7 +82,7 @@ describe('a batch', () => {
     expect.soft(errorOf(bytes)).toMatchObject({ type: 'CORRUPT_MESSAGE', retriable: false });
   });
 
-  it('is decompressed before it is read, or says which codec is missing', async () => {
+  it('is decompressed before it is read, or reports the missing codec', async () => {
     const plain = batchOf([{ value: text('v'.repeat(500)) }]);
     installCodecs();
     const packed = kafkaBatch(replaceRecords(plain, gzipSync(plain.subarray(61)), 1));

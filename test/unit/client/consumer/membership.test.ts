@@ -1,5 +1,5 @@
-// The member of a group as a state machine. Method: inputs one by one, with the time that the test says; what it wants done
-// is compared.
+// The state machine of a group member. Method: feed in inputs one by one at chosen times, and
+// compare the effects.
 import { describe, expect, it } from 'vitest';
 import {
   Membership,
@@ -84,7 +84,7 @@ const JOINED: JoinGroupResponse = {
 const kinds = (effects: readonly MemberEffect[]): string[] => effects.map(({ kind }) => kind);
 
 describe('a member of a group', () => {
-  it('joins, syncs and starts on what it got', () => {
+  it('joins, syncs and starts on its assignment', () => {
     const rig = new Rig();
     const join = rig.step({ kind: 'start' });
     expect(join).toMatchObject([
@@ -101,7 +101,7 @@ describe('a member of a group', () => {
     expect(rig.machine.generation).toMatchObject({ generationId: 4 });
   });
 
-  it('joins again with the id that it is given first (KIP-394)', () => {
+  it('rejoins with the member id from the first response (KIP-394)', () => {
     const rig = new Rig();
     const join = rig.step({ kind: 'start' });
     expect(rig.join(join, { isMemberIdRequired: true, memberId: 'm-9' })).toMatchObject([
@@ -109,7 +109,7 @@ describe('a member of a group', () => {
     ]);
   });
 
-  it('assigns when it leads, and sends what was assigned', () => {
+  it('computes and sends the assignment when it is the leader', () => {
     const rig = new Rig();
     const members = [{ memberId: 'm-1', metadata: new Uint8Array([1]) }];
     const assign = rig.join(rig.step({ kind: 'start' }), { leader: 'm-1', members });
@@ -119,7 +119,7 @@ describe('a member of a group', () => {
     expect(sync).toMatchObject([{ kind: 'sync', body: { assignments } }]);
   });
 
-  it('assigns nothing as a leader that came back (KIP-814)', () => {
+  it('skips the assignment as a returning leader (KIP-814)', () => {
     const rig = new Rig({ groupInstanceId: 'i' });
     const join = rig.step({ kind: 'start' });
     expect(join).toMatchObject([{ body: { groupInstanceId: 'i', requiresKnownMemberId: false } }]);
@@ -127,7 +127,7 @@ describe('a member of a group', () => {
     expect(sync).toMatchObject([{ kind: 'sync', body: { groupInstanceId: 'i', assignments: [] } }]);
   });
 
-  it('sends heartbeats by itself, one at a time', () => {
+  it('sends heartbeats automatically, one at a time', () => {
     const rig = new Rig();
     rig.becomeStable();
     expect(rig.machine.nextTickMs()).toBe(4000);
@@ -140,7 +140,7 @@ describe('a member of a group', () => {
     expect(rig.machine.nextTickMs()).toBe(7500);
   });
 
-  it('hands everything back before it joins again, and stays alive meanwhile', () => {
+  it('releases all partitions before it rejoins, and keeps sending heartbeats meanwhile', () => {
     const rig = new Rig();
     rig.becomeStable();
     const beat = rig.heartbeat();
@@ -169,7 +169,7 @@ describe('a member of a group', () => {
     expect(rig.step({ kind: 'revoked' })).toMatchObject([{ kind: 'join', body: { memberId } }]);
   });
 
-  it('loses its generation also while it hands partitions back', () => {
+  it('can lose its generation while it is releasing partitions', () => {
     const rig = new Rig();
     rig.becomeStable();
     rig.refuse(rig.heartbeat(), 'REBALANCE_IN_PROGRESS');
@@ -178,7 +178,7 @@ describe('a member of a group', () => {
     expect(rig.machine.nextTickMs()).toBeUndefined();
   });
 
-  it('takes the word of a refused commit for its own generation only', () => {
+  it('reacts to a rejected commit only if it was for its current generation', () => {
     const rig = new Rig();
     rig.becomeStable();
     const error = protocolError('ILLEGAL_GENERATION');
@@ -186,7 +186,7 @@ describe('a member of a group', () => {
     expect(kinds(rig.step({ kind: 'fenced', generationId: 4, error }))).toEqual(['revoke']);
   });
 
-  it('fails when another has taken its instance id, instead of taking it back', () => {
+  it('fails when another member has taken its instance id, instead of taking it back', () => {
     const rig = new Rig({ groupInstanceId: 'i' });
     rig.becomeStable();
     const effects = rig.refuse(rig.heartbeat(), 'FENCED_INSTANCE_ID');
@@ -196,7 +196,7 @@ describe('a member of a group', () => {
     expect(kinds(rig.step({ kind: 'leave' }))).toEqual([]);
   });
 
-  it('outlives a coordinator that is away: heartbeats go on', () => {
+  it('keeps sending heartbeats while the coordinator is unavailable', () => {
     const rig = new Rig();
     rig.becomeStable();
     for (let i = 0; i < 10; i += 1) {
@@ -205,7 +205,7 @@ describe('a member of a group', () => {
     expect(rig.machine.generation).toMatchObject({ generationId: 4 });
   });
 
-  it('tries a heartbeat that was refused again after a second, and keeps its pace after an answer', () => {
+  it('retries a rejected heartbeat after a second, and returns to its interval after a success', () => {
     const rig = new Rig();
     rig.becomeStable();
     rig.refuse(rig.heartbeat(), 'COORDINATOR_NOT_AVAILABLE');
@@ -214,7 +214,7 @@ describe('a member of a group', () => {
     expect(rig.machine.nextTickMs()).toBe(rig.nowMs + 3000);
   });
 
-  it('joins again with growing waits while there is no coordinator, then fails', () => {
+  it('retries joining with growing backoff while there is no coordinator, then fails', () => {
     const rig = new Rig();
     let effects = rig.step({ kind: 'start' });
     for (const waitMs of [100, 200]) {
@@ -229,14 +229,14 @@ describe('a member of a group', () => {
     ]);
   });
 
-  it('joins again at once when the group began to rebalance anew, however often', () => {
+  it('rejoins immediately whenever the rebalance restarts', () => {
     const rig = new Rig();
     let join = rig.step({ kind: 'start' });
     for (let i = 0; i < 10; i += 1) join = rig.refuse(rig.join(join), 'REBALANCE_IN_PROGRESS');
     expect(kinds(join)).toEqual(['join']);
   });
 
-  it('fails at what no retry mends', () => {
+  it('fails on a non-retriable error', () => {
     const rig = new Rig();
     rig.refuse(rig.step({ kind: 'start' }), 'COORDINATOR_NOT_AVAILABLE');
     rig.nowMs = rig.machine.nextTickMs()!;
@@ -244,7 +244,7 @@ describe('a member of a group', () => {
     expect(effects).toMatchObject([{ kind: 'fail', retries: 0 }]);
   });
 
-  it('hears no answer that is late', () => {
+  it('ignores late responses', () => {
     const rig = new Rig();
     const join = rig.step({ kind: 'start' });
     const sync = rig.join(join);
@@ -258,7 +258,7 @@ describe('a member of a group', () => {
     expect(rejoin).toMatchObject([{ body: { memberId: 'm-1' } }]);
   });
 
-  it('leaves the group when it stops, and hears nothing afterwards', () => {
+  it('leaves the group when it stops, and ignores later inputs', () => {
     const rig = new Rig();
     rig.becomeStable();
     expect(rig.step({ kind: 'leave' })).toMatchObject([
@@ -269,13 +269,13 @@ describe('a member of a group', () => {
     expect(kinds(new Rig().step({ kind: 'leave' }))).toEqual([]);
   });
 
-  it('keeps its place as a static member when it stops (KIP-345)', () => {
+  it('does not leave the group when it stops as a static member (KIP-345)', () => {
     const rig = new Rig({ groupInstanceId: 'i' });
     rig.becomeStable();
     expect(kinds(rig.step({ kind: 'leave' }))).toEqual([]);
   });
 
-  it('joins anew for new partitions as the leader, for new topics in any case', () => {
+  it('rejoins for new partitions only as the leader, and always for new topics', () => {
     const follower = new Rig();
     follower.becomeStable();
     const partitions = { kind: 'subscription-changed', topicsDiffer: false } as const;

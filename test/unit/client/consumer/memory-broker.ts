@@ -1,6 +1,6 @@
 /**
- * A broker in memory that does what a test says: topics as lists of batches, and groups with the real coordinator. Any
- * request for a group can be refused or changed on its way.
+ * A scriptable in-memory broker: topics are lists of batches, and groups use the real coordinator.
+ * A test can reject or modify any group request.
  */
 import type {
   BrokerApi,

@@ -1,6 +1,7 @@
-// The feed of one partition. Method: a partition and connections that do what the test says, virtual time; then a property
-// over random appends, disconnects, moves, refusals, retention, epochs and partial reads: every record once, in order, or
-// told as a gap, in bounded memory.
+// The feed of one partition. Method: a scripted partition and connections in virtual time, then a
+// property test over random appends, disconnects, moves, rejections, retention, epochs and partial
+// reads. Every record must be delivered once and in order, or be reported as a gap, in bounded
+// memory.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
@@ -92,7 +93,7 @@ function range(from: number, end: number): number[] {
 }
 
 describe('the feed of a partition', () => {
-  it('gives what is there and what comes', async () => {
+  it('delivers existing and new records', async () => {
     const rig = new Rig();
     rig.partition.append(3);
     await rig.attach();
@@ -102,7 +103,7 @@ describe('the feed of a partition', () => {
     expect([rig.read(), rig.readables]).toEqual([[3, 4], 2]);
   });
 
-  it('begins at the end when it is told to, and inside of a batch', async () => {
+  it('can start at the end of the log, or inside a batch', async () => {
     const late = new Rig({ start: 'latest' });
     late.partition.append(3);
     await late.attach();
@@ -115,7 +116,7 @@ describe('the feed of a partition', () => {
     expect(inside.read()).toEqual([1, 2]);
   });
 
-  it('asks on a new connection for what comes next, with the epoch of what it saw', async () => {
+  it('resubscribes on a new connection with the next offset and the last epoch', async () => {
     const rig = new Rig();
     rig.partition.epoch = 7;
     rig.partition.append(3);
@@ -131,7 +132,7 @@ describe('the feed of a partition', () => {
     expect(rig.read()).toEqual([0, 1, 2, 3, 4]);
   });
 
-  it('moves to another connection while the old one lives', async () => {
+  it('switches to another connection while the old one is still open', async () => {
     const rig = new Rig();
     rig.partition.append(1);
     await rig.attach();
@@ -143,7 +144,7 @@ describe('the feed of a partition', () => {
     expect(rig.read()).toEqual([0, 1]);
   });
 
-  it('holds no more than its credit and one batch, and goes on when there is room', async () => {
+  it('buffers at most its credit plus one batch, and continues when space is freed', async () => {
     const rig = new Rig();
     for (let i = 0; i < 40; i += 1) rig.partition.append(1);
     const largest = Math.max(...rig.partition.batches.map((batch) => batch.length));
@@ -157,7 +158,7 @@ describe('the feed of a partition', () => {
     expect(offsets).toEqual(range(0, 40));
   });
 
-  it('takes from a new connection only what there is room for beside what it holds', async () => {
+  it('gives a new connection only the credit that its buffered batches leave', async () => {
     const rig = new Rig();
     for (let i = 0; i < 40; i += 1) rig.partition.append(1);
     const largest = Math.max(...rig.partition.batches.map((batch) => batch.length));
@@ -168,7 +169,7 @@ describe('the feed of a partition', () => {
     expect(rig.feed.describe().usedBytes).toBeLessThan(CREDIT_BYTES + largest);
   });
 
-  it('passes over a batch that it has already', async () => {
+  it('skips a batch that it already has', async () => {
     const rig = new Rig();
     const batch = rig.partition.append(2);
     rig.partition.append(1);
@@ -180,7 +181,7 @@ describe('the feed of a partition', () => {
     expect(rig.read()).toEqual([0, 1, 2]);
   });
 
-  it('gives again what the application was not done with', async () => {
+  it('redelivers records that the application did not finish', async () => {
     const rig = new Rig();
     rig.partition.append(2);
     rig.partition.append(2);
@@ -190,7 +191,7 @@ describe('the feed of a partition', () => {
     expect(rig.read()).toEqual([1, 2, 3]);
   });
 
-  it('reads again what a truncation left of a batch that the application had', async () => {
+  it('refetches the remainder of a taken batch after a truncation', async () => {
     const rig = new Rig();
     rig.partition.append(2);
     rig.partition.append(8);
@@ -209,7 +210,7 @@ describe('the feed of a partition', () => {
     expect(rig.read()).toEqual(range(1, 11));
   });
 
-  it('takes at least one batch, however small the bound', async () => {
+  it('takes at least one batch, however small the limit', async () => {
     const rig = new Rig();
     rig.partition.append(2);
     rig.partition.append(2);
@@ -236,7 +237,7 @@ describe('the feed of a partition', () => {
     expect(rig.read().slice(0, first.length)).toEqual(first);
   });
 
-  it('tells a gap that opens while it had no credit', async () => {
+  it('reports a gap that opened while it had no credit', async () => {
     const rig = new Rig();
     for (let i = 0; i < 40; i += 1) rig.partition.append(1);
     await rig.attach();
@@ -248,7 +249,7 @@ describe('the feed of a partition', () => {
     expect(after[0]).toBe(30);
   });
 
-  it('begins anew when the log ends before the wanted offset', async () => {
+  it('resets when the log ends before the requested offset', async () => {
     const rig = new Rig({ start: { offset: 10, lastEpoch: term(3) } });
     rig.partition.append(2);
     await rig.attach();
@@ -289,7 +290,7 @@ describe('the feed of a partition', () => {
     expect(rig.read()).toEqual([0, 1, 2]);
   });
 
-  it('fails at a gap when that is the policy', async () => {
+  it("fails on a gap if the policy is 'fail'", async () => {
     const rig = new Rig({ start: { offset: 10 }, gapPolicy: 'fail' });
     await rig.attach();
     expect(rig.failures).toEqual(['OFFSET_OUT_OF_RANGE']);
@@ -297,7 +298,7 @@ describe('the feed of a partition', () => {
     expect(rig.link.subscriptions).toEqual([]);
   });
 
-  it('tries again by itself when the broker refuses for the moment', async () => {
+  it('retries when the broker returns a retriable error', async () => {
     const rig = new Rig();
     rig.partition.append(1);
     const link = rig.partition.link();
@@ -314,7 +315,7 @@ describe('the feed of a partition', () => {
     expect(rig.failures).toEqual(['INVALID_REQUEST']);
   });
 
-  it('waits anew when it comes to another connection', async () => {
+  it('resets its backoff on a new connection', async () => {
     const rig = new Rig();
     for (let i = 0; i < 5; i += 1) {
       const link = rig.partition.link();
@@ -325,7 +326,7 @@ describe('the feed of a partition', () => {
     }
   });
 
-  it('tells since when its partition stalls, and goes on where it is', async () => {
+  it('reports since when its partition has stalled, and continues at the same offset', async () => {
     const rig = new Rig();
     rig.partition.append(2);
     await rig.attach();
@@ -344,7 +345,7 @@ describe('the feed of a partition', () => {
     expect([rig.refusals, rig.read()]).toEqual([['LEADER_NOT_AVAILABLE'], [0, 1, 2, 3]]);
   });
 
-  it('asks for nothing any more when it is closed', async () => {
+  it('sends no more requests after it is closed', async () => {
     const rig = new Rig();
     const link = rig.partition.link();
     link.refusal = 'LEADER_NOT_AVAILABLE';
@@ -465,8 +466,8 @@ class Story {
   }
 }
 
-describe('the feed of a partition, whatever happens', () => {
-  it('gives every record once, in order, or tells the gap; and holds a bounded number of bytes', async () => {
+describe('the feed of a partition under random faults', () => {
+  it('delivers every record once and in order or reports a gap, in bounded memory', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(step, { maxLength: 80 }),

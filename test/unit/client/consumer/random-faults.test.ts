@@ -1,5 +1,6 @@
-// Three consumers of a group, and everything that goes wrong around them at random moments: connections cut, coordinators
-// that change, answers that are lost, members that come and go. Every record is seen; what is committed never goes back.
+// Three consumers of a group under random faults: dropped connections, coordinator changes, lost
+// responses, and members that join and leave. Every record is delivered, and committed offsets
+// never move backward.
 import { afterEach, describe, expect, it } from 'vitest';
 import { BrokerError, type ErrorName } from '../../../../src/model/errors.ts';
 import type { Consumer } from '../../../../src/client/types.ts';

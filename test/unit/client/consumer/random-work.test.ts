@@ -1,5 +1,6 @@
-// Workers with `concurrency` that are killed, cut off and joined by others at random moments: no record is lost, none begins
-// before those in front of it with its key are finished, and no commit or note counts an unfinished one as finished.
+// Workers with `concurrency` are killed, disconnected and joined by others at random. No record is
+// lost, none starts before earlier records with its key are finished, and no commit or note marks
+// an unfinished record as finished.
 import { afterEach, describe, expect, it } from 'vitest';
 import { FinishedRecords } from '../../../../src/client/consumer/finished-records.ts';
 import { isRetryHeader } from '../../../../src/client/consumer/retries/retry-headers.ts';
@@ -109,7 +110,7 @@ function handedOver(): Set<string> {
 describe.each<[string, ConsumerRunConfig['retryLater']]>([
   ['in place', undefined],
   ['later', { delays: ['1s', '3s'] }],
-])('workers that try failed records again %s', (_, retryLater) => {
+])('workers that retry failed records %s', (_, retryLater) => {
   for (let seed = FIRST!; seed <= LAST!; seed += 1) {
     it(`lose nothing and keep their keys in order, whoever dies (seed ${seed})`, async () => {
       world = await ConsumerWorld.start();

@@ -1,5 +1,5 @@
-// Through rebalances, stops and restarts a consumer loses, skips and takes back nothing, and does not wait without end.
-// Method: whole consumers in virtual time.
+// Through rebalances, stops and restarts, a consumer never loses or skips records, moves its
+// offsets backward, or hangs. Method: complete consumers in virtual time.
 import { afterEach, expect, it } from 'vitest';
 import type { EachBatchPayload, EachMessagePayload } from '../../../../src/client/types.ts';
 import { deferred } from '../../../../src/client/deferred.ts';
@@ -25,7 +25,7 @@ function collecting(seen: string[]) {
 }
 
 describeInBoth('a consumer', (classicOnly) => {
-  it('that wants the new protocol uses the classic one until the cluster has it', async () => {
+  it('falls back to the classic protocol until the cluster supports the new one', async () => {
     await worldWith(2);
     world.broker.intercept = ({ kind }) => {
       if (kind === 'consumer-heartbeat') throw new BrokerError('UNSUPPORTED_VERSION');
@@ -37,7 +37,7 @@ describeInBoth('a consumer', (classicOnly) => {
     await world.until(() => world.broker.committed(GROUP, 't') === 2);
   });
 
-  it('goes on when a broker lost the one to which it had forwarded the subscription', async () => {
+  it('continues when its broker loses the peer to which it forwarded the subscription', async () => {
     await worldWith(2);
     const { api } = world.broker;
     const fetch = api.fetch.bind(api);
@@ -52,7 +52,7 @@ describeInBoth('a consumer', (classicOnly) => {
     await world.until(() => seen.length === 2);
   });
 
-  it('reads a topic that a pattern matches and that came just before it joined', async () => {
+  it('reads a topic that matches its pattern and was created just before it joined', async () => {
     await worldWith(1);
     const seen: string[] = [];
     const consumer = world.consumer();
@@ -166,7 +166,7 @@ describeInBoth('a consumer', (classicOnly) => {
     },
   );
 
-  it('that sought the end stands there after a restart, though nothing came meanwhile', async () => {
+  it('keeps a seek to the end across a restart, even if no record arrived in between', async () => {
     await worldWith(4);
     const seen: string[] = [];
     const first = world.consumer();
@@ -188,7 +188,7 @@ describeInBoth('a consumer', (classicOnly) => {
   });
 
   it.each([40, 60, 80, 90])(
-    'is assigned every topic, though it looks at the topics again meanwhile (%i ms a look)',
+    'is assigned every topic while metadata refreshes are in flight (%i ms per refresh)',
     async (lookMs) => {
       await worldWith(1);
       world.broker.addTopic('u', 1);
@@ -236,7 +236,7 @@ describeInBoth('a consumer', (classicOnly) => {
     },
   );
 
-  it('may be told to stop twice, and to run again in between', async () => {
+  it('can be stopped twice, with a run in between', async () => {
     await worldWith(2);
     const seen: string[] = [];
     const consumer = await world.running({ eachMessage: collecting(seen) });
@@ -249,7 +249,7 @@ describeInBoth('a consumer', (classicOnly) => {
     expect(seen.at(-1)).toBe('t/0:2');
   });
 
-  it('that is told to run again while it stops runs once it has stopped', async () => {
+  it('starts a run that is requested during a stop once the stop completes', async () => {
     await worldWith(2);
     const seen: string[] = [];
     const consumer = await world.running({ eachMessage: collecting(seen) });

@@ -1,4 +1,4 @@
-// One partition whose records are at work side by side, over a connection that does what a test says.
+// Concurrent processing of one partition's records, over a scripted connection.
 import { expect, it } from 'vitest';
 import { PartitionFeed } from '../../../../src/client/consumer/partition-feed.ts';
 import type { Worker } from '../../../../src/client/consumer/partition-worker.ts';
@@ -12,7 +12,7 @@ import { ScriptedPartition } from './scripted-partition.ts';
 const tp = { topic: 't', partition: 0 };
 const nothing = (): undefined => undefined;
 
-it('a log that is cut takes no record along that waits for its next try', async () => {
+it('a log truncation does not drop a record that is waiting for its retry', async () => {
   const sim = new Simulation({ seed: 1, settle });
   const clock = sim.clock('consumer');
   const positions = new Positions();

@@ -1,5 +1,5 @@
-// `retryLater`: failed records come again after their delay, as they were, then are parked; none is lost or skipped.
-// Method: whole consumers and producers in virtual time.
+// `retryLater`: failed records are redelivered unchanged after their delay, and finally parked.
+// None is lost or skipped. Method: complete consumers and producers in virtual time.
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterEach, expect, it } from 'vitest';
 import { decodeMemberMetadata } from '../../../../src/client/consumer/assigner-protocol.ts';
@@ -46,7 +46,7 @@ function headersOf(record: RecordView): Record<string, string> {
 }
 
 describeInBoth('a record that fails', () => {
-  it('comes again after each delay, and is parked with its story', async () => {
+  it('is retried after each delay, then parked with its failure details', async () => {
     await worldWith(['a', 'b']);
     const tries: { attempt: number; atMs: number }[] = [];
     const others: string[] = [];
@@ -79,7 +79,7 @@ describeInBoth('a record that fails', () => {
     await world.until(() => world.broker.committed(GROUP, 't') === 2);
   });
 
-  it('looks to its handler as it did the first time', async () => {
+  it('looks the same to its handler as on the first attempt', async () => {
     await worldWith([]);
     const builder = new BatchBuilder();
     const headers = [
@@ -104,7 +104,7 @@ describeInBoth('a record that fails', () => {
     }
   });
 
-  it('is parked in an ordinary topic while the cluster takes no compacted ones', async () => {
+  it('is parked in an ordinary topic while the cluster rejects compacted topics', async () => {
     await worldWith(['a']);
     const { api } = world.broker;
     const createTopic = api.createTopic.bind(api);
@@ -129,7 +129,7 @@ describeInBoth('a record that fails', () => {
     ]);
   });
 
-  it('is parked at once when no retry would help', async () => {
+  it('is parked immediately if the error is not retriable', async () => {
     await worldWith(['a']);
     let tries = 0;
     await world.running(
@@ -155,7 +155,7 @@ describeInBoth('a record that fails', () => {
     expect(headersOf(recordsOf('g.parked')[0]!)['flotilla.reason']).toBe(reason);
   });
 
-  it('fits into the next topic if it came compressed', async () => {
+  it('fits into the next topic even if it arrived compressed', async () => {
     CompressionCodecs[CompressionTypes.GZIP] = () => ({
       compress: async ({ buffer }) => gzipSync(buffer),
       decompress: async (bytes) => gunzipSync(bytes),
@@ -182,7 +182,7 @@ describeInBoth('a record that fails', () => {
     expect(sizes).toEqual([2_000_000, 2_000_000, 2_000_000, 2_000_000]);
   });
 
-  it('stays where it is while no broker takes it, and only its key waits', async () => {
+  it('stays in place while no broker accepts it, and blocks only its own key', async () => {
     await worldWith(['a', 'b', 'a']);
     const { api } = world.broker;
     const produce = api.produce.bind(api);
@@ -207,7 +207,7 @@ describeInBoth('a record that fails', () => {
     await world.until(() => world.broker.committed(GROUP, 't') === 3);
   });
 
-  it('does not hold up a consumer that stops while no broker answers', async () => {
+  it('does not delay a consumer that stops while no broker responds', async () => {
     await worldWith(['a']);
     let writes = 0;
     world.broker.api.produce = () => {
@@ -226,7 +226,7 @@ describeInBoth('a record that fails', () => {
     expect(world.broker.committed(GROUP, 't') ?? 0).toBe(0);
   });
 
-  it('waits on while its partition is paused, and in a restarted consumer with other delays', async () => {
+  it('waits while its partition is paused, and is retried by a restarted consumer with other delays', async () => {
     await worldWith(['a']);
     const tries: number[] = [];
     const fail = async ({ attempt }: AttemptPayload): Promise<void> => {
@@ -245,7 +245,7 @@ describeInBoth('a record that fails', () => {
     await world.until(() => tries.length === 3, 6000);
   });
 
-  it('waits in topics that only its own run reads', async () => {
+  it('waits in topics that only a run with retryLater reads', async () => {
     await worldWith([]);
     const { api } = world.broker;
     const createTopic = api.createTopic.bind(api);
@@ -272,7 +272,7 @@ describeInBoth('a record that fails', () => {
     expect(topics).toEqual(['t', 't']);
   });
 
-  it('waits for no record of another partition that is paused', async () => {
+  it('is not blocked by a record from another partition that is paused', async () => {
     await worldWith([]);
     world.broker.addTopic('t', 2);
     const seen: string[] = [];
@@ -293,7 +293,7 @@ describeInBoth('a record that fails', () => {
     await world.until(() => seen.length === 4, 2000);
   });
 
-  it('does not come back through a pattern after it was parked', async () => {
+  it('is not redelivered through a pattern subscription after it was parked', async () => {
     await worldWith(['a']);
     let tries = 0;
     const consumer = world.consumer({ groupId: 'tea', metadataMaxAge: 1000 });

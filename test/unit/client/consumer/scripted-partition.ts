@@ -1,4 +1,7 @@
-/** A partition and connections to it that do what a test says: subscriptions with credit, as a broker serves them. */
+/**
+ * A scripted partition and connections to it. They serve subscriptions with credit, as a broker
+ * does.
+ */
 import type { FeedLink } from '../../../../src/client/consumer/partition-feed.ts';
 import type {
   SubscribeOptions,

@@ -1,4 +1,5 @@
-// `for await (const batch of consumer.stream())`. Method: whole consumers in virtual time, as in consumer.test.ts.
+// `for await (const batch of consumer.stream())`. Method: complete consumers in virtual time, as in
+// consumer.test.ts.
 import { afterEach, expect, it } from 'vitest';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import type { Consumer, StreamBatch } from '../../../../src/client/types.ts';
@@ -30,7 +31,7 @@ async function take(stream: AsyncIterableIterator<StreamBatch>): Promise<StreamB
 const texts = (batch: StreamBatch): string[] => batch.messages.map(textOf);
 
 describeInBoth('the stream of a consumer', (classicOnly) => {
-  it('gives batches, and resolves one when the next is asked for', async () => {
+  it('yields batches, and resolves each one when the next is requested', async () => {
     const stream = (await subscribed(2)).stream();
     expect(texts(await take(stream))).toEqual(['0', '1']);
     await world.sim.runFor(1000);
@@ -40,7 +41,7 @@ describeInBoth('the stream of a consumer', (classicOnly) => {
     await world.until(() => world.broker.committed(GROUP, 't') === 2);
   });
 
-  it('does not resolve what the loop leaves, unless it was committed', async () => {
+  it('does not resolve the batch on which the loop exits, unless it was committed', async () => {
     const consumer = await subscribed(2);
     const left = (async () => {
       for await (const batch of consumer.stream()) {
@@ -60,7 +61,7 @@ describeInBoth('the stream of a consumer', (classicOnly) => {
     expect(world.broker.committed(GROUP, 't')).toBe(2);
   });
 
-  it('ends with its signal, and with it the run; the batch in hand counts when the loop is done with it', async () => {
+  it('ends the run when its signal is aborted, after the loop finishes the current batch', async () => {
     const consumer = await subscribed(1);
     const ends = eventsOf(consumer, 'consumer.stop');
     const abort = new AbortController();
@@ -76,7 +77,7 @@ describeInBoth('the stream of a consumer', (classicOnly) => {
     expect(await world.sim.run(late.next())).toEqual({ done: true, value: undefined });
   });
 
-  it('ends with its signal while the loop waits', async () => {
+  it('ends when its signal is aborted while the loop is waiting', async () => {
     const consumer = await subscribed(0);
     const abort = new AbortController();
     const next = consumer.stream({ signal: abort.signal }).next();
@@ -85,7 +86,7 @@ describeInBoth('the stream of a consumer', (classicOnly) => {
     expect(await world.sim.run(next)).toEqual({ done: true, value: undefined });
   });
 
-  it('does not keep the consumer from stopping in the midst of the loop', async () => {
+  it('lets the consumer stop in the middle of the loop', async () => {
     const consumer = await subscribed(1);
     const loop = (async () => {
       for await (const batch of consumer.stream()) {
@@ -97,7 +98,7 @@ describeInBoth('the stream of a consumer', (classicOnly) => {
     expect(world.broker.committed(GROUP, 't')).toBe(1);
   });
 
-  it('takes nothing in advance of the loop but what its credit allows', async () => {
+  it('prefetches no more than its credit allows', async () => {
     const consumer = await subscribed(0);
     const stream = consumer.stream();
     const first = stream.next();
@@ -131,7 +132,7 @@ describeInBoth('the stream of a consumer', (classicOnly) => {
     expect((await next).done).toBe(true);
   });
 
-  it('fails when the consumer crashes for good', async () => {
+  it('fails when the consumer crashes permanently', async () => {
     const consumer = await subscribed(0);
     world.broker.intercept = ({ kind }) => {
       if (kind === world.joinKind) throw new BrokerError('INCONSISTENT_GROUP_PROTOCOL');
@@ -143,14 +144,14 @@ describeInBoth('the stream of a consumer', (classicOnly) => {
     });
   });
 
-  it('fails with an option that is not valid, and the next one works', async () => {
+  it('fails on an invalid option, and the next stream works', async () => {
     const consumer = await subscribed(1);
     const next = consumer.stream({ autoCommitInterval: '5s' as never }).next();
     await expect(world.sim.run(next)).rejects.toThrow("Invalid autoCommitInterval '5s'");
     expect(texts(await take(consumer.stream()))).toEqual(['0']);
   });
 
-  it('ends when another one takes its place before the consumer runs again after a crash', async () => {
+  it('ends when another stream replaces it between a crash and the restart', async () => {
     const consumer = await subscribed(1);
     const crashes = eventsOf(consumer, 'consumer.crash');
     world.broker.intercept = ({ kind }) => {
@@ -163,7 +164,7 @@ describeInBoth('the stream of a consumer', (classicOnly) => {
     expect(await world.sim.run(first)).toEqual({ done: true, value: undefined });
   });
 
-  it('reads without a group, too', async () => {
+  it('also works without a group', async () => {
     await subscribed(1);
     const consumer = await connect({});
     const stream = consumer.stream();

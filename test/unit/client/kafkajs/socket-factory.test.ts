@@ -1,5 +1,5 @@
-// Goal: what kafkajs is given behaves as the net.Socket that it expects, whatever the WebSocket under it does. Method: WebSockets
-// that the test plays, and timers that it moves.
+// Goal: the socket given to kafkajs behaves like the net.Socket that it expects, whatever the
+// underlying WebSocket does. Method: fake WebSockets and fake timers.
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { socketFactory as browserFactory } from '../../../../src/client/kafkajs/browser.ts';
 import { socketFactory } from '../../../../src/client/kafkajs/index.ts';
@@ -75,7 +75,7 @@ function connect(
   return { socket, events };
 }
 
-test('the broker of the name goes into the URL, beside what is there; any other host means whoever answers', () => {
+test("adds the named broker to the URL's query, and connects to any broker for other hosts", () => {
   connect('wss://lb.example/?tenant=a', 'broker-12.flotilla.invalid');
   connect('ws://one:1', 'localhost');
   connect('ws://one:1', 'broker-1.flotilla.invalid.example.com');
@@ -87,7 +87,7 @@ test('the broker of the name goes into the URL, beside what is there; any other 
   expect(made()[0]!.protocol).toBe('kafka');
 });
 
-test('is connected when the WebSocket is open, and sends then what was written before', () => {
+test('connects when the WebSocket opens, and then sends earlier writes', () => {
   const { socket, events } = connect();
   socket.write(Buffer.from('early'), 'binary');
   expect(events).toEqual([]);
@@ -97,7 +97,7 @@ test('is connected when the WebSocket is open, and sends then what was written b
   expect(made()[0]!.sent.map(String)).toEqual(['early', 'late']);
 });
 
-test('cuts what is large into messages that every broker takes', () => {
+test('splits large writes into messages that every broker accepts', () => {
   const { socket } = connect();
   made()[0]!.play('open');
   const bytes = Buffer.from(Uint8Array.from({ length: 2_500_000 }, (_, at) => at % 251));
@@ -107,7 +107,7 @@ test('cuts what is large into messages that every broker takes', () => {
   expect(Buffer.concat(sent).equals(bytes)).toBe(true);
 });
 
-test('gives what comes as Buffers, in Node and in browsers, and nothing of text', () => {
+test('emits binary messages as Buffers in Node and browsers, and ignores text messages', () => {
   const browsers = browserFactory('ws://one:1', { WebSocket: PlayedSocket });
   const node = socketFactory('ws://one:1', { WebSocket: PlayedSocket });
   for (const factory of [node, browsers]) {
@@ -121,7 +121,7 @@ test('gives what comes as Buffers, in Node and in browsers, and nothing of text'
   }
 });
 
-test('ends when the broker closes in order, and fails with its sentence when it does not', () => {
+test("ends on a clean close, and otherwise fails with the broker's message", () => {
   const close = (code: number, reason = '') => {
     const { events } = connect();
     made().at(-1)!.play('open');
@@ -136,7 +136,7 @@ test('ends when the broker closes in order, and fails with its sentence when it 
   ]);
 });
 
-test('fails when no URL answers, and says what each of them said', () => {
+test("fails when no URL responds, and reports each URL's error", () => {
   const { events } = connect(['ws://one:1', 'ws://two:2']);
   made()[0]!.fail('connect ECONNREFUSED');
   expect(made()).toHaveLength(2);
@@ -147,7 +147,7 @@ test('fails when no URL answers, and says what each of them said', () => {
   ]);
 });
 
-test('passes a URL over that is silent, keeps the first that answers, and begins with that one next time', () => {
+test('skips a silent URL, keeps the first that responds, and starts with that one next time', () => {
   const factory = socketFactory(['ws://one:1', 'ws://two:2'], { WebSocket: PlayedSocket });
   const { events } = connect('', '', factory);
   vi.advanceTimersByTime(249);
@@ -161,7 +161,7 @@ test('passes a URL over that is silent, keeps the first that answers, and begins
   expect(made()[2]!.url).toBe('ws://two:2/');
 });
 
-test('tries the next URL when a WebSocket cannot even be made, and fails when there is none', async () => {
+test('tries the next URL if the WebSocket constructor throws, and fails when none is left', async () => {
   PlayedSocket.refuses = /one/;
   const { events } = connect(['ws://one:1', 'ws://two:2']);
   const failed = connect('ws://one:1');
@@ -174,7 +174,7 @@ test('tries the next URL when a WebSocket cannot even be made, and fails when th
   ]);
 });
 
-test('that is ended is told nothing more but that it is closed', () => {
+test('emits only close after it is ended', () => {
   const { socket, events } = connect();
   const [websocket] = made();
   websocket!.play('open');
@@ -186,7 +186,7 @@ test('that is ended is told nothing more but that it is closed', () => {
   expect(events).toEqual(['connected', 'closed false']);
 });
 
-test('that is ended before it is connected gives up all attempts', () => {
+test('aborts all attempts if it is ended before it connects', () => {
   const { socket, events } = connect(['ws://one:1', 'ws://two:2', 'ws://three:3']);
   vi.advanceTimersByTime(250);
   socket.end();
@@ -196,7 +196,7 @@ test('that is ended before it is connected gives up all attempts', () => {
   expect(events).toEqual(['closed false']);
 });
 
-test('says stop when much waits, and go when little is left', () => {
+test('signals backpressure when the buffer is full, and emits drain when it is low', () => {
   const { socket, events } = connect();
   const [websocket] = made();
   websocket!.play('open');
@@ -210,7 +210,7 @@ test('says stop when much waits, and go when little is left', () => {
   expect(events).toEqual(['connected', 'drain']);
 });
 
-test('tells of silence when asked to, and of none while something comes', () => {
+test('emits timeout after the configured silence, but not while data arrives', () => {
   const { socket, events } = connect();
   const [websocket] = made();
   websocket!.play('open');
@@ -238,6 +238,6 @@ test.each([
   [[], /needs a URL/],
   [undefined, /needs a URL such as ws:.* not "undefined"/],
   [8081, /needs a URL such as ws:.* not "8081"/],
-])('%j is no URL of a broker, and the factory says so at once', (urls, sentence) => {
+])('the factory immediately rejects %j as a broker URL', (urls, sentence) => {
   expect(() => socketFactory(urls as string)).toThrow(sentence);
 });

@@ -1,5 +1,5 @@
-// Goal: parked records are listed as they were, come back to their group alone, and are gone when deleted. Method: a real
-// consumer that parks them, on the broker of a test cluster.
+// Goal: parked records are listed unchanged, are retried only by their own group, and disappear
+// when deleted. Method: a real consumer parks them in a test cluster.
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import type { FlotillaConnection } from '../../../../src/client/connection/connection.ts';
 import type { AttemptPayload } from '../../../../src/client/types.ts';
@@ -78,7 +78,7 @@ test('parked records go back to their group, or are deleted', async () => {
   expect(await parked()).toEqual([]);
 });
 
-test('many long records go back together', async () => {
+test('many large records can be retried together', async () => {
   const records = Array.from({ length: 15 }, (_, offset): ParkedRecord => {
     const place = { topic: 'orders', partition: 0 };
     const facts = { ...place, offset: String(offset), timestamp: '1', failures: 2, reason: 'no' };
@@ -97,7 +97,7 @@ test('many long records go back together', async () => {
   await retryParked(broker, [...records, longest], 'orders');
 });
 
-test('what others write to the topic leads no record elsewhere, and stands for no other', async () => {
+test('a forged parked record cannot be sent to another topic or pose as another record', async () => {
   const place = { topic: 'orders', partition: '0', offset: '99', timestamp: '1' };
   const told = { ...place, 'retry-in': 'orders' };
   const headers = Object.fromEntries(

@@ -30,7 +30,7 @@ function makeQueue(inFlight = () => 0): { queue: BatchQueue; add: (count: number
   return { queue, add };
 }
 
-test('a batch waits for the answer to the one before, unless it is worth a request', () => {
+test("a batch waits for the previous batch's response unless it is large enough", () => {
   const { queue, add } = makeQueue(() => 1);
   add(8);
   expect(queue.waitMs(true)).toBe(0);
@@ -53,7 +53,7 @@ test.each([
   ['written at the first attempt', 'written', 0, true],
   ['written at the second attempt', 'written', 1, false],
   ['given up', 'failed', 0, false],
-] as const)('whether a buffer serves again: its batch was %s', (_, kind, failures, isReused) => {
+] as const)('a buffer is reused only after a first-attempt success: batch %s', (_, kind, failures, isReused) => {
   const { queue, add } = makeQueue();
   add(60);
   const first = queue.shift()!;
@@ -68,7 +68,7 @@ test.each([
   expect(next).toEqual(fresh.queue.shift()!.finish());
 });
 
-test('a batch that fills record by record begins with room for as much as the one before', () => {
+test('a batch that fills record by record starts with the capacity of the previous one', () => {
   const take = vi.spyOn(SpareBuffers.prototype, 'take');
   onTestFinished(() => take.mockRestore());
   const buffersFor = ({ queue, add }: ReturnType<typeof makeQueue>, count: number): number => {
@@ -99,7 +99,7 @@ test('a first batch that was cut short does not lower that guess', () => {
   expect(queue.shift()!.finish().buffer.byteLength).toBe(256 * KIB);
 });
 
-test('a small batch takes no large buffer, and no buffer serves two', () => {
+test('a small batch does not take a large buffer, and no two batches share one', () => {
   const spares = new SpareBuffers();
   const large = new Uint8Array(1024 * KIB);
   spares.giveBack(large);

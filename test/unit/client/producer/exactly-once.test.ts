@@ -1,5 +1,6 @@
-// Goal: whatever happens to requests, answers and connections, an idempotent producer writes every record once, in the order of
-// the sends, and tells its offset. Method: seeds; each draws faults for a while, then the logs are compared with what was sent.
+// Goal: whatever happens to requests, responses and connections, an idempotent producer writes
+// every record once, in send order, and returns its offset. Method: each seed injects random faults
+// for a while, then the logs are compared with what was sent.
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import type { RecordMetadata } from '../../../../src/client/types.ts';

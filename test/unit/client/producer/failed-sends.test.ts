@@ -1,4 +1,4 @@
-// How sends fail: soon, for a reason that is true, and without a record that is lost or written twice.
+// Sends fail promptly, with an accurate error, and without losing or duplicating a record.
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { message, ProducerWorld, send } from './producer-world.ts';
 
@@ -27,7 +27,7 @@ it('all sends to an unknown topic fail at the same time', async () => {
   expect(endedAt.at(-1)! - endedAt[0]!).toBeLessThan(10 * SECOND);
 });
 
-it('a send that is too large for its topic as one batch goes in smaller ones', async () => {
+it('a send that is too large for one batch is split into smaller ones', async () => {
   const producer = await world.producer();
   await world.sim.run(send(producer, 'first'));
   world.fault = ({ records }) =>
@@ -41,7 +41,7 @@ it('a send that is too large for its topic as one batch goes in smaller ones', a
   expect(world.requests.slice(refused).every(({ records }) => records.length <= 600)).toBe(true);
 });
 
-it('a single record that is too large fails, and what shares its batch is written', async () => {
+it('a single record that is too large fails, and the rest of its batch is written', async () => {
   const producer = await world.producer();
   await world.sim.run(send(producer, 'first'));
   world.fault = ({ records }) =>
@@ -52,7 +52,7 @@ it('a single record that is too large fails, and what shares its batch is writte
   expect(world.log().values).toEqual(['first', 'a', 'b']);
 });
 
-it('deliveryTimeoutMs also counts while no broker gives a producer id', async () => {
+it('deliveryTimeoutMs also applies while no broker assigns a producer id', async () => {
   const producer = await world.producer({ deliveryTimeoutMs: 10 * SECOND });
   world.identityFault = 'LEADER_NOT_AVAILABLE';
   await expect(world.sim.run(send(producer, 'a'))).rejects.toMatchObject({
@@ -65,7 +65,7 @@ it('deliveryTimeoutMs also counts while no broker gives a producer id', async ()
   expect(world.log().values).toEqual(['b']);
 });
 
-it('a refusal after an attempt without an answer leaves the outcome open', async () => {
+it('a rejection after an attempt without a response leaves the outcome unknown', async () => {
   const producer = await world.producer();
   world.fault = (_, attempt) => {
     if (attempt === 1) return { after: 'REQUEST_TIMED_OUT' };
@@ -78,7 +78,7 @@ it('a refusal after an attempt without an answer leaves the outcome open', async
   expect(world.log().values).toEqual(['a']);
 });
 
-it('a refusal after a change of leader says that nothing was written', async () => {
+it('a rejection after a leader change reports that nothing was written', async () => {
   const producer = await world.producer();
   world.fault = (_, attempt) => ({
     before: attempt === 1 ? 'NOT_LEADER_OR_FOLLOWER' : 'TOPIC_AUTHORIZATION_FAILED',
@@ -89,7 +89,7 @@ it('a refusal after a change of leader says that nothing was written', async () 
   });
 });
 
-it('a signal ends a send that waits behind others for its topic', async () => {
+it('a signal aborts a send that is queued behind others for its topic', async () => {
   const producer = await world.producer({ allowAutoTopicCreation: false });
   const before = producer.send({ topic: 'new', messages: [message('b')] });
   before.catch(() => undefined);
@@ -108,7 +108,7 @@ it('many partitions share one producer id from the first send on', async () => {
   expect(world.producerIds).toBe(1);
 });
 
-it('a producer sends nothing of what was given up before it was sent', async () => {
+it('a producer does not send records that were aborted while they waited', async () => {
   const producer = await world.producer();
   await world.sim.run(send(producer, 'first'));
   const signal = AbortSignal.abort(new Error('given up'));
@@ -118,7 +118,7 @@ it('a producer sends nothing of what was given up before it was sent', async () 
   expect(world.log().values).toEqual(['first']);
 });
 
-it('a producer lets nobody wait longer for room than it says, however many wait', async () => {
+it('no send waits longer for buffer space than configured, however many are waiting', async () => {
   const producer = await world.producer({ bufferBytesMax: 200, bufferWaitMsMax: 1000 });
   await world.sim.run(send(producer, 'first'));
   world.latencyMs = 20_000;

@@ -16,7 +16,7 @@ const partitions = (leaders: number[]) =>
 describe.each(['DefaultPartitioner', 'LegacyPartitioner', 'JavaCompatiblePartitioner'] as const)(
   'the %s',
   (name) => {
-    it('puts any key where kafkajs puts it', () => {
+    it('maps every key to the same partition as kafkajs', () => {
       const [ours, other] = [Partitioners[name](), theirs[name]()];
       const keys = fc.oneof(
         fc.string(),
@@ -32,13 +32,13 @@ describe.each(['DefaultPartitioner', 'LegacyPartitioner', 'JavaCompatiblePartiti
       );
     });
 
-    it('obeys the partition that a message names, 0 too', () => {
+    it('uses the partition that a message specifies, including 0', () => {
       const partitionMetadata = partitions([0, 0, 0]);
       const message = { key: 'k', value: null, partition: 0 };
       expect(Partitioners[name]()({ topic: 't', partitionMetadata, message })).toBe(0);
     });
 
-    it('goes round the partitions that have a leader, and round all when none has', () => {
+    it('cycles through the partitions that have a leader, or through all if none has one', () => {
       const next = Partitioners[name]();
       const draw = (leaders: number[]): number[] =>
         Array.from({ length: 6 }, () =>

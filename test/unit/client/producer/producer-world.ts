@@ -1,6 +1,6 @@
 /**
- * Producers in virtual time: the real client, a simulated network, the real door, and two brokers in front of the same
- * logs. A test says of each produce request what goes wrong with it.
+ * Producers in virtual time: the real client, a simulated network, the real gateway, and two
+ * brokers that share the same logs. A test can inject a fault into each produce request.
  */
 import type { ProduceReceipt, ProduceRequest } from '../../../../src/broker/api.ts';
 import { Kafka } from '../../../../src/client/kafka.ts';

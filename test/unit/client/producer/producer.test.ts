@@ -1,4 +1,5 @@
-// The producer in virtual time. Method: what the logs of the brokers hold in the end, and what each `send` was told.
+// The producer in virtual time. Method: check the final contents of the brokers' logs, and the
+// result of each `send`.
 import { runInNewContext } from 'node:vm';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Partitioners } from '../../../../src/client/index.ts';
@@ -26,7 +27,7 @@ async function sendEach(producer: Producer, count: number): Promise<RecordMetada
 const upTo = (count: number): string[] => Array.from({ length: count }, (_, i) => String(i));
 
 describe('a send', () => {
-  it('tells for each partition the offset of its first record, as kafkajs does', async () => {
+  it('returns the offset of its first record for each partition, as kafkajs does', async () => {
     const producer = await world.producer();
     world.partitions.set('t', 2);
     const sent = producer.send({
@@ -45,7 +46,7 @@ describe('a send', () => {
     expect(world.log('t', 0).values).toEqual(['a', 'c']);
   });
 
-  it('shares a batch with what else is sent in the same turn, and each knows its own offset', async () => {
+  it('shares a batch with other sends of the same event loop turn, and gets its own offset', async () => {
     const producer = await world.producer();
     await world.sim.run(send(producer, 'first'));
     const sent = Promise.all([send(producer, 'a', 'b'), send(producer, 'c')]);
@@ -54,7 +55,7 @@ describe('a send', () => {
     expect(world.log().batches).toEqual([1, 3]);
   });
 
-  it('has a trace if it asked for one, also in a batch with others', async () => {
+  it('gets a trace if it requested one, even in a shared batch', async () => {
     const producer = await world.producer();
     await world.sim.run(send(producer, 'first'));
     const traced = producer.send({ topic: 't', messages: [message('b')], trace: true });
@@ -64,7 +65,7 @@ describe('a send', () => {
     expect(world.log().batches).toEqual([1, 3]);
   });
 
-  it('waits for company while a batch is in flight, without lingerMs', async () => {
+  it('is batched with later sends while a batch is in flight, even without lingerMs', async () => {
     const producer = await world.producer();
     await world.sim.run(send(producer, 'first'));
     world.latencyMs = 20;
@@ -74,7 +75,7 @@ describe('a send', () => {
     expect(world.inFlightMax).toBe(1);
   });
 
-  it('lingers, and flush cuts that short', async () => {
+  it('waits for lingerMs, unless flush is called', async () => {
     const producer = await world.producer({ lingerMs: 1000 });
     await world.sim.run(send(producer, 'first'));
     expect(world.sim.now).toBeGreaterThan(1000);
@@ -95,7 +96,7 @@ describe('a send', () => {
     expect(world.inFlightMax).toBe(5);
   });
 
-  it('goes out without a sequence, one at a time, with acks 1 and 0; acks 0 knows no offset', async () => {
+  it('has no sequence and is not pipelined with acks 1 or 0, and returns no offset with acks 0', async () => {
     const producer = await world.producer({ batchBytes: 200 });
     const messages = upTo(20).map((n) => message(n.padEnd(50)));
     const sent = await world.sim.run(producer.send({ topic: 't', messages, acks: 1 }));
@@ -106,7 +107,7 @@ describe('a send', () => {
     expect(nothing).toEqual([{ topicName: 't', partition: 0, errorCode: 0 }]);
   });
 
-  it('of no messages is nothing', async () => {
+  it('does nothing without messages', async () => {
     const producer = await world.producer();
     expect(await world.sim.run(send(producer))).toEqual([]);
     expect(await world.sim.run(producer.sendBatch({}))).toEqual([]);
@@ -115,7 +116,7 @@ describe('a send', () => {
 
 const withHeaders = (headers: unknown): Message => ({ value: 'a', headers }) as Message;
 
-describe('what an application gets wrong', () => {
+describe('input validation', () => {
   it.each([
     ['no topic', { topic: '', messages: [message('a')] }, 'needs a topic'],
     ['no messages', { topic: 't', messages: undefined as never }, 'must be an array'],
@@ -139,20 +140,20 @@ describe('what an application gets wrong', () => {
       { topic: 't', compression: 'gzip' as never, messages: [message('a')] },
       'one of CompressionTypes',
     ],
-  ])('%s is told', async (_, record, text) => {
+  ])('rejects %s with an explanation', async (_, record, text) => {
     const producer = await world.producer();
     await expect(world.sim.run(producer.send(record))).rejects.toThrow(text);
     expect(world.requests).toEqual([]);
   });
 
-  it('no headers, in any form', async () => {
+  it('accepts empty headers in any form', async () => {
     const producer = await world.producer();
     const messages = [undefined, null, '', false, {}, []].map(withHeaders);
     await world.sim.run(producer.send({ topic: 't', messages }));
     expect(world.log().values).toHaveLength(messages.length);
   });
 
-  it('a batch of which one message cannot be sent is not sent at all', async () => {
+  it('sends nothing of a batch that has one invalid message', async () => {
     const producer = await world.producer();
     const good = { topic: 't', messages: [{ value: 'good' }] };
     for (const wrong of [{ value: {} as never }, { value: 'x', partition: -1 }]) {
@@ -163,19 +164,19 @@ describe('what an application gets wrong', () => {
     expect(world.requests).toEqual([]);
   });
 
-  it('send and sendBatch mixed up', async () => {
+  it('rejects mixed-up arguments of send and sendBatch', async () => {
     const producer = await world.producer();
     const mixedUp = { topic: 't', messages: [message('a')] } as never;
     await expect(producer.sendBatch(mixedUp)).rejects.toThrow('call send');
   });
 
-  it('not an object that has a text', async () => {
+  it('accepts an object that has its own toString', async () => {
     const producer = await world.producer();
     await world.sim.run(send(producer, new URL('http://a/') as never));
     expect(world.log().values).toEqual(['http://a/']);
   });
 
-  it('a send before connect and after disconnect', async () => {
+  it('rejects a send before connect and after disconnect', async () => {
     const producer = world.kafka().producer();
     await expect(send(producer, 'a')).rejects.toMatchObject({ name: 'KafkaJSNonRetriableError' });
     await world.sim.run(producer.connect());
@@ -187,7 +188,7 @@ describe('what an application gets wrong', () => {
     expect(world.log().values).toEqual(['a']);
   });
 
-  it('a transaction without a transactional id', async () => {
+  it('rejects a transaction without a transactional id', async () => {
     const producer = await world.producer();
     await expect(producer.transaction()).rejects.toThrow(/set transactionalId/);
   });
@@ -196,13 +197,13 @@ describe('what an application gets wrong', () => {
 describe('an unknown topic', () => {
   const toNew = { topic: 'new', messages: [message('a')] };
 
-  it('is made', async () => {
+  it('is created', async () => {
     const producer = await world.producer();
     await world.sim.run(producer.send(toNew));
     expect(world.log('new').values).toEqual(['a']);
   });
 
-  it('is an error after the retries when it may not be', async () => {
+  it('fails after the retries if it may not be created', async () => {
     const producer = await world.producer({ allowAutoTopicCreation: false });
     await expect(world.sim.run(producer.send(toNew))).rejects.toMatchObject({
       name: 'KafkaJSNumberOfRetriesExceeded',
@@ -213,7 +214,7 @@ describe('an unknown topic', () => {
 
 describe('a failure', () => {
   it.each(['NOT_LEADER_OR_FOLLOWER', 'LEADER_NOT_AVAILABLE', 'REQUEST_TIMED_OUT'] as const)(
-    'of kind %s is retried with the same sequence, before what was sent later',
+    'of kind %s is retried with the same sequence, ahead of later sends',
     async (name) => {
       const producer = await world.producer({ batchBytes: 100 });
       world.fault = (_, attempt) => (attempt <= 2 ? { before: name } : undefined);
@@ -224,7 +225,7 @@ describe('a failure', () => {
     },
   );
 
-  it('behind which the batch was written changes nothing', async () => {
+  it('after the batch was written causes no duplicates', async () => {
     const producer = await world.producer({ batchBytes: 100 });
     world.fault = (_, attempt) => {
       if (attempt === 1) return { after: 'REQUEST_TIMED_OUT' };
@@ -236,7 +237,7 @@ describe('a failure', () => {
     expect(sent!.baseOffset).toBe('0');
   });
 
-  it('DUPLICATE_SEQUENCE_NUMBER is success without an offset', async () => {
+  it('with DUPLICATE_SEQUENCE_NUMBER counts as success without an offset', async () => {
     const producer = await world.producer();
     world.fault = (_, attempt) =>
       attempt === 1 ? { after: 'DUPLICATE_SEQUENCE_NUMBER' } : undefined;
@@ -244,7 +245,7 @@ describe('a failure', () => {
     expect(sent).toEqual([{ topicName: 't', partition: 0, errorCode: 0 }]);
   });
 
-  it('for good hits its own send alone: what was in flight behind it goes out in a new epoch', async () => {
+  it('that is permanent affects only its own send, and later batches are resent in a new epoch', async () => {
     const producer = await world.producer({ batchBytes: 60 });
     await world.sim.run(send(producer, 'first'));
     world.latencyMs = 20;
@@ -264,7 +265,7 @@ describe('a failure', () => {
     expect([...world.log().epochs]).toEqual([0, 1]);
   });
 
-  it('of a batch in doubt takes those in doubt behind it along: they are not written twice', async () => {
+  it('of an in-doubt batch also fails later in-doubt batches, so that they are not written twice', async () => {
     const producer = await world.producer({ batchBytes: 60, retry: { retries: 2 } });
     await world.sim.run(send(producer, 'first'));
     const from = world.requests.length;
@@ -279,7 +280,7 @@ describe('a failure', () => {
     expect(world.log().values.map((value) => value.trim())).toEqual(['first', 'a', 'b', 'after']);
   });
 
-  it('MESSAGE_TOO_LARGE of several sends in one batch: each goes alone', async () => {
+  it('with MESSAGE_TOO_LARGE splits a batch of several sends, which are then sent separately', async () => {
     const producer = await world.producer();
     await world.sim.run(send(producer, 'first'));
     world.fault = ({ records }) =>
@@ -296,7 +297,7 @@ describe('a failure', () => {
     expect(world.log().values.map((value) => value.trim())).toEqual(['first', '0', '1', '3']);
   });
 
-  it('of a broker that lost the producer: nothing in doubt begins anew', async () => {
+  it("from a broker that lost the producer's state restarts batches that are not in doubt", async () => {
     const producer = await world.producer();
     await world.sim.run(send(producer, 'a'));
     const from = world.requests.length;
@@ -310,7 +311,7 @@ describe('a failure', () => {
     expect(world.producerIds).toBe(2);
   });
 
-  it('without idempotence is retried as often as `retries` says', async () => {
+  it('without idempotence is retried up to `retries` times', async () => {
     const producer = await world.producer({ idempotent: false, retry: { retries: 2 } });
     world.fault = () => ({ before: 'LEADER_NOT_AVAILABLE' });
     await expect(world.sim.run(send(producer, 'a'))).rejects.toMatchObject({
@@ -321,7 +322,7 @@ describe('a failure', () => {
     expect(world.requests).toHaveLength(3);
   });
 
-  it('that ended is noticed within two seconds, however long it lasted', async () => {
+  it('is recovered from within two seconds of its end, however long it lasted', async () => {
     const producer = await world.producer();
     let isOut = true;
     world.fault = () => (isOut ? { before: 'LEADER_NOT_AVAILABLE' } : undefined);
@@ -338,7 +339,7 @@ describe('a failure', () => {
     expect(world.requests.length - length).toBeLessThan(12);
   });
 
-  it('that leaves in doubt what an attempt before it did is not said to be the last word', async () => {
+  it('reports an unknown outcome if an earlier attempt may have been written', async () => {
     const producer = await world.producer({ deliveryTimeoutMs: 5000 });
     world.fault = (_request, attempt) =>
       attempt === 1 ? { after: 'REQUEST_TIMED_OUT' } : { before: 'NOT_ENOUGH_REPLICAS' };
@@ -349,7 +350,7 @@ describe('a failure', () => {
     expect(world.log().values).toEqual(['a']);
   });
 
-  it('that never ends is given up after deliveryTimeoutMs', async () => {
+  it('that persists fails the send after deliveryTimeoutMs', async () => {
     const producer = await world.producer({ deliveryTimeoutMs: 10_000 });
     world.fault = () => ({ before: 'LEADER_NOT_AVAILABLE' });
     await expect(world.sim.run(send(producer, 'a'))).rejects.toMatchObject({
@@ -360,7 +361,7 @@ describe('a failure', () => {
 });
 
 describe('the buffer', () => {
-  it('holds sends back, lets them in in their order, and `ready` tells', async () => {
+  it('blocks sends when full, admits them in order, and resolves `ready` when there is space', async () => {
     const producer = await world.producer({ bufferBytesMax: 500 });
     await world.sim.run(send(producer, 'first'));
     const sends = upTo(10).map((n) => send(producer, n.padEnd(200)));
@@ -375,7 +376,7 @@ describe('the buffer', () => {
     expect(Math.max(...world.log().batches)).toBeLessThanOrEqual(2);
   });
 
-  it('that stays full is a typed error, and that send has not gone out', async () => {
+  it('fails a send with a typed error if it stays full, without sending it', async () => {
     const producer = await world.producer({ bufferBytesMax: 500, bufferWaitMsMax: 1000 });
     await world.sim.run(send(producer, 'first'));
     world.fault = () => ({ before: 'LEADER_NOT_AVAILABLE' });
@@ -392,7 +393,7 @@ describe('the buffer', () => {
 });
 
 describe('a signal', () => {
-  it('ends the waiting of a send; what was queued may still be written', async () => {
+  it('aborts the wait of a send, but queued records may still be written', async () => {
     const producer = await world.producer();
     world.fault = () => ({ before: 'LEADER_NOT_AVAILABLE' });
     const gone = AbortSignal.abort(new Error('no longer wanted'));
@@ -411,7 +412,7 @@ describe('a signal', () => {
 });
 
 describe('disconnect', () => {
-  it('sends what is queued first', async () => {
+  it('sends queued records first', async () => {
     const producer = await world.producer({ lingerMs: 5000 });
     const sent = send(producer, 'a');
     await world.sim.run(producer.disconnect());
@@ -419,7 +420,7 @@ describe('disconnect', () => {
     expect(world.log().values).toEqual(['a']);
   });
 
-  it('does not wait for ever: what is not written then has failed', async () => {
+  it('waits a limited time, and then fails unwritten records', async () => {
     const producer = await world.producer();
     await world.sim.run(send(producer, 'first'));
     world.fault = () => ({ before: 'LEADER_NOT_AVAILABLE' });
@@ -430,7 +431,7 @@ describe('disconnect', () => {
   });
 });
 
-it('null for a time, a key and a partition is none, also with a partitioner of the application', async () => {
+it('a null timestamp, key or partition is treated as unset, also with a custom partitioner', async () => {
   const createPartitioner = Partitioners.DefaultPartitioner;
   const nothing = { timestamp: null, key: null, partition: null };
   for (const config of [{}, { createPartitioner }]) {
@@ -442,7 +443,7 @@ it('null for a time, a key and a partition is none, also with a partitioner of t
   expect(world.log().values).toEqual(['a', 'a', 'a', 'a']);
 });
 
-it('typed arrays are written as their bytes, whatever they are made of and wherever', async () => {
+it('typed arrays of any element type and from any realm are written as their bytes', async () => {
   const producer = await world.producer();
   const floats = new Float32Array([1.5, 2]);
   const foreign = runInNewContext('new Uint8Array([1, 2, 3])') as Uint8Array;

@@ -1,5 +1,6 @@
-// Goal: whatever keeps sends waiting and whatever ends that, each record is written once or its send fails, in the order of the
-// calls, and nothing stays behind. Method: seeds; each draws sends, aborts, lookups that fail, outages, and disconnects.
+// Goal: however sends are blocked and unblocked, each record is written once in call order or its
+// send fails, and nothing leaks. Method: each seed generates sends, aborts, failing lookups,
+// outages and disconnects.
 import { expect, it } from 'vitest';
 import { message, ProducerWorld, send } from './producer-world.ts';
 
@@ -15,7 +16,7 @@ interface Sent {
   outcome: string;
 }
 
-it.each(SEEDS)('sends that wait leave once, in order, or fail (seed %i)', async (seed) => {
+it.each(SEEDS)('waiting sends are sent once and in order, or fail (seed %i)', async (seed) => {
   const world = await ProducerWorld.start(seed);
   const { sim } = world;
   const random = sim.random('steps');
@@ -105,7 +106,7 @@ it.each(SEEDS)('sends that wait leave once, in order, or fail (seed %i)', async 
   expect(world.openTimers()).toBe(0);
 });
 
-it('a send that is given up leaves its room to others at once', async () => {
+it('an aborted send frees its buffer space immediately', async () => {
   const world = await ProducerWorld.start();
   const producer = await world.producer({ bufferBytesMax: 500, bufferWaitMsMax: 100 });
   await world.sim.run(send(producer, 'first'));
@@ -121,7 +122,7 @@ it('a send that is given up leaves its room to others at once', async () => {
   await world.close();
 });
 
-it('a send that has waited for room asks for its partitions only then', async () => {
+it('a send looks up its partitions only after it has buffer space', async () => {
   const world = await ProducerWorld.start();
   world.partitions.set('other', 1);
   const producer = await world.producer({ bufferBytesMax: 500 });
@@ -138,7 +139,7 @@ it('a send that has waited for room asks for its partitions only then', async ()
   await world.close();
 });
 
-it('a disconnect ends what waits also after `connect` was called twice', async () => {
+it('a disconnect fails waiting sends even if `connect` was called twice', async () => {
   const world = await ProducerWorld.start();
   const config = { allowAutoTopicCreation: false };
   const producer = await world.producer(config, { requestTimeout: 1000 });

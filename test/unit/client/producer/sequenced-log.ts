@@ -1,4 +1,4 @@
-/** One partition as a broker keeps it, with the broker's rules for sequences in the shortest form. */
+/** A minimal model of a broker's partition, with the broker's rules for sequence numbers. */
 import type { ProduceReceipt } from '../../../../src/broker/api.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import { offset, term } from '../../../../src/model/ids.ts';

@@ -1,4 +1,5 @@
-// Goal: the programs of docs/client.md for reading without a group do what the page says. Method: run them as they stand there.
+// Goal: the examples in docs/client.md for reading without a group do what the page says. Method:
+// run them verbatim.
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import type { Table } from '../../../../src/client/types.ts';
@@ -9,7 +10,7 @@ const [, section = ''] = /## Reading without a group\n([^]*?)\n## /.exec(page) ?
 const [read, table] = Array.from(section.matchAll(/```js\n([^]*?)```/g), ([, code]) => code!);
 const AsyncFunction = (async () => undefined).constructor as FunctionConstructor;
 
-it('prints what is there, then the last values', async () => {
+it('prints the existing records, then the latest values', async () => {
   await simulate({ brokers: 1, topics: { orders: 1, settings: 1 } }, async (cluster) => {
     const kafka = cluster.kafka();
     const lines: string[] = [];

@@ -1,5 +1,5 @@
-// Goal: `kafka.read()` gives each record once and in the order of its partition, ends where it should, and leaves nothing running.
-// Method: whole brokers in virtual time.
+// Goal: `kafka.read()` delivers each record once and in partition order, ends where it should, and
+// leaves nothing running. Method: complete brokers in virtual time.
 import { describe, expect, it } from 'vitest';
 import { Kafka } from '../../../../src/client/node/kafka.ts';
 import type { ReadOptions } from '../../../../src/client/types.ts';
@@ -24,8 +24,8 @@ async function valuesOf(kafka: Kafka, topic: string, options: ReadOptions): Prom
   return values;
 }
 
-describe('until now', () => {
-  it('gives what is there and ends, also with empty partitions', async () => {
+describe("a read with until: 'now'", () => {
+  it('yields the existing records and ends, even with empty partitions', async () => {
     await simulate({ brokers: 1, topics: { orders: 3, none: 2 } }, async (cluster) => {
       const kafka = cluster.kafka();
       await send(kafka, 'orders', ['ann', '1'], ['bob', '2'], ['ann', '3'], ['cid', '4']);
@@ -37,7 +37,7 @@ describe('until now', () => {
     });
   });
 
-  it('begins at a time, at offsets or in one partition', async () => {
+  it('can start at a time or at offsets, or read a single partition', async () => {
     await simulate({ brokers: 1, topics: { orders: 1, more: 2 } }, async (cluster) => {
       const kafka = cluster.kafka();
       await send(kafka, 'orders', ['ann', 'old'], ['ann', 'old too']);
@@ -62,7 +62,7 @@ describe('until now', () => {
   });
 });
 
-it('goes on through the end of its broker and of the leader, and gives each record once', async () => {
+it('continues when its broker and the leader die, and yields each record once', async () => {
   await simulate({ topics: { orders: 1 } }, async (cluster) => {
     const kafka = cluster.kafka();
     const seen: string[] = [];
@@ -87,7 +87,7 @@ it('goes on through the end of its broker and of the leader, and gives each reco
   });
 });
 
-it('waits while most brokers are down, and then goes on', async () => {
+it('waits while a majority of brokers is down, and then continues', async () => {
   await simulate({ topics: { orders: 1 } }, async (cluster) => {
     const kafka = cluster.kafka();
     await send(kafka, 'orders', ['ann', '1']);
@@ -103,7 +103,7 @@ it('waits while most brokers are down, and then goes on', async () => {
   });
 });
 
-it('holds a bounded part of the topic for a loop that is slow', async () => {
+it('buffers a bounded amount for a slow loop', async () => {
   await simulate({ brokers: 1, topics: { orders: 1 } }, async (cluster) => {
     const kafka = cluster.kafka();
     await using producer = kafka.producer();
@@ -128,7 +128,7 @@ it('holds a bounded part of the topic for a loop that is slow', async () => {
   });
 });
 
-it('leaves records with other keys at the brokers', async () => {
+it('lets the brokers filter out records with other keys', async () => {
   await simulate({ brokers: 1, topics: { orders: 2 } }, async (cluster) => {
     const kafka = cluster.kafka();
     await using producer = kafka.producer();
@@ -163,7 +163,7 @@ function counted(socket: Connection, add: (bytes: number) => void): Connection {
   return socket;
 }
 
-it('ends with a typed error', async () => {
+it('fails with a typed error for an unknown topic, partition or offset', async () => {
   await simulate({ topics: { orders: 2 } }, async (cluster) => {
     const kafka = cluster.kafka();
     await expect(valuesOf(kafka, 'nothing', NOW)).rejects.toMatchObject({
@@ -184,7 +184,7 @@ it('ends with a typed error', async () => {
   });
 });
 
-it('gives no more records once its signal is aborted', async () => {
+it('yields no more records once its signal is aborted', async () => {
   await simulate({ brokers: 1, topics: { orders: 1 } }, async (cluster) => {
     const kafka = cluster.kafka();
     await using producer = kafka.producer();
@@ -225,12 +225,12 @@ it.each([
   [{ form: 'now' }, 'no option form'],
   [{ partition: 'a' }, 'Invalid partition'],
   [{ since: { 0: 'a' } }, 'Invalid offset'],
-])('refuses %j at once', (options, message) => {
+])('rejects %j immediately', (options, message) => {
   const kafka = new Kafka({ brokers: ['ws://unused'] });
   expect(() => kafka.read('orders', options as ReadOptions)).toThrow(message);
 });
 
-it('takes an ISO date as since, and finds a new partition within seconds', async () => {
+it('accepts an ISO date as since, and finds a new partition within seconds', async () => {
   await simulate({ brokers: 1, topics: { orders: 1 } }, async (cluster) => {
     const kafka = cluster.kafka();
     await using producer = kafka.producer();

@@ -1,5 +1,5 @@
-// Goal: `kafka.table()` has the last value of each key, whatever happened before, and follows the topic.
-// Method: whole brokers in virtual time.
+// Goal: `kafka.table()` has the latest value of each key, whatever happened before, and stays up to
+// date. Method: complete brokers in virtual time.
 import { expect, it, vi } from 'vitest';
 import type { Producer } from '../../../../src/client/types.ts';
 import { simulate } from '../../../../src/testing/index.ts';
@@ -15,7 +15,7 @@ async function send(producer: Producer, ...messages: readonly Sent[]): Promise<v
   }
 }
 
-it('loads the last values, then follows them', async () => {
+it('loads the latest values, then follows updates', async () => {
   await simulate({ brokers: 1, topics: { settings: 2 } }, async (cluster) => {
     const kafka = cluster.kafka();
     await using producer = kafka.producer();
@@ -49,7 +49,7 @@ it('loads the last values, then follows them', async () => {
   });
 });
 
-it('is ready with an empty topic, and goes on through the end of a broker', async () => {
+it('becomes ready on an empty topic, and continues when a broker dies', async () => {
   await simulate({ topics: { settings: 1 } }, async (cluster) => {
     const kafka = cluster.kafka();
     await using settings = kafka.table('settings');
@@ -63,7 +63,7 @@ it('is ready with an empty topic, and goes on through the end of a broker', asyn
   });
 });
 
-it('has only the wanted keys, also from brokers that send all', async () => {
+it('contains only the requested keys, even if the brokers do not filter', async () => {
   await simulate({ brokers: 1, topics: { settings: 1 } }, async (cluster) => {
     await using producer = cluster.kafka().producer();
     await producer.connect();
@@ -89,7 +89,7 @@ function withoutPrefix(frame: Buffer): Buffer {
   return at === -1 ? frame : frame.fill((15 << 3) | 2, at, at + 1);
 }
 
-it('takes the newest value of a key that is in two partitions', async () => {
+it('keeps the newest value of a key that is in two partitions', async () => {
   await simulate({ brokers: 1, topics: { settings: 2 } }, async (cluster) => {
     const kafka = cluster.kafka();
     await using producer = kafka.producer();
@@ -103,7 +103,7 @@ it('takes the newest value of a key that is in two partitions', async () => {
   });
 });
 
-it('keeps keys apart that are no text', async () => {
+it('distinguishes keys that are not valid text', async () => {
   await simulate({ brokers: 1, topics: { settings: 1 } }, async (cluster) => {
     const kafka = cluster.kafka();
     await using producer = kafka.producer();
@@ -119,7 +119,7 @@ it('keeps keys apart that are no text', async () => {
   });
 });
 
-it('rejects with what keeps it from loading', async () => {
+it('rejects with the error that prevents loading', async () => {
   await simulate({ brokers: 1 }, async (cluster) => {
     const settings = cluster.kafka().table('settings');
     await expect(settings.ready).rejects.toMatchObject({ type: 'UNKNOWN_TOPIC_OR_PARTITION' });
@@ -128,7 +128,7 @@ it('rejects with what keeps it from loading', async () => {
   });
 });
 
-it('loads a compacted topic whose last records are gone, and reading until now ends there', async () => {
+it('loads a compacted topic whose last records were removed, and a read until now also ends', async () => {
   const configs = {
     'cleanup.policy': 'compact',
     'segment.bytes': '4096',

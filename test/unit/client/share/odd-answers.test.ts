@@ -1,5 +1,5 @@
-// A share consumer copes with answers that a healthy broker seldom gives. Method: the real client and door in virtual time, and a
-// broker that answers as the test says.
+// A share consumer copes with responses that a healthy broker rarely sends. Method: the real client
+// and gateway in virtual time, and a scripted broker.
 import { beforeEach, expect, it } from 'vitest';
 import type { ShareConsumer, SharedMessage } from '../../../../src/client/types.ts';
 import { BrokerError, type ErrorName } from '../../../../src/model/errors.ts';
@@ -64,7 +64,7 @@ beforeEach(async () => {
   Object.assign(world.broker.api, { share });
 });
 
-it('skips the records of a batch that it has not acquired, and calls missing ones a gap', async () => {
+it('skips records of a batch that it has not acquired, and acknowledges missing ones as a gap', async () => {
   acquire(6, 9);
   const worker = await running(() => undefined);
   await world.until(() => stored.length === 4);
@@ -73,7 +73,7 @@ it('skips the records of a batch that it has not acquired, and calls missing one
   expect(world.timers.size).toBe(0);
 });
 
-it('gives back the records of a batch that it cannot read', async () => {
+it('releases the records of a batch that it cannot read', async () => {
   const damaged = batchOf(2);
   damaged[damaged.length - 2]! ^= 1;
   acquire(0, 1, damaged);
@@ -95,7 +95,7 @@ it('stores the other acknowledgements of a partition when one lock is lost', asy
   expect(await world.sim.run(Promise.all(outcomes))).toEqual([true, true, true, false, true]);
 });
 
-it('repeats acknowledgements through an outage, and fetches only so much meanwhile', async () => {
+it('retries acknowledgements through an outage, and limits fetching meanwhile', async () => {
   for (let at = 0; at < 200; at += 10) acquire(at, at + 9, batchOf(200));
   refuse = () => 'COORDINATOR_NOT_AVAILABLE';
   let handled = 0;
@@ -115,7 +115,7 @@ it('starts no second handler for a record that a new leader delivers again', asy
   expect([handled, stored]).toEqual([1, ['0 accept']]);
 });
 
-it('releases such a record under the fetch that brought it last', async () => {
+it('releases a redelivered record with the number of the latest fetch that delivered it', async () => {
   acquire(0, 0);
   acquire(0, 0, batchOf(1), 2);
   const named: (number | undefined)[] = [];
@@ -128,7 +128,7 @@ it('releases such a record under the fetch that brought it last', async () => {
   expect(named).toEqual([2]);
 });
 
-it('reports a refused fetch, and goes on when it is allowed again', async () => {
+it('reports a rejected fetch, and continues when it is allowed again', async () => {
   fetches.push(new BrokerError('TOPIC_AUTHORIZATION_FAILED'));
   acquire(0, 0);
   await running(() => undefined);
@@ -136,7 +136,7 @@ it('reports a refused fetch, and goes on when it is allowed again', async () => 
   expect(world.logs.filter((line) => line.includes('Cannot fetch records'))).toHaveLength(1);
 });
 
-it('gives back what it has not started while its acknowledgements wait for the coordinator', async () => {
+it('releases unstarted records while its acknowledgements wait for the coordinator', async () => {
   for (const at of [0, 1, 2, 3]) acquire(at, at);
   acquire(4, 15, batchOf(16));
   const unstarted: Acknowledgement[] = [];
