@@ -1,4 +1,7 @@
-/** Goal: tests that run at the same time never get the same port. Method: two callers take so many that chance would repeat one. */
+/**
+ * Goal: concurrent tests never get the same port. Method: two callers claim so many ports that
+ * random choice would repeat one.
+ */
 import { execFile } from 'node:child_process';
 import { createServer, type AddressInfo } from 'node:net';
 import { promisify } from 'node:util';
@@ -16,7 +19,7 @@ async function portsOfAnotherProcess(): Promise<number[]> {
   return JSON.parse(stdout) as number[];
 }
 
-test('nobody else gets a port that this process has, although nothing listens on it yet', async () => {
+test('a port that this process has claimed is not given out again, even before anything listens on it', async () => {
   const mine = await freePorts(COUNT);
   const later = [...(await freePorts(COUNT)), ...(await portsOfAnotherProcess())];
   expect(later).toHaveLength(2 * COUNT);

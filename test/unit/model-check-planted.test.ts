@@ -1,4 +1,5 @@
-// Goal: the model check sees what is wrong. Method: bugs planted into copies of the core, each of which it must find.
+// Goal: the model checker detects bugs. Method: bugs are planted in copies of the Raft core, and it
+// must find each one.
 import { describe, expect, it } from 'vitest';
 import { PLANTED_BUGS, withPlanted } from '../model-check/planted.ts';
 import { search } from '../model-check/search.ts';
@@ -25,7 +26,7 @@ describe('the search finds a planted bug', () => {
     expect(found.violation?.way.length).toBe(found.depth);
   });
 
-  it('and shows a shortest way to it', async () => {
+  it('and shows a shortest path to it', async () => {
     const bug = PLANTED_BUGS['vote-not-durable']!;
     const { bounds } = WORLDS[bug.world]!;
     const { violation } = await withPlanted(bug, (core) =>

@@ -1,12 +1,13 @@
-// Goal: in small worlds no order of events whatsoever breaks a property of Raft, and the search that says so leaves nothing
-// out. Method: test/model-check on the core that ships, with and without its reductions; model-check-planted.test.ts shows that
-// it has eyes. `npm run model-check` searches the larger worlds.
+// Goal: in small worlds, no order of events violates a Raft property, and the search is exhaustive.
+// Method: test/model-check on the production core, with and without its reductions.
+// model-check-planted.test.ts shows that it can find bugs, and `npm run model-check` searches the
+// larger worlds.
 import { describe, expect, it } from 'vitest';
 import { search } from '../model-check/search.ts';
 import { WORLDS } from '../model-check/worlds.ts';
 
 describe('every state of a small world', () => {
-  it.each(['tiny', 'two-batches'])('keeps all properties: %s', (name) => {
+  it.each(['tiny', 'two-batches'])('satisfies all properties: %s', (name) => {
     const result = search(WORLDS[name]!.bounds);
     expect(result.violation).toBeUndefined();
     expect(result.isComplete).toBe(true);
@@ -14,7 +15,7 @@ describe('every state of a small world', () => {
     expect(result.voidTried).toBeGreaterThan(100);
   });
 
-  it('is found in whatever order, and with or without what keeps the search small', () => {
+  it('is reached in any search order, with or without reductions', () => {
     const { bounds } = WORLDS['tiny']!;
     const results = [
       search(bounds),

@@ -1,10 +1,11 @@
-// Goal: the finders of mutants find them. Method: the quickest run on a copy of the sources with the mutant.
+// Goal: the finders of mutants do detect them. Method: the quickest finders run on a copy of the
+// sources with the mutant applied.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { find } from '../mutants/finders.ts';
 import { MUTANTS } from '../mutants/mutants.ts';
 import { PlantedTree } from '../mutants/planted-tree.ts';
 
-describe('found within seconds', () => {
+describe('a mutant is found within seconds', () => {
   let tree: PlantedTree;
   beforeAll(() => {
     tree = new PlantedTree();

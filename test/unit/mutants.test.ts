@@ -1,5 +1,6 @@
-// Goal: every known fault can be planted into the sources as they are, and was found. Method: every edit is applied to a text.
-// mutants-found.test.ts runs the quickest finders, `npm run mutants` all of them.
+// Goal: every known bug can be planted in the current sources, and has been found. Method: every
+// edit is applied to the source text. mutants-found.test.ts runs the quickest finders, and `npm run
+// mutants` runs all of them.
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { MUTANTS } from '../mutants/mutants.ts';
@@ -9,13 +10,13 @@ import { notFound } from '../mutants/results.ts';
 import { KNOWN_FAULTS } from '../support/known-faults.ts';
 
 describe('the mutants', () => {
-  it.each(Object.entries(MUTANTS))('%s: is a change of the sources', (_, { edits, finders }) => {
+  it.each(Object.entries(MUTANTS))('%s: applies to the current sources', (_, { edits, finders }) => {
     const changed = applyEdits(edits);
     expect(changed.size).toBeGreaterThan(0);
     expect(finders.length).toBeGreaterThan(0);
   });
 
-  it('plant every known fault', () => {
+  it('plant every known bug', () => {
     const planted = new Set<string>(Object.values(MUTANTS).flatMap(({ faults }) => faults));
     expect(Object.keys(KNOWN_FAULTS).filter((fault) => !planted.has(fault))).toEqual([]);
   });
@@ -24,7 +25,7 @@ describe('the mutants', () => {
     expect(notFound(MUTANTS)).toEqual([]);
   });
 
-  it('stand in docs/testing/mutants.md: `npm run mutants -- --page` renews it', () => {
+  it('are listed in docs/testing/mutants.md: `npm run mutants -- --page` regenerates it', () => {
     const page = new URL('../../docs/testing/mutants.md', import.meta.url);
     expect(readFileSync(page, 'utf8')).toBe(mutantsPage(MUTANTS));
   });

@@ -1,10 +1,11 @@
-// Goal: no test is forgotten, and none runs twice. Method: the files of test/, and what `npm test` and the nets of `.ci/run` name.
+// Goal: no test is forgotten, and none runs twice. Method: compare the files in test/ with those
+// that `npm test` and the suites of `.ci/run` select.
 import { expect, it } from 'vitest';
 import { FIRST_PROCESSES, LONG } from '../nets/core.ts';
 import { NETS } from '../nets/nets.ts';
 import { sourceFiles } from '../tidy/sources.ts';
 
-it('each test file runs in `npm test` or in one net', () => {
+it('each test file runs in `npm test` or in exactly one suite', () => {
   const files = sourceFiles('test')
     .map(({ path }) => path)
     .filter((path) => path.endsWith('.test.ts'));

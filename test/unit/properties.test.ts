@@ -1,5 +1,5 @@
-// Goal: what `npm run properties` prints of a failure is enough to see it again. Method: a property that fails, in a report
-// as vitest writes it; its message is fast-check's own.
+// Goal: what `npm run properties` prints about a failure is enough to reproduce it. Method: a
+// failing property in a vitest report, with fast-check's own message.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { describeFailure, failuresIn } from '../properties/report.ts';
@@ -17,7 +17,7 @@ function reportOf(status: string, failureMessages: readonly string[]) {
   };
 }
 
-it('a property that fails is named with its seed, its path and the commands that replay it', () => {
+it('a failing property is reported with its seed, its path and the commands that replay it', () => {
   const property = fc.property(fc.nat(), (n) => n < 50);
   const details = fc.check(property, { seed: -17 });
   const [failure, ...others] = failuresIn(
@@ -31,7 +31,7 @@ it('a property that fails is named with its seed, its path and the commands that
   expect(text).toContain(`PROPERTY_SEED=-17 PROPERTY_PATH=${details.counterexamplePath} ${replay}`);
 });
 
-it('another failure is named with its seed alone, and a file that cannot be run as a whole', () => {
+it('other failures are reported with only their seed, including a file that cannot be loaded', () => {
   expect(failuresIn(reportOf('passed', []))).toEqual([]);
   expect(failuresIn(reportOf('failed', ['Test timed out']))).toMatchObject([{ path: undefined }]);
   const broken = { name: FILE, status: 'failed', message: 'no such module', assertionResults: [] };

@@ -1,5 +1,5 @@
-// Goal: the checker of the chaos runs finds each kind of violation, and nothing in a history without one. Method: small
-// histories by hand, each a sound one with a single thing wrong.
+// Goal: the chaos checker finds each kind of violation, and reports nothing for a valid history.
+// Method: small handwritten histories, each valid except for one defect.
 import { describe, expect, it } from 'vitest';
 import { checkHistory } from '../../chaos/checker/check.ts';
 import { runsOf, type Event, type Happening, type Run } from '../../chaos/history.ts';
@@ -93,12 +93,12 @@ const SOUND: readonly Happening[] = [
   polled('final', run(0, 10, 11)),
 ];
 
-describe('nothing is wrong with', () => {
-  it('what was sent, acknowledged and read', () => {
+describe('the checker accepts', () => {
+  it('records that were sent, acknowledged and read', () => {
     expect(found(...SOUND, readToEnd('final', 2))).toEqual([]);
   });
 
-  it('an unknown outcome that is in the log, or is not, or comes in late', () => {
+  it('a record with an unknown outcome that is in the log, is missing, or arrives late', () => {
     expect(found(...SOUND, sent(12), unknown(12), readToEnd('final', 2))).toEqual([]);
     expect(found(...SOUND, sent(12), unknown(12), polled('final', run(2, 12)))).toEqual([]);
     expect(found(sent(12), unknown(12), ...SOUND, polled('final', run(2, 12)))).toEqual([]);
@@ -108,31 +108,31 @@ describe('nothing is wrong with', () => {
     expect(found(sent(1), acknowledged(1, undefined), polled('final', run(0, 1)))).toEqual([]);
   });
 
-  it('a reader that is put elsewhere, by an assignment of all or by a seek in one log', () => {
+  it('a reader that is repositioned by a new assignment or by a seek in one log', () => {
     const all: Happening = { kind: 'positioned', process: 'final' };
     expect(found(...SOUND, all, polled('final', run(0, 10)))).toEqual([]);
     const one: Happening = { kind: 'positioned', process: 'final', log: LOG, offset: 1 };
     expect(found(...SOUND, one, polled('final', run(1, 11)))).toEqual([]);
   });
 
-  it('two records in flight whose acknowledgements come in another order', () => {
+  it('two records in flight that are acknowledged out of order', () => {
     const happenings = [sent(1), sent(2), acknowledged(2, 1), acknowledged(1, 0)];
     expect(found(...happenings, polled('final', run(0, 1, 2)))).toEqual([]);
   });
 
-  it('commits that stay or move on, and an answer that was on its way meanwhile', () => {
+  it('commits that stay or advance, and a stale response that was already in flight', () => {
     const happenings = [groupPolled('member', run(0, 10, 11)), committed(1), asked, committed(2)];
     expect(found(...SOUND, ...happenings, told(1), asked, told(2))).toEqual([]);
   });
 });
 
-describe('a lost write is', () => {
-  it('an acknowledged record that is never polled, though one behind it is', () => {
+describe('the checker reports a lost write for', () => {
+  it('an acknowledged record that is never polled, although a later one is', () => {
     const happenings = [sent(1), acknowledged(1, 0), sent(2), polled('final', run(1, 2))];
     expect(found(...happenings)).toEqual(['lost-write']);
   });
 
-  it('one that a reader has seen and that a reader of everything does not find', () => {
+  it('a record that one reader saw but a full read does not find', () => {
     const happenings = [
       sent(1),
       sent(2),
@@ -143,44 +143,44 @@ describe('a lost write is', () => {
   });
 });
 
-describe('unseen is', () => {
-  it('an acknowledged record behind the end of the final read', () => {
+describe('the checker reports as missing', () => {
+  it('an acknowledged record beyond the end of the final read', () => {
     expect(found(...SOUND, sent(12), acknowledged(12, 2), readToEnd('final', 2))).toEqual([
       'unseen',
     ]);
   });
 
-  it('one that was seen before, when the log ends before it now', () => {
+  it('a record that was read earlier but is now beyond the end of the log', () => {
     expect(found(...SOUND, sent(12), polled('reader', run(2, 12)), readToEnd('final', 2))).toEqual([
       'unseen',
     ]);
   });
 
-  it('one without an offset that nobody polled', () => {
+  it('a record acknowledged without an offset that was never polled', () => {
     expect(found(...SOUND, sent(12), acknowledged(12, undefined))).toEqual(['unseen']);
   });
 
-  it('an offset at which nobody found anything', () => {
+  it('an offset at which no reader found a record', () => {
     expect(found(...SOUND, readToEnd('final', 3))).toEqual(['unseen']);
   });
 
-  it('to a group, what none of its members polled', () => {
+  it('a record that no member of a group polled', () => {
     const happenings = [groupPolled('member', run(0, 10)), readToEnd(GROUP, 2)];
     expect(found(...SOUND, ...happenings)).toEqual(['lost-write']);
   });
 });
 
-describe('also found is', () => {
+describe('the checker also detects', () => {
   it('a duplicate: one record at two offsets', () => {
     expect(found(...SOUND, polled('final', run(2, 10)))).toEqual(['duplicate']);
   });
 
-  it('an inconsistent offset: two records at one, polled or acknowledged', () => {
+  it('an inconsistent offset: two records polled or acknowledged at the same offset', () => {
     expect(found(...SOUND, sent(12), polled('other', run(1, 12)))).toEqual(['inconsistent-offset']);
     expect(found(sent(12), ...SOUND, acknowledged(12, 1))).toContain('inconsistent-offset');
   });
 
-  it('an aborted read: refused, before or after it was polled', () => {
+  it('an aborted read: a record that was rejected before or after it was polled', () => {
     expect(found(...SOUND, sent(12), refused(12), polled('final', run(2, 12)))).toEqual([
       'aborted-read',
     ]);
@@ -196,17 +196,17 @@ describe('also found is', () => {
     expect(found(...SOUND, elsewhere, polled('final', run(2, 12)))).toEqual(['aborted-read']);
   });
 
-  it('a record before one that was acknowledged before it was sent', () => {
+  it('a record that precedes one that was already acknowledged when it was sent', () => {
     const happenings = [sent(1), acknowledged(1, 1), sent(2, 1, 'b'), acknowledged(2, 0, 1, 'b')];
     expect(found(...happenings, polled('final', run(0, 2, 1)))).toEqual(['out-of-order']);
   });
 
-  it('the records of one producer in another order than it sent them', () => {
+  it('records of one producer that are not in the order sent', () => {
     const happenings = [sent(1), sent(2), acknowledged(2, 0), acknowledged(1, 1)];
     expect(found(...happenings, polled('final', run(0, 2, 1)))).toEqual(['out-of-order']);
   });
 
-  it('a poll skip and a poll that goes back, between two polls', () => {
+  it('skipped offsets and a rewind between two polls', () => {
     const happenings = [sent(1, 4), polled('all', run(0, 1, 2, 3, 4))];
     const skip = [polled('reader', run(0, 1)), polled('reader', run(2, 3))];
     expect(found(...happenings, ...skip)).toEqual(['poll-skip']);
@@ -214,12 +214,12 @@ describe('also found is', () => {
     expect(found(...happenings, ...back)).toEqual(['nonmonotonic-poll']);
   });
 
-  it('a reader that does not begin where it was put', () => {
+  it('a reader that does not start at the offset where it was positioned', () => {
     const start: Happening = { kind: 'positioned', process: 'reader', log: LOG, offset: 0 };
     expect(found(...SOUND, start, polled('reader', run(1, 11)))).toEqual(['poll-skip']);
   });
 
-  it('a poll skip and a poll that goes back, within one poll', () => {
+  it('skipped offsets and a rewind within one poll', () => {
     const happenings = [sent(1, 4), polled('all', run(0, 1, 2, 3, 4))];
     expect(found(...happenings, polled('reader', run(0, 1), run(2, 3)))).toEqual([
       'internal-poll-skip',
@@ -229,7 +229,7 @@ describe('also found is', () => {
     ]);
   });
 
-  it('a committed offset that goes back, from what was acknowledged, told, or there at all', () => {
+  it('a committed offset that disappears or falls below an acknowledged or fetched one', () => {
     const happenings = [...SOUND, groupPolled('member', run(0, 10, 11)), committed(2)];
     expect(found(...happenings, asked, told(1))).toEqual(['commit-went-back']);
     expect(found(...happenings, asked, told(null))).toEqual(['commit-went-back']);
@@ -237,7 +237,7 @@ describe('also found is', () => {
     expect(found(...SOUND, ...other)).toEqual(['commit-went-back']);
   });
 
-  it('a commit of what no member has polled', () => {
+  it('a commit of records that no member has polled', () => {
     expect(found(...SOUND, groupPolled('member', run(0, 10)), committed(2))).toEqual([
       'commit-of-unread',
     ]);
@@ -245,7 +245,7 @@ describe('also found is', () => {
 });
 
 describe('a batch', () => {
-  it('is cut where its offsets are not consecutive', () => {
+  it('is split where its offsets are not consecutive', () => {
     const records = [4, 5, 7, 6].map((offset) => ({ offset, id: offset * 10 }));
     expect(runsOf(records)).toEqual([run(4, 40, 50), run(7, 70), run(6, 60)]);
     expect(runsOf([])).toEqual([]);

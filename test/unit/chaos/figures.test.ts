@@ -1,4 +1,4 @@
-// Goal: the figures of a chaos run are those of its history. Method: a small one by hand.
+// Goal: the statistics of a chaos run match its history. Method: a small handwritten history.
 import { describe, expect, it } from 'vitest';
 import { figuresOf } from '../../chaos/figures.ts';
 import type { Event, Happening } from '../../chaos/history.ts';
@@ -9,7 +9,7 @@ function at(atMs: number, happening: Happening): Event {
 
 const records = (log: string, first: number) => ({ process: 'p', log, first, count: 2 });
 
-describe('the figures', () => {
+describe('the statistics of a run', () => {
   it('count records, and find the longest wait for an acknowledgement', () => {
     const figures = figuresOf([
       at(0, { kind: 'sent', ...records('a/0', 1) }),

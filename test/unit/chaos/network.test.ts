@@ -1,5 +1,5 @@
-// Goal: the proxies of the chaos runs make the faults that they claim to make, and nothing else. Method: a real server that
-// remembers what it was sent, real dialers, and a link between them.
+// Goal: the chaos proxies inject exactly the faults that they claim to. Method: a real server that
+// records what it receives, real clients, and a link between them.
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { encodeHello } from '../../../src/host/peers/peer-hello.ts';
@@ -70,7 +70,7 @@ const arrives = async (text: string, at = 0): Promise<void> =>
   vi.waitFor(() => expect(listener.texts[at]).toBe(text));
 
 describe('a link', () => {
-  it('passes bytes on, both ways, and the end of a connection', async () => {
+  it('forwards bytes in both directions, and forwards the end of a connection', async () => {
     const one = dial();
     one.socket.write('a');
     await arrives('a');
@@ -82,7 +82,7 @@ describe('a link', () => {
     expect(link.connections).toBe(0);
   });
 
-  it('delays', async () => {
+  it('can delay bytes', async () => {
     const one = dial();
     one.socket.write('a');
     await arrives('a');
@@ -94,7 +94,7 @@ describe('a link', () => {
     expect(performance.now() - sentAtMs).toBeGreaterThanOrEqual(149);
   });
 
-  it('lets connections overtake each other, and nothing within one', async () => {
+  it('reorders bytes across connections, but never within one', async () => {
     const one = dial();
     const other = dial();
     one.socket.write('a');
@@ -112,7 +112,7 @@ describe('a link', () => {
     expect(listener.texts[0]).toBe('a');
   });
 
-  it('holds one direction only; what was held arrives when it heals', async () => {
+  it('holds back one direction only, and delivers the held bytes when it heals', async () => {
     const one = dial();
     one.socket.write('a');
     await arrives('a');
@@ -126,7 +126,7 @@ describe('a link', () => {
     await arrives('ab');
   });
 
-  it('holds what new connections bring, too', async () => {
+  it('also holds back the bytes of new connections', async () => {
     link.hold('there', 'back');
     const one = dial();
     one.socket.write('a');
@@ -137,7 +137,7 @@ describe('a link', () => {
     await arrives('a');
   });
 
-  it('cut, loses what was under way, and both ends hear of it', async () => {
+  it('loses bytes in flight when it is cut, and closes both ends', async () => {
     const one = dial();
     one.socket.write('a');
     await arrives('a');
@@ -150,7 +150,7 @@ describe('a link', () => {
     expect(listener.texts[0]).toBe('a');
   });
 
-  it('torn, still brings what was sent before, after what is sent over a new connection', async () => {
+  it('still delivers earlier bytes when it is torn, after those sent over a new connection', async () => {
     const one = dial();
     one.socket.write('a');
     await arrives('a');
@@ -165,7 +165,7 @@ describe('a link', () => {
     await vi.waitFor(() => expect(listener.ends).toContain(0));
   });
 
-  it('tells a dialer that nobody listens', async () => {
+  it('closes the client connection if nothing listens on the target port', async () => {
     const nobody = createServer();
     await new Promise<void>((resolve) => nobody.listen(0, HOST, resolve));
     const { port } = nobody.address() as AddressInfo;
@@ -216,12 +216,12 @@ describe('the proxy of a broker', () => {
     return asked;
   }
 
-  it('knows by the greeting whose connection it is, and passes the greeting on', async () => {
+  it('identifies the peer from the handshake, and forwards the handshake', async () => {
     expect(await greeted(hello(1))).toEqual([1]);
     expect(link.connections).toBe(1);
   });
 
-  it('ends a connection of anybody else', async () => {
+  it('closes connections from anything other than a known peer', async () => {
     expect(await greeted(hello(7))).toEqual([7]);
     expect(await greeted(Buffer.from('GET / HTTP/1.1\r\n'))).toEqual([]);
     expect(link.connections).toBe(0);

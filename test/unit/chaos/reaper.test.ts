@@ -1,5 +1,6 @@
-// Goal: whatever a chaos run leaves is removed, however it ended. Method: real processes that bear the mark of a run, and a
-// run that is killed. Mounts, interfaces and namespaces need root and are seen in a chaos run itself.
+// Goal: everything that a chaos run leaves behind is removed, however the run ended. Method: real
+// processes that carry the marker of a run, and a run that is killed. Mounts, interfaces and
+// namespaces need root, so only a chaos run itself covers them.
 import { removeSync } from 'fs-extra/esm';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -31,7 +32,7 @@ function start(mark: string, args: readonly string[] = ['-e', 'setInterval(() =>
 const isAlive = (child: ChildProcess): boolean => child.exitCode === null && !child.signalCode;
 
 describe('the reaper', () => {
-  it('ends the processes of the run, also one that stands still, and no others; removes its files', async () => {
+  it('kills only the processes of the run, including a suspended one, and removes its files', async () => {
     const ours = [start(directory), start(directory)];
     const stranger = start(`${directory}-of-another`);
     ours[0]!.kill('SIGSTOP');
@@ -42,7 +43,7 @@ describe('the reaper', () => {
     expect(existsSync(directory)).toBe(false);
   });
 
-  it('does so when the run is killed', async () => {
+  it('also cleans up when the run is killed', async () => {
     const reaper = new URL('../../chaos/reaper.ts', import.meta.url).href;
     const run = `
       const { markChildren, startReaper } = await import(${JSON.stringify(reaper)});

@@ -1,4 +1,5 @@
-// Goal: a seed decides what a chaos run does, and every kind of fault has its turn; the command line is understood.
+// Goal: the seed determines what a chaos run does, every kind of fault occurs, and the command line
+// is parsed correctly.
 import { describe, expect, it } from 'vitest';
 import { FAULT_NAMES, faultOf, type FaultName } from '../../chaos/faults/catalogue.ts';
 import { parseOptions } from '../../chaos/options.ts';
@@ -13,12 +14,12 @@ function steps(seed: number, names: readonly FaultName[], count: number): Step[]
 }
 
 describe('the schedule', () => {
-  it('is the same for the same seed, and another for another', () => {
+  it('is the same for the same seed, and differs for a different seed', () => {
     expect(steps(7, FAULT_NAMES, 100)).toEqual(steps(7, FAULT_NAMES, 100));
     expect(steps(7, FAULT_NAMES, 100)).not.toEqual(steps(8, FAULT_NAMES, 100));
   });
 
-  it('has every kind once before one comes again', () => {
+  it('uses every kind of fault once before it repeats any', () => {
     const rounds = steps(1, FAULT_NAMES, 3 * FAULT_NAMES.length);
     for (const round of [0, 1, 2]) {
       const names = rounds.slice(round * FAULT_NAMES.length, (round + 1) * FAULT_NAMES.length);
@@ -27,7 +28,7 @@ describe('the schedule', () => {
     expect(rounds.map(({ number }) => number)).toEqual(rounds.map((_, at) => at + 1));
   });
 
-  it('has times within the pace, and lets only faults of the network last during others', () => {
+  it('keeps its times within the pace, and lets only network faults overlap with others', () => {
     const some = steps(3, FAULT_NAMES, 500);
     expect(some.filter(({ around }) => around !== undefined).length).toBeGreaterThan(20);
     for (const { fault, around, holdMs, quietMs } of some) {
@@ -40,7 +41,7 @@ describe('the schedule', () => {
     }
   });
 
-  it('takes only what it is given', () => {
+  it('uses only the faults that it is given', () => {
     const names = new Set(
       steps(1, ['kill', 'pause'], 50).flatMap((one) => [one.fault, one.around]),
     );
@@ -48,8 +49,8 @@ describe('the schedule', () => {
   });
 });
 
-describe('what is not there', () => {
-  it('is the reason for what is skipped', () => {
+describe('a missing tool', () => {
+  it('is reported as the reason for skipping a fault', () => {
     const tools = Tools.of(['root', 'ip']);
     expect(tools.whyNot(['root', 'ip'])).toBeUndefined();
     expect(tools.whyNot(['root', 'ip', 'nft', 'nsenter'])).toBe('no nft, no nsenter here');
@@ -58,7 +59,7 @@ describe('what is not there', () => {
 });
 
 describe('the command line', () => {
-  it('is understood', () => {
+  it('is parsed into options', () => {
     expect(parseOptions([], 5)).toMatchObject({ seed: 5, faults: FAULT_NAMES, forMs: 300_000 });
     const args = ['--minutes', '0.5', '--seed', '17', '--faults', 'kill,pause'];
     expect(parseOptions(args, 5)).toMatchObject({
@@ -76,7 +77,7 @@ describe('the command line', () => {
     [['--seed'], '--seed wants'],
     [['--faults', 'kill,flood'], 'There is no fault "flood"'],
     [['--loud'], '"--loud" is not understood'],
-  ])('is refused with a sentence: %j', (args, sentence) => {
+  ])('is rejected with an explanation: %j', (args, sentence) => {
     expect(parseOptions(args, 5)).toContain(sentence);
   });
 });

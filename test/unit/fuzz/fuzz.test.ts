@@ -1,4 +1,5 @@
-// Goal: the fuzzer judges as it says, and is not blind. Method: small targets with one fault each, and the canaries.
+// Goal: the fuzzer classifies outcomes as documented, and does find bugs. Method: small targets
+// with one bug each, and the canaries.
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import { CANARIES } from '../../fuzz/canaries.ts';
@@ -24,7 +25,7 @@ describe.each(CANARIES)('the planted bug: $target.what', ({ target, kind, within
 });
 
 describe('a run', () => {
-  it('counts what is accepted and what is refused, and finds nothing where nothing is', async () => {
+  it('counts accepted and rejected inputs, and finds nothing in a correct target', async () => {
     const target = targetOf((input) => {
       if (input[0] !== 1) throw new MalformedBytes('it does not begin with 1');
       return accepted('taken');
@@ -35,7 +36,7 @@ describe('a run', () => {
     expect(result.refused).toBe(600 - result.accepted);
   });
 
-  it('finds an error of another class, once for each sort, with the input that brings it', async () => {
+  it('reports each kind of unexpected error once, with the input that triggers it', async () => {
     const run = (input: Uint8Array): Verdict => {
       if (input.length > 4) throw new TypeError(`${input.length} is too long`);
       return accepted('taken');
@@ -47,7 +48,7 @@ describe('a run', () => {
     expect(again.findings[0]!.input).toEqual(findings[0]!.input);
   });
 
-  it('finds a valid input that is refused', async () => {
+  it('finds a valid input that is rejected', async () => {
     const target = targetOf(() => {
       throw new MalformedBytes('no');
     });
@@ -56,7 +57,7 @@ describe('a run', () => {
     ]);
   });
 
-  it('finds a promise that is rejected, and takes refusals of promises for what they are', async () => {
+  it('reports unexpected errors of an async target, and counts expected ones as rejections', async () => {
     const target = targetOf(async (input) => {
       if (input.length > 4) throw new RangeError('long');
       if (input.length < 4) throw new MalformedBytes('short');
@@ -68,7 +69,7 @@ describe('a run', () => {
     expect(await verdictOf(target, Uint8Array.of(1))).toMatchObject({ isAccepted: false });
   });
 
-  it('ends with its time', async () => {
+  it('stops when its time is up', async () => {
     const { inputs } = await fuzz(
       targetOf(() => accepted('')),
       {
@@ -82,7 +83,7 @@ describe('a run', () => {
 });
 
 describe('the oracle', () => {
-  it('compares values deep and exactly', () => {
+  it('compares values deeply and strictly', () => {
     expect(isSameValue({ a: [1, NaN], b: null }, { a: [1, NaN], b: null })).toBe(true);
     expect(isSameValue(Buffer.from([1]), Uint8Array.of(1))).toBe(true);
     expect(isSameValue(new Map([['a', 1]]), new Map([['a', 1]]))).toBe(true);
@@ -121,7 +122,7 @@ describe('the report', () => {
     finds: 0,
   };
 
-  it('adds up runs of the same target, and all of them', () => {
+  it('sums the runs of each target, and of all targets', () => {
     const rows = addedUp([row, { ...row, target: 'b' }, { ...row, slowestMs: 7, finds: 1 }]);
     expect(rows.map(({ target, inputs }) => [target, inputs])).toEqual([
       ['a', 2000],

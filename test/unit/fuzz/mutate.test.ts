@@ -1,5 +1,5 @@
-// Goal: inputs are what the fuzzer says of them: the same for the same seed, within their bound, near to a valid one, and
-// with every sort of change. Method: many draws from small seeds.
+// Goal: generated inputs are deterministic for a seed, stay within their size limit, are close to a
+// valid input, and cover every kind of mutation. Method: many samples from small seeds.
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import { APIS } from '../../../src/protocol/kafka/registry.ts';
@@ -44,13 +44,13 @@ function drawn(source: InputSource, count: number): Uint8Array[] {
 describe('a mutation', () => {
   const inputs = changed(4000);
 
-  it('leaves the seed as it was, and stays within the bound', () => {
+  it('leaves the seed unchanged, and stays within the size limit', () => {
     expect(SEED.bytes).toEqual(BYTES);
     expect(inputs.every(({ length }) => length <= 4096)).toBe(true);
     expect(Math.max(...changed(2000, SEED, 50).map(({ length }) => length))).toBe(50);
   });
 
-  it('cuts, lengthens, repeats, splices, and changes in place', () => {
+  it('truncates, extends, repeats, splices, and changes bytes in place', () => {
     const isPrefix = (input: Uint8Array) => input.every((byte, i) => byte === BYTES[i]);
     const differences = (input: Uint8Array) =>
       input.length === BYTES.length ? BYTES.filter((byte, i) => byte !== input[i]).length : -1;
@@ -62,14 +62,14 @@ describe('a mutation', () => {
     expect(inputs.filter((input) => input.at(-1) === 0xaa).length).toBeGreaterThan(50);
   });
 
-  it('prefers the places that the seed marks: a number there is changed more often than elsewhere', () => {
+  it('changes the positions that the seed marks more often than others', () => {
     const touched = (at: number) =>
       inputs.filter(({ length }) => length === 40).filter((input) => input[at] !== BYTES[at])
         .length;
     expect(touched(7)).toBeGreaterThan(2 * touched(30));
   });
 
-  it('makes something of nothing', () => {
+  it('can produce bytes from an empty seed', () => {
     expect(changed(50, seedOf(new Uint8Array(0))).some(({ length }) => length > 0)).toBe(true);
   });
 });
@@ -84,7 +84,7 @@ describe('the inputs of a target', () => {
     expect(other).not.toEqual(first);
   });
 
-  it('come from what was kept, too', () => {
+  it('are also derived from inputs that were kept', () => {
     const source = new InputSource(targetOf([OTHER]), [OTHER], 3);
     drawn(source, 1);
     source.keep(new Uint8Array(30).fill(0x77));
@@ -92,7 +92,7 @@ describe('the inputs of a target', () => {
     expect(near.length).toBeGreaterThan(30);
   });
 
-  it('are repaired three times of four, seeds never', () => {
+  it('are repaired three times out of four, except for the seeds', () => {
     const target = targetOf([SEED], (input) => input.fill(9));
     const [seed, ...others] = drawn(new InputSource(target, [SEED], 3), 1001);
     expect(seed).toEqual(BYTES);
@@ -103,7 +103,7 @@ describe('the inputs of a target', () => {
 });
 
 describe('marks', () => {
-  it('of a message of Kafka are where its numbers and lengths are', () => {
+  it('in a Kafka message point to its numbers and lengths', () => {
     const writer = new MarkingWriter();
     APIS.Metadata.request.write(writer, 1, { topics: [{ name: 'ab' }] });
     expect(joined(writer.chunks())).toEqual(Uint8Array.of(0, 0, 0, 1, 0, 2, 97, 98));
@@ -113,7 +113,7 @@ describe('marks', () => {
     ]);
   });
 
-  it('of protobuf are tags with their fields, values and lengths, inside of messages too', () => {
+  it('in protobuf point to tags, values and lengths, including in nested messages', () => {
     // 1: 5, 2: { 3: 7 }
     const bytes = Uint8Array.of(0x08, 5, 0x12, 2, 0x18, 7);
     const marks = protobufMarks(bytes).toSorted((a, b) => a.at - b.at);

@@ -1,4 +1,5 @@
-// Goal: what the fuzzer found once stays found and mended. Method: every input of test/fuzz/regressions, by its target.
+// Goal: bugs that the fuzzer has found stay fixed. Method: run every input in test/fuzz/regressions
+// against its target.
 import { beforeAll, describe, expect, it } from 'vitest';
 import { verdictOf } from '../../fuzz/fuzz.ts';
 import { readRegressions } from '../../fuzz/regression-files.ts';
@@ -11,7 +12,7 @@ beforeAll(async () => {
   for (const target of TARGETS) await target.seeds();
 });
 
-it('there are some: an empty check would prove nothing', () => {
+it('there are regression inputs, so the check is not vacuous', () => {
   expect(regressions.length).toBeGreaterThanOrEqual(5);
 });
 

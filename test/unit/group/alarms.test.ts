@@ -1,4 +1,5 @@
-// Goal: a coordinator wakes for the first deadline of any group, and looks at no other group. Method: a model that looks at all.
+// Goal: a coordinator wakes up for the earliest deadline of any group, without scanning the other
+// groups. Method: comparison with a model that scans all groups.
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Alarms } from '../../../src/group/alarms.ts';
@@ -9,7 +10,7 @@ const step = fc.oneof(
   fc.record({ nowMs: fc.nat(50) }),
 );
 
-it('gives the group that is due first, once, until it has a new deadline', () => {
+it('returns the group that is due first, and only once until it has a new deadline', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 100 }), (steps) => {
       const alarms = new Alarms();
@@ -34,7 +35,7 @@ it('gives the group that is due first, once, until it has a new deadline', () =>
   );
 });
 
-it('keeps no entry for each group that ever was', () => {
+it('does not keep an entry for every group that ever existed', () => {
   const alarms = new Alarms();
   for (let n = 0; n < 10_000; n += 1) {
     alarms.set({ id: `g${n}`, wakeAtMs: 1_800_000 });

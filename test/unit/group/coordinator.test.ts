@@ -1,5 +1,6 @@
-// Goal: Kafka's classic group protocol, rule by rule. Method: a coordinator whose decisions are committed at once, and
-// members that say what Kafka's clients say; time passes as the coordinator's own deadlines have it.
+// Goal: Kafka's classic group protocol, rule by rule. Method: a coordinator whose decisions are
+// committed immediately, and members that send what Kafka's clients send. Time advances according
+// to the coordinator's own deadlines.
 import { describe, expect, it } from 'vitest';
 import {
   bytesOf,
@@ -15,7 +16,7 @@ import {
 const assignmentOf = (member: TestMember) => ({ assignment: bytesOf(member.memberId) });
 
 describe('joining', () => {
-  it('the first member leads generation 1, and with its assignment the group is stable', () => {
+  it('the first member leads generation 1, and its assignment makes the group stable', () => {
     const rig = new GroupRig();
     const member = new TestMember(rig);
     expect(member.join()).toEqual({
@@ -40,7 +41,7 @@ describe('joining', () => {
     expect(member.heartbeat()).toEqual({ kind: 'heartbeat' });
   });
 
-  it('a second member makes everybody join again, and only the leader hears of all members', () => {
+  it('a second member makes all members rejoin, and only the leader gets the member list', () => {
     const rig = new GroupRig();
     const [first] = stableGroup(rig, 1) as [TestMember];
     const second = new TestMember(rig);
@@ -58,7 +59,7 @@ describe('joining', () => {
     for (const member of [first, second]) expect(member.sync()).toMatchObject(assignmentOf(member));
   });
 
-  it('a new member that can come back first gets its id and holds up nobody (KIP-394)', () => {
+  it('a new member first gets its id, without starting a rebalance (KIP-394)', () => {
     const rig = new GroupRig();
     const [first] = stableGroup(rig, 1) as [TestMember];
     const second = new TestMember(rig);
@@ -71,7 +72,7 @@ describe('joining', () => {
     expect(rig.state()).toBe('CompletingRebalance 2');
   });
 
-  it('an id that nobody joins with expires, and a rebalance waits for it no longer', () => {
+  it('an issued member id that is never used expires, and a rebalance stops waiting for it', () => {
     const rig = new GroupRig();
     const [first] = stableGroup(rig, 1) as [TestMember];
     const late = new TestMember(rig);
@@ -83,7 +84,7 @@ describe('joining', () => {
     expect(rig.ask(late.joinRequest())).toBe('UNKNOWN_MEMBER_ID');
   });
 
-  it('an unknown member id is refused, in a group that is there and in one that is not', () => {
+  it('an unknown member id is rejected, whether or not the group exists', () => {
     const rig = new GroupRig();
     const member = new TestMember(rig);
     member.memberId = 'nobody';
@@ -96,7 +97,7 @@ describe('joining', () => {
     ['', 'INVALID_GROUP_ID'],
     ['x'.repeat(250), 'INVALID_GROUP_ID'],
     ['\ud800', 'INVALID_GROUP_ID'],
-  ])('the group id %j is refused by everything that names a group', (groupId, error) => {
+  ])('the group id %j is rejected by every request that names a group', (groupId, error) => {
     const rig = new GroupRig();
     const member = new TestMember(rig, { groupId });
     expect(rig.ask(member.joinRequest())).toBe(error);
@@ -107,14 +108,14 @@ describe('joining', () => {
     expect(member.commit(1)).toBe(error);
   });
 
-  it.each([5999, 1_800_001, -1, Number.NaN])('a session time-out of %d ms is refused', (ms) => {
+  it.each([5999, 1_800_001, -1, Number.NaN])('a session timeout of %d ms is rejected', (ms) => {
     const rig = new GroupRig();
     const request = new TestMember(rig, { sessionTimeoutMs: ms }).joinRequest();
     expect(rig.ask(request)).toBe('INVALID_SESSION_TIMEOUT');
     expect(rig.describe().state).toBe('Dead');
   });
 
-  it('without a protocol in common with all the others is refused', () => {
+  it('a member that has no protocol in common with all the others is rejected', () => {
     const rig = new GroupRig();
     const stranger = new TestMember(rig);
     expect(rig.ask(stranger.joinRequest({ protocols: [] }))).toBe('INCONSISTENT_GROUP_PROTOCOL');
@@ -128,7 +129,7 @@ describe('joining', () => {
     expect(rig.state()).toBe('Stable 1');
   });
 
-  it('most members vote for the protocol, among those that all support', () => {
+  it('the majority chooses the protocol, from those that all members support', () => {
     const rig = new GroupRig();
     const lists = [
       ['sticky', 'range', 'mine'],
@@ -144,7 +145,7 @@ describe('joining', () => {
     );
   });
 
-  it('a protocol that only some support is never chosen, nor enough to join with', () => {
+  it('a protocol that only some members support is never chosen, and is not enough to join', () => {
     const rig = new GroupRig();
     const lists = [['mine', 'range'], ['range']];
     stableGroup(rig, 2, (i) => ({
@@ -157,7 +158,7 @@ describe('joining', () => {
     );
   });
 
-  it('again with the same protocols gets the current generation, without a rebalance', () => {
+  it('a rejoin with the same protocols gets the current generation, without a rebalance', () => {
     const rig = new GroupRig();
     const [first, second] = stableGroup(rig, 2) as [TestMember, TestMember];
     expect(second.join().generationId).toBe(2);
@@ -169,7 +170,7 @@ describe('joining', () => {
     expect(second.join()).toMatchObject({ generationId: 3, members: [] });
   });
 
-  it('again as the leader of a stable group, or with other protocols, begins a rebalance', () => {
+  it('a rejoin by the leader of a stable group, or with other protocols, starts a rebalance', () => {
     const rig = new GroupRig();
     const [first, second] = stableGroup(rig, 2) as [TestMember, TestMember];
     joinAll([first, second]);
@@ -180,7 +181,7 @@ describe('joining', () => {
     expect(rig.state()).toBe('CompletingRebalance 4');
   });
 
-  it('who does not join again within the rebalance time-out is dropped', () => {
+  it('a member that does not rejoin within the rebalance timeout is removed', () => {
     const rig = new GroupRig();
     const [first, second] = stableGroup(rig, 2, {
       sessionTimeoutMs: 100 * SECOND,
@@ -194,7 +195,7 @@ describe('joining', () => {
     expect(first.heartbeat()).toBe('UNKNOWN_MEMBER_ID');
   });
 
-  it('while the join waits, nobody has to heartbeat', () => {
+  it('a member does not have to heartbeat while its join is waiting', () => {
     const rig = new GroupRig();
     const [first, second] = stableGroup(rig, 2, { rebalanceTimeoutMs: 900 * SECOND }) as [
       TestMember,
@@ -209,7 +210,7 @@ describe('joining', () => {
     expect(second.joined(token).generationId).toBe(3);
   });
 
-  it('a second join of the same member takes the place of the first, and both are answered', () => {
+  it('a second join by the same member replaces the first, and both get a response', () => {
     const rig = new GroupRig();
     const [first, second] = stableGroup(rig, 2) as [TestMember, TestMember];
     const changed = { protocols: [{ name: 'range', metadata: bytesOf('new') }] };
@@ -220,7 +221,7 @@ describe('joining', () => {
     expect(second.joined(token).generationId).toBe(3);
   });
 
-  it('when the client of a new member goes away, the others do not wait for it', () => {
+  it('the group does not wait for a new member whose client has disconnected', () => {
     const rig = new GroupRig();
     const [first, second] = stableGroup(rig, 2) as [TestMember, TestMember];
     const lost = new TestMember(rig).startJoin();
@@ -231,7 +232,7 @@ describe('joining', () => {
     expect(first.joined(token).members).toHaveLength(2);
   });
 
-  it('an empty group waits for more members, in steps, at most for the rebalance time-out', () => {
+  it('an empty group waits for more members in steps, up to the rebalance timeout', () => {
     const rig = new GroupRig({ initialRebalanceDelayMs: 3 * SECOND });
     const options = { rebalanceTimeoutMs: 10 * SECOND };
     const members = Array.from({ length: 6 }, () => new TestMember(rig, options));
@@ -253,7 +254,7 @@ describe('joining', () => {
 });
 
 describe('syncing', () => {
-  it('the others wait for the assignment of the leader; who is not in it gets none', () => {
+  it('followers wait for the assignment, and a member that it omits gets an empty one', () => {
     const rig = new GroupRig();
     const members = stableGroup(rig, 2) as [TestMember, TestMember];
     joinAll(members);
@@ -269,7 +270,7 @@ describe('syncing', () => {
     ]);
   });
 
-  it('is refused to strangers, old generations and other protocols', () => {
+  it('is rejected for unknown members, old generations and other protocols', () => {
     const rig = new GroupRig();
     const [member] = stableGroup(rig, 1) as [TestMember];
     const { identity } = member;
@@ -284,7 +285,7 @@ describe('syncing', () => {
     );
   });
 
-  it('ends with REBALANCE_IN_PROGRESS when somebody joins meanwhile', () => {
+  it('fails with REBALANCE_IN_PROGRESS if another member joins meanwhile', () => {
     const rig = new GroupRig();
     const members = stableGroup(rig, 2) as [TestMember, TestMember];
     joinAll(members);
@@ -294,7 +295,7 @@ describe('syncing', () => {
     expect(members[0].sync()).toBe('REBALANCE_IN_PROGRESS');
   });
 
-  it('a leader that joined and never syncs is dropped after the rebalance time-out', () => {
+  it('a leader that joins but never syncs is removed after the rebalance timeout', () => {
     const rig = new GroupRig();
     const options = { sessionTimeoutMs: 100 * SECOND, rebalanceTimeoutMs: 30 * SECOND };
     const [leader, other] = stableGroup(rig, 2, options) as [TestMember, TestMember];
@@ -308,7 +309,7 @@ describe('syncing', () => {
     expect(other.join()).toMatchObject({ generationId: 4, leader: other.memberId });
   });
 
-  it('so is another one, although the group is stable since', () => {
+  it('a follower that never syncs is removed too, even though the group is already stable', () => {
     const rig = new GroupRig();
     const options = { sessionTimeoutMs: 100 * SECOND, rebalanceTimeoutMs: 30 * SECOND };
     const [leader, other] = stableGroup(rig, 2, options) as [TestMember, TestMember];
@@ -320,7 +321,7 @@ describe('syncing', () => {
     expect(other.sync()).toBe('UNKNOWN_MEMBER_ID');
   });
 
-  it('an assignment that fits into no record is refused, and the group waits for another', () => {
+  it('an assignment that is too large for a record is rejected, and the group waits for another', () => {
     const rig = new GroupRig({ batchBytesMax: 10_000 });
     const member = new TestMember(rig);
     member.join();
@@ -330,7 +331,7 @@ describe('syncing', () => {
 });
 
 describe('heartbeats and sessions', () => {
-  it('are refused to strangers, old generations, and in a group that is not there', () => {
+  it('heartbeats are rejected for unknown members, old generations and unknown groups', () => {
     const rig = new GroupRig();
     expect(new TestMember(rig).heartbeat()).toBe('UNKNOWN_MEMBER_ID');
     const [member] = stableGroup(rig, 1) as [TestMember];
@@ -340,7 +341,7 @@ describe('heartbeats and sessions', () => {
     expect(member.heartbeat()).toBe('UNKNOWN_MEMBER_ID');
   });
 
-  it('who is not heard for its session time-out is dropped, and the others join again', () => {
+  it('a member that is silent for its session timeout is removed, and the others rejoin', () => {
     const rig = new GroupRig();
     const [first, second] = stableGroup(rig, 2) as [TestMember, TestMember];
     rig.advance(9 * SECOND);
@@ -357,7 +358,7 @@ describe('heartbeats and sessions', () => {
     ]);
   });
 
-  it('who heartbeats but does not join again in time is dropped, and that tells of a slow handler', () => {
+  it('a member that heartbeats but does not rejoin in time is removed, citing a slow handler', () => {
     const rig = new GroupRig();
     const [busy] = stableGroup(rig, 1) as [TestMember];
     new TestMember(rig).startJoin();
@@ -370,7 +371,7 @@ describe('heartbeats and sessions', () => {
     expect(removed!.why).toMatch(/^it did not rejoin within \d+ ms: its handler may take longer/);
   });
 
-  it('commits keep a member alive as heartbeats do', () => {
+  it('commits keep a member alive, as heartbeats do', () => {
     const rig = new GroupRig();
     const [member] = stableGroup(rig, 1) as [TestMember];
     for (let i = 0; i < 5; i += 1) {
@@ -384,7 +385,7 @@ describe('heartbeats and sessions', () => {
 });
 
 describe('leaving', () => {
-  it('makes the others join again; the last one leaves the group empty', () => {
+  it('makes the other members rejoin, or empties the group if it was the last member', () => {
     const rig = new GroupRig();
     const [first, second] = stableGroup(rig, 2) as [TestMember, TestMember];
     expect(first.leave()).toEqual({ kind: 'leave', members: [{ memberId: first.memberId }] });
@@ -395,7 +396,7 @@ describe('leaving', () => {
     expect(rig.image.generation('g')).toMatchObject({ generationId: 4, members: [] });
   });
 
-  it('of several at once is answered for each', () => {
+  it('returns a result for each member when several leave at once', () => {
     const rig = new GroupRig();
     const members = stableGroup(rig, 2, (i) => ({ groupInstanceId: `i${i}` }));
     const answer = rig.ask({
@@ -424,7 +425,7 @@ describe('leaving', () => {
     expect(new TestMember(rig, { groupId: 'other' }).leave()).toBe('UNKNOWN_MEMBER_ID');
   });
 
-  it('with an id that was not joined with, or while the join waits', () => {
+  it('works for an issued member id that has not joined yet, and while a join is waiting', () => {
     const rig = new GroupRig();
     const [first] = stableGroup(rig, 1) as [TestMember];
     const pending = new TestMember(rig);

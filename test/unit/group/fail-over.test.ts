@@ -1,5 +1,6 @@
-// Goal: what members were told outlives their coordinator, what it had only decided does not; and every bound of a
-// coordinator is an error with a name. Method: as coordinator.test.ts; commits are held back where it says so.
+// Goal: what members were told survives a coordinator failover, but uncommitted decisions do not.
+// Exceeding any limit of a coordinator gives a named error. Method: as in coordinator.test.ts, with
+// commits held back where a test says so.
 import { describe, expect, it } from 'vitest';
 import type { GroupRequestOf } from '../../../src/group/requests.ts';
 import {
@@ -14,7 +15,7 @@ import {
 } from './rig.ts';
 
 describe('a new coordinator', () => {
-  it('knows the members of a stable group, and gives each a session time-out to be heard', () => {
+  it('restores the members of a stable group, and gives each a full session timeout', () => {
     const rig = new GroupRig();
     const [first, second] = stableGroup(rig, 2) as [TestMember, TestMember];
     rig.advance(9 * SECOND);
@@ -28,7 +29,7 @@ describe('a new coordinator', () => {
     expect(first.heartbeat()).toBe('REBALANCE_IN_PROGRESS');
   });
 
-  it('does not wait for a member that left just before', () => {
+  it('does not wait for a member that left just before the failover', () => {
     const rig = new GroupRig();
     const [first, second] = stableGroup(rig, 2) as [TestMember, TestMember];
     second.leave();
@@ -39,7 +40,7 @@ describe('a new coordinator', () => {
     expect(rig.state()).toBe('CompletingRebalance 3');
   });
 
-  it('knows a stable group whose leader has assigned nothing to anybody', () => {
+  it('restores a stable group whose leader made an empty assignment', () => {
     const rig = new GroupRig();
     const options = { sessionTimeoutMs: 100 * SECOND, rebalanceTimeoutMs: 30 * SECOND };
     const members = stableGroup(rig, 2, options) as [TestMember, TestMember];
@@ -55,7 +56,7 @@ describe('a new coordinator', () => {
     expect(rig.state()).toBe('CompletingRebalance 4');
   });
 
-  it('goes on between join and sync where the old one was', () => {
+  it('continues a rebalance that was between join and sync', () => {
     const rig = new GroupRig();
     const members = stableGroup(rig, 2) as [TestMember, TestMember];
     joinAll(members);
@@ -66,7 +67,7 @@ describe('a new coordinator', () => {
     expect(rig.state()).toBe('Stable 3');
   });
 
-  it('drops who does not sync with it', () => {
+  it('removes members that do not sync with it', () => {
     const rig = new GroupRig();
     const options = { sessionTimeoutMs: 100 * SECOND, rebalanceTimeoutMs: 30 * SECOND };
     const members = stableGroup(rig, 2, options) as [TestMember, TestMember];
@@ -78,7 +79,7 @@ describe('a new coordinator', () => {
     expect(members[0].heartbeat()).toBe('UNKNOWN_MEMBER_ID');
   });
 
-  it('has not heard of a generation that was not committed, and no member has', () => {
+  it('does not know an uncommitted generation, and neither does any member', () => {
     const rig = new GroupRig();
     const [first] = stableGroup(rig, 1) as [TestMember];
     rig.holdsCommits = true;
@@ -92,7 +93,7 @@ describe('a new coordinator', () => {
     expect(first.heartbeat()).toEqual({ kind: 'heartbeat' });
   });
 
-  it('never gives out a generation again', () => {
+  it('never reuses a generation', () => {
     const rig = new GroupRig();
     const [first, second] = stableGroup(rig, 2) as [TestMember, TestMember];
     second.leave();
@@ -108,7 +109,7 @@ describe('a new coordinator', () => {
     expect(late.join().generationId).toBeGreaterThan(5);
   });
 
-  it('refuses nobody for a protocol before it knows which ones the members support', () => {
+  it('does not reject a protocol before it knows which ones the members support', () => {
     const protocolsOf = (...names: readonly string[]) =>
       names.map((name) => ({ name, metadata: subscription('t') }));
     const rig = new GroupRig();
@@ -126,7 +127,7 @@ describe('a new coordinator', () => {
     expect(rig.describe().members).toHaveLength(3);
   });
 
-  it('knows no id that was handed out and not joined with', () => {
+  it('does not know member ids that were issued but never used to join', () => {
     const rig = new GroupRig();
     const member = new TestMember(rig);
     member.join({ requiresKnownMemberId: true });
@@ -136,8 +137,8 @@ describe('a new coordinator', () => {
   });
 });
 
-describe('a client that went away', () => {
-  it('while its sync waits is not answered, and its session runs on', () => {
+describe('a client that disconnects', () => {
+  it('while its sync is waiting gets no response, and keeps its session', () => {
     const rig = new GroupRig();
     const members = stableGroup(rig, 2) as [TestMember, TestMember];
     joinAll(members);
@@ -153,7 +154,7 @@ describe('a client that went away', () => {
     expect(members[1].heartbeat()).toEqual({ kind: 'heartbeat' });
   });
 
-  it('while its join waits counts as not joined, and may come back until its session ends', () => {
+  it('while its join is waiting counts as not joined, and may return until its session expires', () => {
     const rig = new GroupRig();
     const [first, second] = stableGroup(rig, 2) as [TestMember, TestMember];
     const changed = { protocols: [{ name: 'range', metadata: bytesOf('new') }] };
@@ -165,7 +166,7 @@ describe('a client that went away', () => {
     expect(first.joined(token).members).toHaveLength(2);
   });
 
-  it('for good is dropped with its session, and the others go on', () => {
+  it('for good is removed when its session expires, and the other members continue', () => {
     const rig = new GroupRig();
     const [first, second] = stableGroup(rig, 2) as [TestMember, TestMember];
     rig.forget(second.startJoin({ protocols: [{ name: 'range', metadata: bytesOf('new') }] }));
@@ -174,7 +175,7 @@ describe('a client that went away', () => {
     expect(first.joined(token).members).toHaveLength(1);
   });
 
-  it('while it joins stops the others for 10 s, and not until a long session ends', () => {
+  it('during its join blocks the other members for 10 s, not for its whole session', () => {
     const rig = new GroupRig();
     const options = { sessionTimeoutMs: 45 * SECOND };
     const [first] = stableGroup(rig, 1, options) as [TestMember];
@@ -191,7 +192,7 @@ describe('a client that went away', () => {
     ]);
   });
 
-  it('while the first members gather is not said to have a slow handler', () => {
+  it('during the initial rebalance delay is not reported as having a slow handler', () => {
     const rig = new GroupRig({ initialRebalanceDelayMs: 3 * SECOND });
     const crashed = new TestMember(rig);
     crashed.join({ requiresKnownMemberId: true });
@@ -201,7 +202,7 @@ describe('a client that went away', () => {
     expect(rig.eventsOf('member-removed')).toMatchObject([{ loss: 'session' }]);
   });
 
-  it('unnoticed, before it knew its id, holds up a rebalance for five minutes at most', () => {
+  it('unnoticed before it has its member id holds up a rebalance for at most five minutes', () => {
     const rig = new GroupRig();
     const [first] = stableGroup(rig, 1, { rebalanceTimeoutMs: 900 * SECOND }) as [TestMember];
     const lost = new TestMember(rig, { rebalanceTimeoutMs: 900 * SECOND }).startJoin();
@@ -216,8 +217,8 @@ describe('a client that went away', () => {
 
 const MIB = 1024 * 1024;
 
-describe('the bounds', () => {
-  it('group.max.size: one more is refused, and during a rebalance who comes first stays', () => {
+describe('limits', () => {
+  it('group.max.size rejects an extra member, and keeps the first to rejoin in a rebalance', () => {
     const rig = new GroupRig({ groupSizeMax: 2 });
     const [first, second] = stableGroup(rig, 2) as [TestMember, TestMember];
     const third = new TestMember(rig);
@@ -230,7 +231,7 @@ describe('the bounds', () => {
     expect(first.joined(token).members).toHaveLength(2);
   });
 
-  it('ids that are handed out are as many as members, and the oldest goes', () => {
+  it('pending member ids are limited to the group size, and the oldest is evicted', () => {
     const rig = new GroupRig({ groupSizeMax: 2 });
     const members = [1, 2, 3].map(() => new TestMember(rig));
     for (const member of members) member.join({ requiresKnownMemberId: true });
@@ -238,7 +239,7 @@ describe('the bounds', () => {
     expect(members[2]!.join().generationId).toBe(1);
   });
 
-  it('groups: one more is refused, whoever asks for it', () => {
+  it('a group beyond the limit is rejected, whichever request would create it', () => {
     const rig = new GroupRig({ groupsMax: 1 });
     stableGroup(rig, 1);
     const other = new TestMember(rig, { groupId: 'other' });
@@ -248,7 +249,7 @@ describe('the bounds', () => {
     expect(rig.ask({ kind: 'list' })).toMatchObject({ groups: [{ groupId: 'g' }] });
   });
 
-  it('waiting requests: one more is told to ask later, and changes nothing', () => {
+  it('a waiting request beyond the limit gets a retriable error and changes nothing', () => {
     const rig = new GroupRig({ waitingMax: 1 });
     const [first] = stableGroup(rig, 1) as [TestMember];
     const second = new TestMember(rig);
@@ -269,13 +270,13 @@ describe('the bounds', () => {
       'count of protocols',
       { protocols: Array.from({ length: 101 }, () => ({ name: 'a', metadata: bytesOf('') })) },
     ],
-  ])('what a member says of itself: too much or not well-formed %s', (_, wrong) => {
+  ])('a join with oversized or malformed %s is rejected', (_, wrong) => {
     const rig = new GroupRig();
     expect(rig.ask(new TestMember(rig).joinRequest(wrong))).toBe('INVALID_REQUEST');
     expect(rig.describe().state).toBe('Dead');
   });
 
-  it('a hundred topics with long names: all members join, and stay when they own partitions', () => {
+  it('members with a hundred long topic names can all join, and stay once they own partitions', () => {
     // A quarter of what a thousand members have.
     const bounds = { groupSizeMax: 250, batchBytesMax: 2 * MIB, stateBytesMax: 4 * MIB };
     const rig = new GroupRig(bounds);
@@ -300,7 +301,7 @@ describe('the bounds', () => {
     expect(rig.largestBatchBytes).toBeLessThan(2 * MIB);
   });
 
-  it('a record that is too large goes without the subscriptions that members bring again', () => {
+  it('an oversized record omits the subscriptions that members resend when they rejoin', () => {
     const rig = new GroupRig({ batchBytesMax: 4000 });
     const protocols = [{ name: 'range', metadata: subscription('t'.repeat(200)) }];
     const options = { protocols, sessionTimeoutMs: 100 * SECOND };
@@ -346,7 +347,7 @@ describe('the bounds', () => {
     }
   });
 
-  it('static members: their subscriptions fit into the record, and who is in may grow', () => {
+  it('the subscriptions of static members must fit in the record, but existing ones may grow', () => {
     const rig = new GroupRig({ batchBytesMax: 4000 });
     const protocolsOf = (bytes: number) => [{ name: 'range', metadata: new Uint8Array(bytes) }];
     const options = { protocols: protocolsOf(1000), sessionTimeoutMs: 100 * SECOND };
@@ -360,7 +361,7 @@ describe('the bounds', () => {
     expect(rig.largestBatchBytes).toBeLessThan(4000);
   });
 
-  it('all state of a coordinator', () => {
+  it('a full coordinator rejects new offsets and groups, but updates existing offsets', () => {
     const rig = new GroupRig({ stateBytesMax: 500 });
     const offsets = Array.from({ length: 20 }, (_, partition) => partition);
     const member = new TestMember(rig);
@@ -375,7 +376,7 @@ describe('the bounds', () => {
     expect(rig.ask(other.joinRequest())).toBe('POLICY_VIOLATION');
   });
 
-  it('all state of a coordinator, also when only the metadata of its offsets grows', () => {
+  it('the state limit also applies when only the metadata of offsets grows', () => {
     const rig = new GroupRig({ stateBytesMax: 5000 });
     const member = new TestMember(rig);
     const partitions = Array.from({ length: 50 }, (_, partition) => partition);
@@ -391,7 +392,7 @@ describe('the bounds', () => {
     expect([0, 49].map((partition) => rig.committed('g', 't', partition))).toEqual([3, 3]);
   });
 
-  it('many groups that are due at once go in several batches', () => {
+  it('many groups that are due at once are handled in several batches', () => {
     const rig = new GroupRig({ batchBytesMax: 2000 });
     for (let i = 0; i < 50; i += 1) stableGroup(rig, 1, { groupId: `g${i}` });
     const before = rig.log.length;
@@ -403,7 +404,7 @@ describe('the bounds', () => {
 });
 
 describe('describing and listing', () => {
-  it('says what the members have, once the group is stable', () => {
+  it('shows what the members are assigned once the group is stable', () => {
     const rig = new GroupRig();
     const members = stableGroup(rig, 2, (i) => (i === 0 ? { groupInstanceId: 'i0' } : {}));
     const described = rig.describe();
@@ -422,7 +423,7 @@ describe('describing and listing', () => {
     expect(rig.describe('other')).toMatchObject({ state: 'Dead', members: [] });
   });
 
-  it('lists by state, in whatever case', () => {
+  it('filters the list by state, ignoring case', () => {
     const rig = new GroupRig();
     stableGroup(rig, 1, { groupId: 'a' });
     new TestMember(rig, { groupId: 'b' }).commit(1);

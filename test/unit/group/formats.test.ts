@@ -1,5 +1,6 @@
-// Goal: the records of __consumer_offsets are Kafka's, byte for byte; requests and responses arrive as they were sent; and no
-// bytes do worse than a named error. Method: bytes written by hand from Kafka's schemas, and properties over any request.
+// Goal: the records of __consumer_offsets match Kafka's byte for byte, requests and responses
+// survive a round trip, and no input causes anything worse than a named error. Method: bytes
+// written by hand from Kafka's schemas, and property tests over arbitrary requests.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
@@ -105,7 +106,7 @@ describe('a record', () => {
     expect([...image.groupIds]).toEqual(['\ufeffg']);
   });
 
-  it('is replayed as it was written; a tombstone takes it away', () => {
+  it('is replayed as it was written, and a tombstone deletes it', () => {
     const image = new GroupImage();
     image.replay(encodeOffsetKey(offsetKey), encodeOffsetValue(offset));
     image.replay(encodeGenerationKey('g'), encodeGenerationValue(generation));
@@ -119,7 +120,7 @@ describe('a record', () => {
     expect(image.sizeBytes).toBe(0);
   });
 
-  it('of a version that is not known halts with an error that names it, and changes nothing', () => {
+  it('of an unknown version fails with an error that names the version, and changes nothing', () => {
     const image = new GroupImage();
     const cases: [Uint8Array, Uint8Array][] = [
       [Uint8Array.of(0, 3, 0, 1, 103), encodeGenerationValue(generation)],
@@ -136,7 +137,7 @@ describe('a record', () => {
     expect(() => GroupImage.fromSnapshot(new Uint8Array())).toThrow(MalformedBytes);
   });
 
-  it('that is cut or has flipped bits is malformed, or another record', () => {
+  it('that is truncated or has flipped bits is malformed or decodes as another record', () => {
     const records: [Uint8Array, Uint8Array][] = [
       [encodeOffsetKey(offsetKey), encodeOffsetValue(offset)],
       [encodeGenerationKey('g'), encodeGenerationValue(generation)],
@@ -369,7 +370,7 @@ const anyResponse = fc.oneof(
 ) as fc.Arbitrary<GroupResponse>;
 
 describe('a request and its response', () => {
-  it('arrive as they were sent', () => {
+  it('survive a round trip', () => {
     fc.assert(
       fc.property(anyRequest, anyResponse, (request, response) => {
         expect(decodeGroupRequest(encodeGroupRequest(request))).toEqual(request);
@@ -379,7 +380,7 @@ describe('a request and its response', () => {
     );
   });
 
-  it('that are empty, cut or flipped are malformed or others, never a crash', () => {
+  it('never cause a crash when they are empty, truncated or have flipped bits', () => {
     expect(() => decodeGroupRequest(new Uint8Array())).toThrow(MalformedBytes);
     expect(() => decodeGroupResponse(new Uint8Array())).toThrow(MalformedBytes);
     fc.assert(
@@ -398,7 +399,7 @@ describe('a request and its response', () => {
     );
   });
 
-  it('of a group id of megabytes arrives, for the coordinator to refuse; other texts may not be so long', () => {
+  it('can carry a group id of megabytes for the coordinator to reject, but no other such string', () => {
     const long = 'x'.repeat(1_000_000);
     const heartbeat = { kind: 'heartbeat', groupId: long, generationId: 1, memberId: '' } as const;
     expect(decodeGroupRequest(encodeGroupRequest(heartbeat))).toEqual(heartbeat);
@@ -406,7 +407,7 @@ describe('a request and its response', () => {
     expect(() => decodeGroupRequest(encoded)).toThrow(MalformedBytes);
   });
 
-  it('with more items than any proper one is malformed, and so is text that is not well-formed', () => {
+  it('are malformed if they have too many items or text that is not well-formed', () => {
     const groupIds = Array.from({ length: 100_001 }, () => '');
     expect(() => decodeGroupRequest(encodeGroupRequest({ kind: 'delete', groupIds }))).toThrow(
       MalformedBytes,

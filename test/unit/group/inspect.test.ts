@@ -1,5 +1,6 @@
-// Goal: a coordinator knows enough of its members to say later why one went silent. Method: a coordinator with a clock that
-// the test moves; the events are those that the history of the group keeps.
+// Goal: a coordinator records enough about its members to explain later why one went silent.
+// Method: a coordinator with a manually advanced clock. The events are those that go into the
+// group's history.
 import { describe, expect, it } from 'vitest';
 import type { GroupEvent } from '../../../src/group/outcome.ts';
 import type { ConnectionEnd, GroupResponseOf } from '../../../src/group/requests.ts';
@@ -42,7 +43,7 @@ function last(rig: GroupRig, kind: GroupEvent['kind']): GroupEvent | undefined {
 }
 
 describe('a coordinator', () => {
-  it('knows when it heard of a member, and that its connection ended until it sends again', () => {
+  it('tracks when it last saw a member, and reports an ended connection until the next request', () => {
     const rig = new GroupRig();
     const { memberId, generationId } = join(rig);
     rig.advance(3 * SECOND);
@@ -67,7 +68,7 @@ describe('a coordinator', () => {
     expect(rig.coordinator.signsOf('other')).toEqual([]);
   });
 
-  it('remembers with a lost member how its connection ended', () => {
+  it('reports how the connection of a timed-out member ended', () => {
     const rig = new GroupRig();
     const { memberId } = join(rig);
     rig.advance(SECOND);
@@ -90,7 +91,7 @@ describe('a coordinator', () => {
   it.each([
     ['sends again', 'member-returned'],
     ['loses its connection', 'connection-ended'],
-  ] as const)('notes once that a lost member %s', (_what, kind) => {
+  ] as const)('reports only once that a timed-out member %s', (_what, kind) => {
     const rig = new GroupRig();
     const { memberId, generationId } = join(rig);
     rig.advance(20 * SECOND);
@@ -107,7 +108,7 @@ describe('a coordinator', () => {
     expect(rig.events.filter((event) => event.kind === kind)).toEqual([{ kind, ...lost, ...seen }]);
   });
 
-  it('remembers the end of a connection while the coordinator keeps its member waiting', () => {
+  it('remembers that a connection ended while it kept the member waiting', () => {
     const rig = new GroupRig();
     const first = join(rig);
     const second = { kind: 'join', groupId: 'g', memberId: '', clientId: 'd', ...TIMES };
@@ -128,7 +129,7 @@ describe('a coordinator', () => {
     });
   });
 
-  it('says nothing of the connection of somebody who left', () => {
+  it('reports nothing about the connection of a member that left', () => {
     const rig = new GroupRig();
     const { memberId } = join(rig);
     rig.ask({ kind: 'leave', groupId: 'g', members: [{ memberId }] });
@@ -141,7 +142,7 @@ describe('a coordinator', () => {
     ['a killed process', { returnsSoon: true, how: 'closed' }, 11],
     ['a lost network', { returnsSoon: true, how: 'silent' }, 30],
     ['a client whose heartbeats wait for its handlers', { how: 'closed' }, 30],
-  ] as const)('gives the partitions of %s to others in time', (_, ended, seconds) => {
+  ] as const)('reassigns the partitions of %s in time', (_, ended, seconds) => {
     const rig = new GroupRig();
     const member = join(rig, { ...TIMES, sessionTimeoutMs: 30 * SECOND });
     const { memberId } = member;
@@ -154,7 +155,7 @@ describe('a coordinator', () => {
   });
 
   // Nobody knows yet how seldom the second one sends heartbeats.
-  it.each([2, 0])('waits for the next heartbeat of a client after %i that came seldom', (beats) => {
+  it.each([2, 0])('waits for the next heartbeat of a disconnected client that sent %i infrequent ones', (beats) => {
     const rig = new GroupRig();
     const member = join(rig, { ...TIMES, sessionTimeoutMs: 30 * SECOND });
     const { memberId } = member;
@@ -164,7 +165,7 @@ describe('a coordinator', () => {
     expect(rig.ask({ kind: 'heartbeat', groupId: 'g', ...member })).toEqual({ kind: 'heartbeat' });
   });
 
-  it('waits for a client that is back over another connection', () => {
+  it('keeps a member whose client comes back over another connection', () => {
     const rig = new GroupRig();
     const { memberId, generationId } = join(rig, { ...TIMES, sessionTimeoutMs: 30 * SECOND });
     rig.ask({ kind: 'client-gone', groupId: 'g', memberId, how: 'closed', returnsSoon: true });

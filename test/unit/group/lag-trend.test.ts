@@ -28,7 +28,7 @@ it.each([
   expect(trendOf(every10s(...(lags as readonly number[])))).toBe(trend);
 });
 
-it('compares with the last measurement, however old, if there is no other', () => {
+it('compares with the previous sample, however old, if there is no recent one', () => {
   expect(
     trendOf([
       { atMs: 0, lag: 0 },

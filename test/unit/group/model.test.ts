@@ -1,6 +1,7 @@
-// Goal: what members are told holds, whatever comes between: other members, time, lost answers, and coordinators that
-// lose their office at any moment with what they had not committed. Method: random schedules over GroupWorld, which
-// checks every answer against the committed log; then everybody behaves, and the group must come to rest.
+// Goal: what members are told stays true despite other members, timeouts, lost responses, and
+// coordinators that lose leadership at any moment along with their uncommitted decisions. Method:
+// random schedules over GroupWorld, which checks every response against the committed log. Then all
+// members behave, and the group must stabilize.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { GroupImage } from '../../../src/group/image.ts';
@@ -138,8 +139,8 @@ const lateRefusal: [Partial<GroupSettings>, Step[]] = [
   ],
 ];
 
-describe('a group, whatever comes between', () => {
-  it('keeps its promises, and comes to rest once everybody behaves', () => {
+describe('a group under random schedules', () => {
+  it('keeps its guarantees, and stabilizes once all members behave', () => {
     fc.assert(
       fc.property(settings, fc.array(anyStep, { maxLength: 150, size: 'max' }), (given, steps) => {
         const world = new GroupWorld(given);

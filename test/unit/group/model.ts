@@ -1,7 +1,7 @@
 /**
- * Consumers of one group that do whatever a schedule says, a log that commits when the schedule says, and coordinators
- * that come and go. Every answer that is delivered is held against the image as it then is: the records of a decision and of
- * all before it are committed, and none of a later one.
+ * A model in which a schedule drives the consumers of one group, the commits of the log, and
+ * coordinator failovers. Every delivered response is checked against the image at that moment: the
+ * records of its decision and all earlier ones are committed, and none of a later one.
  */
 import { expect } from 'vitest';
 import type { GroupRecord } from '../../../src/group/records.ts';

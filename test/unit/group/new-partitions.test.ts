@@ -1,5 +1,6 @@
-// Goal: what was added after a group began is read from its beginning, and what was there is left to the clients. Method: a
-// member of a group that assigns itself partitions of known age; the offsets that the coordinator commits for it.
+// Goal: partitions added after a group began are read from the beginning, and existing ones are
+// left to the clients' reset policy. Method: a group member assigns itself partitions of known age,
+// and the test checks which offsets the coordinator commits for it.
 import { describe, expect, it } from 'vitest';
 import { encodeMemberAssignment } from '../../../src/client/consumer/assigner-protocol.ts';
 import type { GroupSettings } from '../../../src/group/settings.ts';
@@ -54,7 +55,7 @@ class Reader {
 }
 
 describe('a partition that a group is assigned for the first time', () => {
-  it('is left to the clients in the first generation, and later when it was there before the group', () => {
+  it('gets no offset in the first generation, or later if it is older than the group', () => {
     const reader = new Reader();
     reader.add('a/0', 'b/0');
     reader.pass(SECOND);
@@ -76,7 +77,7 @@ describe('a partition that a group is assigned for the first time', () => {
     ]);
   });
 
-  it('does so, too, when members that did not know of it yet came to another generation first', () => {
+  it('begins at offset 0 even if the members rebalanced once before they discovered it', () => {
     const reader = new Reader();
     reader.assign({ a: [0] });
     reader.pass(DAY);
@@ -88,7 +89,7 @@ describe('a partition that a group is assigned for the first time', () => {
     expect(reader.committed).toEqual(['a/1 0']);
   });
 
-  it('begins at offset 0 when its topic was made a moment ago, as one that a pattern matches', () => {
+  it('begins at offset 0 when its topic was just created, as with a pattern subscription', () => {
     const reader = new Reader();
     reader.assign({ a: [0] });
     reader.pass(DAY);
@@ -99,7 +100,7 @@ describe('a partition that a group is assigned for the first time', () => {
   });
 
   it.each(['lives on', 'is away'])(
-    'begins at offset 0 when its topic was deleted and made again, while the group %s',
+    'begins at offset 0 when its topic was deleted and recreated while the group %s',
     (how) => {
       const reader = new Reader();
       reader.assign({ a: [0], b: [0] });
@@ -113,7 +114,7 @@ describe('a partition that a group is assigned for the first time', () => {
     },
   );
 
-  it('is not taken for new because the machine slept', () => {
+  it('is not mistaken for a new one because the machine slept', () => {
     const reader = new Reader();
     reader.rig.clockAheadMs = 3 * DAY;
     reader.rig.addedAtMs.set('b/0', reader.rig.nowMs + 2 * DAY);
@@ -122,7 +123,7 @@ describe('a partition that a group is assigned for the first time', () => {
     expect(reader.committed).toEqual([]);
   });
 
-  it('is left to the clients when they choose a topic that has been there for long', () => {
+  it('gets no offset when the clients subscribe to a topic that has long existed', () => {
     const reader = new Reader();
     reader.assign({ a: [0] });
     reader.pass(DAY);
@@ -132,7 +133,7 @@ describe('a partition that a group is assigned for the first time', () => {
     expect(reader.committed).toEqual([]);
   });
 
-  it('keeps the offset that somebody has committed for it', () => {
+  it('keeps an offset that was already committed for it', () => {
     const reader = new Reader();
     reader.assign({ a: [0] });
     reader.leave();
@@ -146,9 +147,9 @@ describe('a partition that a group is assigned for the first time', () => {
   });
 });
 
-describe('a group that was away', () => {
+describe('a group that had no members for a while', () => {
   it.each(['the same', 'another'])(
-    'reads from its beginning what was added meanwhile, and nothing else (%s coordinator)',
+    'reads only the partitions added meanwhile from the beginning (%s coordinator)',
     (coordinator) => {
       const reader = new Reader();
       reader.add('a/0', 'b/0');
@@ -165,7 +166,7 @@ describe('a group that was away', () => {
     },
   );
 
-  it('has begun when its offsets were set, if it never had members', () => {
+  it('counts as having begun when its offsets were set, if it never had members', () => {
     const reader = new Reader();
     const offsets = [{ topic: 'a', partition: 0, offset: 7, metadata: '' }];
     const anybody = { groupId: 'g', generationId: -1, memberId: '' };
@@ -180,7 +181,7 @@ describe('a group that was away', () => {
 });
 
 describe('a coordinator that takes over', () => {
-  it('knows of a stable group what it reads', () => {
+  it('knows which partitions a stable group reads', () => {
     const reader = new Reader();
     reader.add('a/0');
     reader.pass(SECOND);
@@ -205,7 +206,7 @@ describe('new partitions', () => {
     expect(reader.rig.largestBatchBytes).toBeLessThan(10_000);
   });
 
-  it('mean nothing to other protocols than that of consumers', () => {
+  it('get no offsets in groups whose protocol type is not consumer', () => {
     const rig = new GroupRig();
     rig.addedAtMs.set('a/1', START_MS + DAY);
     const member = new TestMember(rig);

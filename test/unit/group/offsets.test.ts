@@ -1,5 +1,6 @@
-// Goal: an acknowledged commit stays until its group changes it, deletes it, or is gone for the retention time; who may
-// not commit is told why. Method: as coordinator.test.ts; what is fetched comes from the image.
+// Goal: an acknowledged commit stays until its group changes it, deletes it, or is inactive for the
+// retention time. A client that may not commit is told why. Method: as in coordinator.test.ts, with
+// fetches served from the image.
 import { describe, expect, it } from 'vitest';
 import type { GroupRequestOf, OffsetToCommit } from '../../../src/group/requests.ts';
 import {
@@ -51,7 +52,7 @@ describe('committing', () => {
     ]);
   });
 
-  it('writes an offset again only if it changed, or after a while', () => {
+  it('rewrites an offset only if it changed, or after a while', () => {
     const rig = new GroupRig();
     const [member] = stableGroup(rig, 1) as [TestMember];
     const commit = (offsets: readonly number[]): number => {
@@ -81,14 +82,14 @@ describe('committing', () => {
     expect(commit([1, 5, 3])).toBe(3);
   });
 
-  it('keeps the last offset of a partition that a request names twice, also if it is the one from before', () => {
+  it('keeps the last offset of a partition that is listed twice, even if it is unchanged', () => {
     const rig = new GroupRig();
     rig.ask(simpleCommit([{ offset: 6 }]));
     rig.ask(simpleCommit([{ offset: 5 }, { offset: 6 }]));
     expect(rig.committed()).toBe(6);
   });
 
-  it('knows when an offset was committed again, although it was not written', () => {
+  it('tracks when an offset was recommitted, even though no record was written', () => {
     const rig = new GroupRig();
     const offsets = [{ partition: 0 }, { partition: 1 }];
     const again = (): (number | undefined)[] =>
@@ -103,7 +104,7 @@ describe('committing', () => {
     expect(again()).toEqual([undefined, undefined]);
   });
 
-  it('is refused to strangers, old generations, and between join and sync', () => {
+  it('is rejected for unknown members, for old generations, and between join and sync', () => {
     const rig = new GroupRig();
     const members = stableGroup(rig, 2) as [TestMember, TestMember];
     const [first, second] = members;
@@ -121,7 +122,7 @@ describe('committing', () => {
     expect(rig.image.offset('g', 't', 0)).toBeUndefined();
   });
 
-  it('goes on while the group waits for everybody to join again', () => {
+  it('still works while the group waits for its members to rejoin', () => {
     const rig = new GroupRig();
     const [member] = stableGroup(rig, 1) as [TestMember];
     new TestMember(rig).startJoin();
@@ -143,7 +144,7 @@ describe('committing', () => {
     expect(member.commit(9)).toBe('UNKNOWN_MEMBER_ID');
   });
 
-  it('without a generation is refused while a rebalance waits, although the last member has left', () => {
+  it('without a generation is rejected during a rebalance, even after the last member has left', () => {
     const rig = new GroupRig();
     const [member] = stableGroup(rig, 1) as [TestMember];
     new TestMember(rig).join({ requiresKnownMemberId: true });
@@ -155,7 +156,7 @@ describe('committing', () => {
     expect(rig.ask(simpleCommit([{}]))).toMatchObject({ kind: 'commit-offsets' });
   });
 
-  it('refuses what is wrong with one partition, and keeps the others', () => {
+  it('rejects an invalid partition, and commits the others', () => {
     const rig = new GroupRig();
     const long = 'é'.repeat(2049);
     const answer = rig.ask(
@@ -184,7 +185,7 @@ describe('committing', () => {
     expect(rig.fetch('g').map(({ partition }) => partition)).toEqual([0, 3]);
   });
 
-  it('a negative offset takes the committed one away, as kafkajs does it', () => {
+  it('a negative offset, as kafkajs sends it, deletes the committed one', () => {
     const rig = new GroupRig();
     rig.ask(simpleCommit([{ offset: 3 }]));
     rig.ask(simpleCommit([{ offset: -2 }]));
@@ -192,7 +193,7 @@ describe('committing', () => {
     expect(rig.describe().state).toBe('Dead');
   });
 
-  it('more than fits into a batch is refused whole', () => {
+  it('more offsets than fit in a batch is rejected as a whole', () => {
     const rig = new GroupRig({ batchBytesMax: 1000 });
     const offsets = Array.from({ length: 20 }, (_, partition) => ({ partition }));
     expect(rig.ask(simpleCommit(offsets))).toBe('INVALID_COMMIT_OFFSET_SIZE');
@@ -200,7 +201,7 @@ describe('committing', () => {
     expect(rig.describe().state).toBe('Dead');
   });
 
-  it('a fetch that says who asks is refused to strangers and old generations', () => {
+  it('a fetch that names a member is rejected for unknown members and old generations', () => {
     const rig = new GroupRig();
     const [member] = stableGroup(rig, 1) as [TestMember];
     const fetch = { kind: 'fetch-offsets', groupId: 'g', memberId: member.memberId } as const;
@@ -209,15 +210,15 @@ describe('committing', () => {
     expect(rig.fetchAs({ ...fetch, memberId: 'other' })).toBe('UNKNOWN_MEMBER_ID');
   });
 
-  it('a consumer without a group id commits and reads offsets, as old clients do', () => {
+  it('a consumer without a group id can commit and fetch offsets, as old clients do', () => {
     const rig = new GroupRig();
     rig.ask(simpleCommit([{ offset: 7 }], ''));
     expect(rig.fetch('')).toMatchObject([{ offset: 7 }]);
   });
 });
 
-describe('a commit that is decided and not yet committed', () => {
-  it('does not show in a fetch, and is not acknowledged', () => {
+describe('a commit whose record is still replicating', () => {
+  it('is not visible to a fetch, and is not acknowledged', () => {
     const rig = new GroupRig();
     const [member] = stableGroup(rig, 1) as [TestMember];
     member.commit(1);
@@ -242,7 +243,7 @@ describe('a commit that is decided and not yet committed', () => {
 });
 
 describe('deleting', () => {
-  it('a group takes its offsets along, and only a group without members', () => {
+  it('a group also deletes its offsets, and requires the group to be empty', () => {
     const rig = new GroupRig();
     const [member] = stableGroup(rig, 1) as [TestMember];
     member.commit(1);
@@ -262,7 +263,7 @@ describe('deleting', () => {
     expect(rig.describe().state).toBe('Dead');
   });
 
-  it('a group with more offsets than fit into a batch is refused whole', () => {
+  it('a group with more offsets than fit in a batch is rejected as a whole', () => {
     const rig = new GroupRig({ batchBytesMax: 1000 });
     for (let partition = 0; partition < 20; partition += 1) rig.ask(simpleCommit([{ partition }]));
     expect(rig.ask({ kind: 'delete', groupIds: ['g'] })).toMatchObject({
@@ -277,7 +278,7 @@ describe('deleting', () => {
     });
   });
 
-  it('offsets of a topic that a member reads is refused', () => {
+  it('offsets of a topic that a member subscribes to is rejected', () => {
     const rig = new GroupRig();
     const [member] = stableGroup(rig, 1) as [TestMember];
     member.commit(1);
@@ -303,7 +304,7 @@ describe('deleting', () => {
     expect(rig.ask({ ...remove, groupId: 'other' })).toBe('GROUP_ID_NOT_FOUND');
   });
 
-  it('offsets of a group whose subscriptions nobody can read is refused', () => {
+  it('offsets of a group whose subscriptions cannot be decoded is rejected', () => {
     const rig = new GroupRig();
     const partitions = [{ topic: 't', partition: 0 }];
     const protocols = [{ name: 'mine', metadata: bytesOf('?') }];
@@ -316,7 +317,7 @@ describe('deleting', () => {
     expect(rig.ask({ kind: 'delete-offsets', groupId: 'c', partitions })).toBe('NON_EMPTY_GROUP');
   });
 
-  it('a topic takes its offsets along in every group, batch by batch', () => {
+  it('a topic deletes its offsets in every group, batch by batch', () => {
     const rig = new GroupRig({ batchBytesMax: 1000 });
     for (const groupId of ['a', 'b']) {
       for (let partition = 0; partition < 20; partition += 1) {
@@ -333,7 +334,7 @@ describe('deleting', () => {
     }
   });
 
-  it('a topic that thousands of groups read goes in short turns, and what is committed meanwhile stays', () => {
+  it('a topic that thousands of groups read proceeds in short steps, and keeps newer commits', () => {
     const rig = new GroupRig({ groupsMax: 5000 });
     const offsets = [0, 1, 2].map((partition) => ({ partition }));
     for (let i = 0; i < 3000; i += 1) rig.ask(simpleCommit(offsets, `g${i}`));
@@ -353,7 +354,7 @@ describe('deleting', () => {
 });
 
 describe('expiry', () => {
-  it('never takes offsets of a group with members, however long it rebalances', () => {
+  it('never deletes the offsets of a group with members, however long it rebalances', () => {
     const rig = new GroupRig();
     const [first, second] = stableGroup(rig, 2, { sessionTimeoutMs: 1000 * SECOND }) as [
       TestMember,
@@ -394,7 +395,7 @@ describe('expiry', () => {
     expect(rig.image.has('g')).toBe(false);
   });
 
-  it('of a group that never had members counts from each commit', () => {
+  it('is measured from each commit in a group that never had members', () => {
     const rig = new GroupRig();
     rig.ask(simpleCommit([{ partition: 0 }]));
     rig.advance(DAY);
@@ -406,7 +407,7 @@ describe('expiry', () => {
     expect(rig.image.sizeBytes).toBe(0);
   });
 
-  it('an offset that was set since the members went counts from then', () => {
+  it('is measured from the commit for an offset that was set after the members left', () => {
     const rig = new GroupRig();
     const [member] = stableGroup(rig, 1) as [TestMember];
     member.leave();
@@ -432,7 +433,7 @@ describe('expiry', () => {
     expect(rig.committed()).toBeUndefined();
   });
 
-  it('counts the time for which the machine slept, also under the next coordinator', () => {
+  it('counts the time for which the machine slept, even after a failover', () => {
     const rig = new GroupRig();
     rig.clockAheadMs = 8 * DAY;
     const [member] = stableGroup(rig, 1) as [TestMember];
@@ -447,7 +448,7 @@ describe('expiry', () => {
     expect(rig.committed()).toBeUndefined();
   });
 
-  it('does not count weeks that a clock may only have skipped, until they count', () => {
+  it('ignores weeks that may be only a clock jump, until they are confirmed', () => {
     const rig = new GroupRig();
     rig.ask(simpleCommit([{}]));
     rig.nowMs += 21 * DAY;
@@ -460,7 +461,7 @@ describe('expiry', () => {
     expect(rig.committed()).toBeUndefined();
   });
 
-  it('does not trust a clock that was ahead when the coordinator took office', () => {
+  it('does not trust a clock that was ahead when the coordinator became active', () => {
     const rig = new GroupRig();
     rig.ask(simpleCommit([{}]));
     rig.nowMs += 30 * DAY;
@@ -472,7 +473,7 @@ describe('expiry', () => {
     expect(rig.committed()).toBeUndefined();
   });
 
-  it('a group that comes back in time keeps its offsets', () => {
+  it('spares the offsets of a group that comes back in time', () => {
     const rig = new GroupRig();
     const [member] = stableGroup(rig, 1) as [TestMember];
     member.commit(1);
@@ -484,7 +485,7 @@ describe('expiry', () => {
     expect(rig.committed()).toBe(1);
   });
 
-  it('of more than fits into a batch goes on with the next', () => {
+  it('continues in the next batch when the tombstones do not fit in one', () => {
     const rig = new GroupRig({ batchBytesMax: 1000, offsetsRetentionMs: 3600 * SECOND });
     for (let partition = 0; partition < 40; partition += 1) rig.ask(simpleCommit([{ partition }]));
     rig.advance(2 * 3600 * SECOND);
@@ -492,7 +493,7 @@ describe('expiry', () => {
     expect(rig.eventsOf('offsets-expired').length).toBeGreaterThan(2);
   });
 
-  it('of thousands of groups is looked for in short turns', () => {
+  it('checks thousands of groups in short steps', () => {
     const rig = new GroupRig({ groupsMax: 5000, offsetsRetentionMs: 3600 * SECOND });
     for (let i = 0; i < 3000; i += 1) rig.ask(simpleCommit([{}], `g${i}`));
     rig.nowMs += 2 * 3600 * SECOND;
@@ -503,7 +504,7 @@ describe('expiry', () => {
     expect(rig.image.sizeBytes).toBe(0);
   });
 
-  it('a group without offsets disappears soon after its members', () => {
+  it('removes a group without offsets soon after its members leave', () => {
     const rig = new GroupRig();
     stableGroup(rig, 1)[0]!.leave();
     expect(rig.image.has('g')).toBe(true);

@@ -1,5 +1,6 @@
-// Goal: a group's offset is the last one in the log that is plain or whose transaction has committed, also across a snapshot.
-// Method: random logs, replayed into an image and compared with that sentence.
+// Goal: a group's offset is the last one in the log that is either non-transactional or in a
+// committed transaction, even across a snapshot. Method: random logs, replayed into an image and
+// compared with that rule.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { GroupImage } from '../../../src/group/image.ts';

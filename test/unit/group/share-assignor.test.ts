@@ -1,5 +1,5 @@
-// Goal: the assignor of share groups leaves no partition and no member without the other, and spreads them evenly.
-// Method: random groups.
+// Goal: the share group assignor gives every partition a member and every member a partition, and
+// spreads them evenly. Method: random groups.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { assignShares } from '../../../src/group/share/assignor.ts';
@@ -17,7 +17,7 @@ function spread(counts: readonly number[]): number {
   return Math.max(...counts) - Math.min(...counts);
 }
 
-test('each partition has a member and each member a partition, and their numbers differ by one at most', () => {
+test('every partition has a member and every member a partition, and the counts differ by at most one', () => {
   const count = fc.integer({ min: 1, max: 30 });
   fc.assert(
     fc.property(count, count, (memberCount, partitionCount) => {

@@ -1,5 +1,5 @@
-// Goal: static membership (KIP-345, KIP-814): a restart within the session time-out moves no partition. Method: as
-// coordinator.test.ts.
+// Goal: static membership (KIP-345, KIP-814): a restart within the session timeout moves no
+// partitions. Method: as in coordinator.test.ts.
 import { describe, expect, it } from 'vitest';
 import {
   bytesOf,
@@ -18,7 +18,7 @@ const options = (i: number) => ({
 });
 
 describe('a static member that comes back', () => {
-  it('takes its place without a rebalance, and the old one is fenced', () => {
+  it('replaces its old instance without a rebalance, and the old one is fenced', () => {
     const rig = new GroupRig();
     const [, old] = stableGroup(rig, 2, options) as [TestMember, TestMember];
     const restarted = new TestMember(rig, options(1));
@@ -35,7 +35,7 @@ describe('a static member that comes back', () => {
     expect(restarted.heartbeat()).toEqual({ kind: 'heartbeat' });
   });
 
-  it('has its place also in a group that is full', () => {
+  it('is accepted even if the group is full', () => {
     const rig = new GroupRig({ groupSizeMax: 2, batchBytesMax: 4000 });
     const protocols = [{ name: 'range', metadata: new Uint8Array(400) }];
     stableGroup(rig, 2, (i) => ({ ...options(i), protocols }));
@@ -45,7 +45,7 @@ describe('a static member that comes back', () => {
     expect(rig.state()).toBe('Stable 2');
   });
 
-  it('is still the leader, and told not to assign', () => {
+  it('is still the leader, and is told to skip the assignment', () => {
     const rig = new GroupRig();
     stableGroup(rig, 2, options);
     const restarted = new TestMember(rig, options(0));
@@ -55,7 +55,7 @@ describe('a static member that comes back', () => {
     expect(instances).toEqual(new Set(['i0', 'i1']));
   });
 
-  it('is known under its new id after a fail-over, as soon as it was answered', () => {
+  it('is known by its new id after a failover, as soon as it has received its response', () => {
     const rig = new GroupRig();
     const [, old] = stableGroup(rig, 2, options) as [TestMember, TestMember];
     const restarted = new TestMember(rig, options(1));
@@ -70,7 +70,7 @@ describe('a static member that comes back', () => {
     ['what it owned, which differs after every restart', [...subscription('t'), 1, 2], 'Stable 2'],
     ['its topics', [...subscription('t', 'u')], 'PreparingRebalance 2'],
     ['something that is no subscription', [1], 'PreparingRebalance 2'],
-  ])('after a change of %s', (_, metadata, state) => {
+  ])('starts a rebalance only if its subscription differs: a change of %s', (_, metadata, state) => {
     const rig = new GroupRig();
     stableGroup(rig, 2, options);
     const protocols = [{ name: 'range', metadata: Uint8Array.from(metadata) }];
@@ -78,7 +78,7 @@ describe('a static member that comes back', () => {
     expect(rig.state()).toBe(state);
   });
 
-  it('during a rebalance takes its place in it, and the request of the old one ends', () => {
+  it('during a rebalance joins that rebalance, and the request of the old instance fails', () => {
     const rig = new GroupRig();
     const [first, old] = stableGroup(rig, 2, options) as [TestMember, TestMember];
     const lost = old.startJoin({ protocols: [{ name: 'range', metadata: bytesOf('new') }] });
@@ -95,7 +95,7 @@ describe('a static member that comes back', () => {
     expect(rig.answers.has(second)).toBe(false);
   });
 
-  it('is kept through a rebalance that it misses, until its session ends', () => {
+  it('is kept through a rebalance that it misses, until its session expires', () => {
     const rig = new GroupRig();
     const [first, absent] = stableGroup(rig, 2, options) as [TestMember, TestMember];
     const token = first.startJoin();
@@ -113,7 +113,7 @@ describe('a static member that comes back', () => {
     expect(rig.describe().members).toHaveLength(1);
   });
 
-  it('when none has joined again, the group waits for their sessions', () => {
+  it('is waited for until its session expires if no member has rejoined', () => {
     const rig = new GroupRig();
     const members = stableGroup(rig, 3, (i) => (i === 2 ? {} : options(i)));
     members[2]!.leave();
@@ -123,7 +123,7 @@ describe('a static member that comes back', () => {
     expect(rig.state()).toBe('Empty 4');
   });
 
-  it('under an unknown member id is refused as such', () => {
+  it('with an unknown member id gets UNKNOWN_MEMBER_ID', () => {
     const rig = new GroupRig();
     stableGroup(rig, 1, options);
     const stranger = new TestMember(rig, options(5));

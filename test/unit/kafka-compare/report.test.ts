@@ -1,4 +1,5 @@
-// Goal: the comparison with Apache Kafka finds what differs, and only that. Method: answers of two brokers, written down.
+// Goal: the comparison with Apache Kafka reports all real differences and nothing else. Method:
+// handwritten responses of two brokers.
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { comparable } from '../../kafka-compare/comparable.ts';
@@ -11,7 +12,7 @@ function answers(body: object, words: readonly [string | number, string][] = [])
   return new Map([['Metadata 1, a topic', comparable(body, new Map(words))]]);
 }
 
-it('ids, ports, times and words are no difference; a missing element shifts no other', () => {
+it('ids, ports, times and messages are ignored, and a missing element does not shift the others', () => {
   const kafka = { port: 9092, at: Date.now(), errorMessage: 'No.', topics: [{ name: 'a', id: 7 }] };
   const flotilla = { port: 1, at: Date.now() - 9, errorMessage: 'It is not there.' };
   const other = {
@@ -25,7 +26,7 @@ it('ids, ports, times and words are no difference; a missing element shifts no o
   expect(found.map(({ where }) => where)).toEqual(['Metadata 1, a topic: topics.b']);
 });
 
-it('what follows from another error is left out', () => {
+it('differences that follow from a different error code are omitted', () => {
   const found = compare(
     answers({ errorCode: 3, leaderId: -1 }),
     answers({ errorCode: 0, leaderId: 1 }),
@@ -33,7 +34,7 @@ it('what follows from another error is left out', () => {
   expect(found).toMatchObject([{ where: 'Metadata 1, a topic: errorCode', kafka: 3, flotilla: 0 }]);
 });
 
-it('a difference may be known for one answer of Kafka, or beside an error only', () => {
+it('a known difference can be limited to one Kafka value, or to responses with an error', () => {
   const found = compare(answers({ errorCode: 3, end: 1 }), answers({ errorCode: 3, end: 2 }));
   const unknown = (known: object) =>
     judge(found, [{ sentence: '', where: /end$/, ...known }]).unknown.length;
@@ -43,7 +44,7 @@ it('a difference may be known for one answer of Kafka, or beside an error only',
   expect(judge(fine, [{ sentence: '', where: /end$/, isBesideError: true }]).unknown).toEqual(fine);
 });
 
-it('each known difference has its sentence in the manual, and is missed when it is gone', () => {
+it('every known difference is documented in the manual, and is reported when it no longer occurs', () => {
   const same = answers({ errorCode: 0 });
   const findings = { kafka: same, flotilla: same, manual };
   expect(reportOf({ ...findings, isWhole: false })).toEqual({

@@ -1,5 +1,5 @@
-// Goal: a topic gets a policy that older brokers would take for "delete by age" only when there are none any more, and
-// lags that contradict each other are refused.
+// Goal: a topic can get a policy that older brokers would treat as "delete by age" only once no
+// such brokers are left, and contradictory compaction lags are rejected.
 import { describe, expect, it } from 'vitest';
 import { Metadata } from './samples.ts';
 
@@ -11,7 +11,7 @@ const REFUSED = {
 
 describe('cleanup.policy', () => {
   it.each(['compact', 'compact,delete', 'delete, compact', ''])(
-    '"%s" waits for the end of an upgrade',
+    '"%s" is rejected until the upgrade is finalized',
     (policy) => {
       const configs = { 'cleanup.policy': policy };
       const older = new Metadata(3);
@@ -25,7 +25,7 @@ describe('cleanup.policy', () => {
     },
   );
 
-  it('is "delete" at any time, however often it is named', () => {
+  it('"delete" is always accepted, even if it is listed more than once', () => {
     const older = new Metadata(3);
     for (const policy of ['delete', 'delete,delete']) {
       older.create(`kept-${policy.length}`, 1, 3, { 'cleanup.policy': policy });
@@ -34,8 +34,8 @@ describe('cleanup.policy', () => {
   });
 });
 
-describe('the lags of compaction', () => {
-  it('are refused when the longest is below the shortest, also when only one of them changes', () => {
+describe('compaction lags', () => {
+  it('are rejected if the maximum is below the minimum, even when only one of them changes', () => {
     const metadata = Metadata.upgraded(3);
     metadata.create('demo', 1, 3, { 'min.compaction.lag.ms': '1000' });
     const alter = (changes: Record<string, string | null>) =>

@@ -1,11 +1,12 @@
-// Goal: no new topic has a name that metrics cannot tell from another's, and pairs that are there go on working.
+// Goal: no new topic gets a name that metrics cannot distinguish from another, and existing pairs
+// keep working.
 import { expect, it } from 'vitest';
 import { MetadataImage } from '../../../src/metadata/image.ts';
 import { encodeRecord } from '../../../src/metadata/records.ts';
 import type { MetadataRequest } from '../../../src/metadata/requests.ts';
 import { idOf, Metadata } from './samples.ts';
 
-it('a topic is refused whose name differs from another in dots and underscores only', () => {
+it('a topic name that differs from another only in dots and underscores is rejected', () => {
   const metadata = new Metadata(3);
   const create = (name: string, id: number): MetadataRequest => {
     return { kind: 'create-topic', topicId: idOf(id), name };
@@ -19,7 +20,7 @@ it('a topic is refused whose name differs from another in dots and underscores o
   metadata.handle(create('a_b_c', 7));
 });
 
-it('such a pair stays if an earlier version has created it', () => {
+it('a colliding pair that an earlier version created is kept', () => {
   const names = ['a.b', 'a_b'];
   const image = new MetadataImage();
   for (const [at, name] of names.entries()) {

@@ -1,5 +1,6 @@
-// Goal: requests on the metadata are decided as Kafka decides them, refused in one sentence, and happen whole or not.
-// Method: a metadata partition of one, which commits and replays each decision; what it wrote and what it refused.
+// Goal: metadata requests are decided as Kafka decides them, are rejected with a one-sentence
+// message, and are atomic. Method: a single-node metadata partition that commits and replays each
+// decision. The tests check what it wrote and what it rejected.
 import { describe, expect, it } from 'vitest';
 import { InvariantViolation } from '../../../src/base/invariant.ts';
 import { MetadataImage } from '../../../src/metadata/image.ts';
@@ -21,7 +22,7 @@ const LISTENERS: readonly AdvertisedListener[] = [
 ];
 
 describe('registering a broker', () => {
-  it('makes it known, and once more changes nothing', () => {
+  it('adds it to the image, and repeating the registration changes nothing', () => {
     const metadata = new Metadata(0);
     metadata.handle({ kind: 'register-broker', broker: brokerOf(1) });
     metadata.handle({ kind: 'register-broker', broker: brokerOf(1) });
@@ -29,14 +30,14 @@ describe('registering a broker', () => {
     expect(metadata.image.broker(nodeId(1))).toEqual(brokerOf(1));
   });
 
-  it('again at another address changes the address', () => {
+  it('again with another address updates the address', () => {
     const metadata = new Metadata(1);
     const moved = { ...brokerOf(1), host: 'elsewhere', kafkaPort: 9092 };
     metadata.handle({ kind: 'register-broker', broker: moved });
     expect(metadata.image.brokers).toEqual([moved]);
   });
 
-  it('with listeners keeps them, through the log and through snapshots', () => {
+  it('with listeners preserves them in the log and in snapshots', () => {
     const metadata = new Metadata(1);
     const named = { ...brokerOf(1), listeners: LISTENERS };
     const request: MetadataRequest = { kind: 'register-broker', broker: named };
@@ -50,7 +51,7 @@ describe('registering a broker', () => {
     expect(metadata.image.brokers).toEqual([changed]);
   });
 
-  it('with another data directory is refused in one sentence', () => {
+  it('with another data directory is rejected in one sentence', () => {
     const metadata = new Metadata(3);
     const broker = { ...brokerOf(2), directoryId: idOf(77) };
     const { error, message } = metadata.refusal({ kind: 'register-broker', broker });
@@ -68,7 +69,7 @@ describe('registering a broker', () => {
     { listeners: [{ ...LISTENERS[0]!, port: 0 }] },
     { listeners: [{ ...LISTENERS[0]!, host: '' }] },
     { listeners: Array.from({ length: 65 }, () => LISTENERS[0]!) },
-  ])('that cannot be reached is refused: %j', (wrong) => {
+  ])('with an invalid address is rejected: %j', (wrong) => {
     const broker = { ...brokerOf(1), ...wrong };
     const { error } = new Metadata(0).refusal({ kind: 'register-broker', broker });
     expect(error).toBe('INVALID_REQUEST');
@@ -76,7 +77,7 @@ describe('registering a broker', () => {
 });
 
 describe('creating a topic', () => {
-  it('places every partition, the first replica leading', () => {
+  it('places every partition, with the first replica as preferred leader', () => {
     const metadata = new Metadata(3);
     const response = metadata.create('demo', 3, 3);
     expect(response).toEqual({
@@ -102,7 +103,7 @@ describe('creating a topic', () => {
     expect(metadata.changes.at(-1)).toEqual({ kind: 'topic-created', topic });
   });
 
-  it('without numbers takes the defaults of the broker', () => {
+  it('without a partition count or replication factor uses the defaults of the broker', () => {
     const metadata = new Metadata(3);
     metadata.context = contextOf({ 'num.partitions': 5, 'default.replication.factor': 1 });
     expect(metadata.create('demo')).toMatchObject({
@@ -110,7 +111,7 @@ describe('creating a topic', () => {
     });
   });
 
-  it('only to validate says the same and writes nothing', () => {
+  it('with validateOnly gives the same response and writes nothing', () => {
     const metadata = new Metadata(3);
     const written = metadata.log.length;
     const request = { kind: 'create-topic', topicId: idOf(5), name: 'demo' } as const;
@@ -122,7 +123,7 @@ describe('creating a topic', () => {
     );
   });
 
-  it('a second time is refused, but the same request again gets its answer again', () => {
+  it('a second time is rejected, but a retry of the same request gets the same response', () => {
     const metadata = new Metadata(3);
     const request: MetadataRequest = {
       kind: 'create-topic',
@@ -152,14 +153,14 @@ describe('creating a topic', () => {
     ['__consumer_offsets', 'reserved for the broker'],
     ['__transaction_state', 'reserved for the broker'],
     ['__cluster_metadata', 'reserved for the broker'],
-  ])('with the name %j is refused', (name, reason) => {
+  ])('with the name %j is rejected', (name, reason) => {
     const metadata = new Metadata(3);
     const { error, message } = metadata.refusal(() => metadata.create(name));
     expect(error).toBe('INVALID_TOPIC_EXCEPTION');
     expect(message).toContain(reason);
   });
 
-  it('may begin with "__", and can be changed and deleted, unless it is the broker\'s own', () => {
+  it('whose name begins with "__" is allowed, as is changing and deleting it, unless it is internal', () => {
     const metadata = new Metadata(3);
     const name = '__debezium-heartbeat.shop';
     metadata.create(name);
@@ -178,7 +179,7 @@ describe('creating a topic', () => {
   });
 
   it.each(['a', 'x'.repeat(249), '_ok', 'A.b-c_9', '...', 'constructor', '0'])(
-    'with the name %j is fine',
+    'with the name %j is allowed',
     (name) => {
       const metadata = new Metadata(3);
       metadata.create(name);
@@ -186,12 +187,12 @@ describe('creating a topic', () => {
     },
   );
 
-  it.each([0, -1, -2_147_483_648, 1.5, Number.NaN])('with %d partitions is refused', (count) => {
+  it.each([0, -1, -2_147_483_648, 1.5, Number.NaN])('with %d partitions is rejected', (count) => {
     const metadata = new Metadata(3);
     expect(metadata.refusal(() => metadata.create('a', count)).error).toBe('INVALID_PARTITIONS');
   });
 
-  it('with more replicas than brokers is refused, and says how many brokers there are', () => {
+  it('with more replicas than brokers is rejected, and the error gives the number of brokers', () => {
     for (const [brokers, sentence] of [
       [0, 'there are 0 brokers'],
       [1, 'there is 1 broker;'],
@@ -215,19 +216,19 @@ describe('creating a topic', () => {
     expect(response).toMatchObject({ topic: { warnings: [expect.stringContaining('factor 2')] } });
   });
 
-  it('with min.insync.replicas above its replicas is allowed with a warning', () => {
+  it('with min.insync.replicas above its replication factor is allowed with a warning', () => {
     const response = new Metadata(3).create('a', 1, 1, { 'min.insync.replicas': '2' });
     expect(response).toMatchObject({
       topic: { warnings: [expect.stringContaining('only 1 replicas')] },
     });
   });
 
-  it('with a codec of its own is allowed with a warning that it keeps those of the producers', () => {
+  it('with its own codec is allowed, with a warning that batches keep the codec of the producer', () => {
     const response = new Metadata(3).create('a', 1, 3, { 'compression.type': 'lz4' });
     expect(response).toMatchObject({ topic: { warnings: [expect.stringContaining('lz4')] } });
   });
 
-  it('with a config that is unknown or out of range is refused', () => {
+  it('with a config that is unknown or out of range is rejected', () => {
     const metadata = new Metadata(3);
     expect(metadata.refusal(() => metadata.create('a', 1, 1, { 'retention.mss': '1' }))).toEqual({
       error: 'INVALID_CONFIG',
@@ -238,7 +239,7 @@ describe('creating a topic', () => {
     );
   });
 
-  it('beyond the limits is refused, before anything is computed over absurd numbers', () => {
+  it('beyond the limits is rejected before any work is done on absurd numbers', () => {
     const metadata = new Metadata(3);
     metadata.context = contextOf({ 'topic.partitions.max': 10, 'broker.partitions.max': 12 });
     for (const count of [11, 2_147_483_647]) {
@@ -254,7 +255,7 @@ describe('creating a topic', () => {
     expect(metadata.image.partitionCount).toBe(12);
   });
 
-  it('avoids brokers that do not answer, where it can', () => {
+  it('avoids unreachable brokers where possible', () => {
     const metadata = new Metadata(4);
     metadata.context = contextOf({}, [2]);
     metadata.create('a', 12, 3);
@@ -267,7 +268,7 @@ describe('creating a topic', () => {
 });
 
 describe('deleting a topic', () => {
-  it('forgets it by name and by id, and says what it was', () => {
+  it('removes it by name and by id, and reports the deleted topic', () => {
     const metadata = new Metadata(3);
     metadata.create('demo', 2);
     const topic = metadata.image.topic('demo');
@@ -280,7 +281,7 @@ describe('deleting a topic', () => {
     expect(metadata.image.topic('demo')?.topicId).toBe(idOf(2));
   });
 
-  it("is refused for one that is not there, or is not a client's", () => {
+  it('is rejected for an unknown or internal topic', () => {
     const metadata = new Metadata(3);
     const refusal = (name: string) => metadata.refusal({ kind: 'delete-topic', name }).error;
     expect(refusal('demo')).toBe('UNKNOWN_TOPIC_OR_PARTITION');
@@ -290,7 +291,7 @@ describe('deleting a topic', () => {
 });
 
 describe('adding partitions', () => {
-  it('keeps the old ones as they are', () => {
+  it('leaves the existing partitions unchanged', () => {
     const metadata = new Metadata(3);
     metadata.create('demo', 2, 2);
     const before = metadata.image.topic('demo')!.partitions;
@@ -304,7 +305,7 @@ describe('adding partitions', () => {
     expect(metadata.changes.at(-1)).toEqual({ kind: 'partitions-added', topic, firstAdded: 2 });
   });
 
-  it.each([2, 1, 0, -1])('to %d of 2 is refused: it must grow', (partitionCount) => {
+  it.each([2, 1, 0, -1])('to a total of %d is rejected for a topic that already has 2', (partitionCount) => {
     const metadata = new Metadata(3);
     metadata.create('demo', 2);
     const request = { kind: 'add-partitions', name: 'demo', partitionCount } as const;
@@ -313,7 +314,7 @@ describe('adding partitions', () => {
     expect(message).toContain('has 2 partitions');
   });
 
-  it('beyond the limit is refused', () => {
+  it('beyond the limit is rejected', () => {
     const metadata = new Metadata(3);
     metadata.create('demo', 2);
     for (const partitionCount of [1001, 2_147_483_647]) {
@@ -323,7 +324,7 @@ describe('adding partitions', () => {
   });
 });
 
-describe('replicas placed by hand', () => {
+describe('manually assigned replicas', () => {
   const placedOf = (metadata: Metadata, name = 'demo'): number[][] =>
     metadata.image
       .topic(name)!
@@ -339,7 +340,7 @@ describe('replicas placed by hand', () => {
       }),
     );
 
-  it('lie where they were placed, the first one preferred, over any way that the request takes', () => {
+  it('are placed as requested with the first as preferred leader, however the request arrives', () => {
     const metadata = new Metadata(3);
     const response = metadata.handle(create([[3], [1], [3]]));
     expect(placedOf(metadata)).toEqual([[3], [1], [3]]);
@@ -355,18 +356,18 @@ describe('replicas placed by hand', () => {
     ['a broker twice', [[1, 1]], /contain a broker twice/],
     ['no broker', [[]], /has no replica/],
     ['another number of replicas', [[1, 2], [1]], /1 replicas where others have 2/],
-  ])('are refused with %s', (_, placed, text) => {
+  ])('are rejected with %s', (_, placed, text) => {
     const { error, message } = new Metadata(3).refusal(create(placed));
     expect(error).toBe('INVALID_REPLICA_ASSIGNMENT');
     expect(message).toMatch(text);
   });
 
-  it('are refused beside numbers', () => {
+  it('are rejected together with a partition count', () => {
     const { error } = new Metadata(3).refusal(create([[1]], { partitionCount: 1 }));
     expect(error).toBe('INVALID_REQUEST');
   });
 
-  it('of added partitions are as many as are added, with as many replicas as there were', () => {
+  it('must match the number of added partitions and the existing replication factor', () => {
     const metadata = new Metadata(3);
     metadata.create('demo', 1, 2);
     const add = (placed: number[][]) =>
@@ -375,7 +376,7 @@ describe('replicas placed by hand', () => {
     expect(add([[1], [2]])).toBe('INVALID_REPLICA_ASSIGNMENT');
   });
 
-  it('and added partitions can be validated alone', () => {
+  it('and added partitions support validateOnly', () => {
     const metadata = new Metadata(3);
     metadata.create('demo', 1, 1);
     const request = { kind: 'add-partitions', name: 'demo', validateOnly: true } as const;
@@ -389,7 +390,7 @@ describe('replicas placed by hand', () => {
 });
 
 describe('altering the config of a topic', () => {
-  it('sets and resets, and leaves out what changes nothing', () => {
+  it('sets and resets values, and omits changes that have no effect', () => {
     const metadata = new Metadata(3);
     metadata.create('demo', 1, 3, { 'retention.ms': '1000', 'segment.bytes': '4096' });
     const alter = (changes: Record<string, string | null>) =>
@@ -406,7 +407,7 @@ describe('altering the config of a topic', () => {
     );
   });
 
-  it('is refused as a whole when one change is', () => {
+  it('is rejected as a whole if any change is invalid', () => {
     const metadata = new Metadata(3);
     metadata.create('demo');
     const alter = (changes: Record<string, string | null>) =>
@@ -423,8 +424,8 @@ describe('altering the config of a topic', () => {
   });
 });
 
-describe('a topic that is made again under its old name', () => {
-  it('says which producers may have written to the earlier one', () => {
+describe('a topic that is recreated under the same name', () => {
+  it('records which producers may have written to the earlier topic', () => {
     const metadata = new Metadata(1);
     const makeAgain = (name: string): number | undefined => {
       metadata.create(name, 1, 1);
@@ -456,7 +457,7 @@ describe('a topic that is made again under its old name', () => {
 });
 
 describe('producer ids', () => {
-  it('are given in blocks, each once, also when the same broker asks again', () => {
+  it('are allocated in blocks that never overlap, even when the same broker asks again', () => {
     const metadata = new Metadata(2);
     const given = [1, 2, 1].map((id) =>
       metadata.handle({ kind: 'allocate-producer-ids', brokerId: nodeId(id) }),
@@ -472,7 +473,7 @@ describe('producer ids', () => {
     expect(resumed.nextProducerId).toBe(3000);
   });
 
-  it('are never given by a record a second time', () => {
+  it('cannot be allocated twice by replaying a record', () => {
     const ids = { brokerId: nodeId(1), first: 0, count: 1000 };
     const record = encodeRecord({ kind: 'producer-ids-allocated', ids });
     const { image } = new Metadata(1);
@@ -480,7 +481,7 @@ describe('producer ids', () => {
     expect(() => image.replay(record)).toThrow(InvariantViolation);
   });
 
-  it('come to an end rather than round again', () => {
+  it('run out rather than wrap around', () => {
     const metadata = new Metadata(1);
     const nextProducerId = Number.MAX_SAFE_INTEGER - 1000;
     const full = { ...decodeSnapshot(metadata.image.snapshot()), nextProducerId };

@@ -1,5 +1,6 @@
-// Goal: what the metadata keeps for others is the same on every broker and after each snapshot, and has limits.
-// Method: a metadata partition of one, whose image is compared with one that was read from its snapshot.
+// Goal: metadata entries are the same on every broker and after each snapshot, and have limits.
+// Method: a single-node metadata partition, whose image is compared with one restored from its
+// snapshot.
 import { describe, expect, it } from 'vitest';
 import { MetadataImage } from '../../../src/metadata/image.ts';
 import {
@@ -26,8 +27,8 @@ function change(set: Record<string, string>, removed: readonly string[] = []): M
   );
 }
 
-describe('entries of the metadata', () => {
-  it('are there after a change, and after a snapshot, in the same bytes', () => {
+describe('metadata entries', () => {
+  it('have the same bytes after a change and after a snapshot', () => {
     const metadata = Metadata.upgraded(1);
     metadata.handle(change({ 'acl/a': '1', 'user/b': '2' }));
     metadata.handle(change({ 'acl/c': '3' }, ['acl/a', 'user/absent']));
@@ -48,7 +49,7 @@ describe('entries of the metadata', () => {
     expect(metadata.log).toHaveLength(before);
   });
 
-  it('stay when the change was decided from others', () => {
+  it('are not changed by a request that was based on outdated entries', () => {
     const metadata = Metadata.upgraded(1);
     metadata.handle(change({ 'quota/a': '1' }));
     const seen = (key: string, text?: string) => ({
@@ -74,13 +75,13 @@ describe('entries of the metadata', () => {
     );
   });
 
-  it('have a greatest size', () => {
+  it('have a maximum size', () => {
     const metadata = Metadata.upgraded(1);
     expect(() => metadata.handle(change({ 'acl/a': 'x'.repeat(70_000) }))).toThrow(BrokerError);
     expect(metadata.image.entries('acl').size).toBe(0);
   });
 
-  it('have a limit for each kind, so that group configs leave room for ACLs', () => {
+  it('have a limit for each kind, so that group configs cannot crowd out ACLs', () => {
     const metadata = Metadata.upgraded(1);
     for (let first = 0; first < 100_000; first += 10_000) {
       const keys = Array.from({ length: 10_000 }, (_, at) => [`group-config/${first + at}`, '1']);

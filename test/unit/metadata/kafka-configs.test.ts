@@ -69,7 +69,7 @@ function imageWith(configs: Record<string, string>) {
 }
 
 describe('a topic config', () => {
-  it.each(Object.entries(TOPIC_CONFIGS))('%s takes the values that Kafka takes', (name, values) => {
+  it.each(Object.entries(TOPIC_CONFIGS))('%s accepts the values that Kafka accepts', (name, values) => {
     for (const value of values) {
       const described = describeTopicConfig(imageWith({ [name]: value }), 'demo', BROKER);
       expect(described.find((entry) => entry.name === name)?.source).toBe('topic');

@@ -1,5 +1,6 @@
-// Goal: replicas go to other brokers, and brokers leave, only as far as the whole cluster understands it and nothing is lost.
-// Method: a metadata partition of one; what each request wrote, what the image says of it, and what was refused.
+// Goal: replicas move and brokers leave only if the whole cluster understands the change and
+// nothing is lost. Method: a single-node metadata partition. The tests check what each request
+// wrote, the resulting image, and what was rejected.
 import { describe, expect, it } from 'vitest';
 import { MetadataImage } from '../../../src/metadata/image.ts';
 import { METADATA_LEVEL } from '../../../src/metadata/level.ts';
@@ -63,8 +64,8 @@ function replicasOf(metadata: Metadata, partition: number, topic = 'demo'): numb
   return metadata.image.replicas({ topic, partition })!.map((replica) => replica.nodeId);
 }
 
-describe('the level of the metadata', () => {
-  it('rises when every broker knows it, and not before', () => {
+describe('the metadata level', () => {
+  it('rises only when every broker supports it', () => {
     const metadata = new Metadata(2);
     metadata.handle(register(3));
     metadata.context = { ...contextOf(), metadataMembers: new Set([1, 4].map(nodeId)) };
@@ -79,7 +80,7 @@ describe('the level of the metadata', () => {
     expect(metadata.log).toHaveLength(written);
   });
 
-  it('rises by itself in a new cluster once all brokers are there', () => {
+  it('rises automatically in a new cluster once all brokers have registered', () => {
     const metadata = new Metadata(1);
     metadata.handle(automatic(1));
     expect(metadata.image.level).toBe(0);
@@ -90,7 +91,7 @@ describe('the level of the metadata', () => {
     expect(metadata.image.level).toBe(METADATA_LEVEL);
   });
 
-  it('waits for the operator when a broker joins that knows more than the cluster was made with', () => {
+  it('waits for the operator when a broker joins that supports more than the initial level', () => {
     const metadata = new Metadata(1);
     for (const id of [1, 2, 3]) metadata.handle(register(id));
     metadata.handle(automatic(3, 1));
@@ -102,7 +103,7 @@ describe('the level of the metadata', () => {
     expect(metadata.image.level).toBe(METADATA_LEVEL);
   });
 
-  it('keeps out brokers that do not know it', () => {
+  it('keeps out brokers that do not support it', () => {
     const metadata = Metadata.upgraded(1);
     const { error, message } = metadata.refusal({ kind: 'register-broker', broker: brokerOf(2) });
     expect(error).toBe('UNSUPPORTED_VERSION');
@@ -118,7 +119,7 @@ describe('the level of the metadata', () => {
     expect(metadata.image.broker(nodeId(1))?.level).toBe(METADATA_LEVEL);
   });
 
-  it('0 is needed by nothing that older brokers do not know', () => {
+  it('must be above 0 for requests that older brokers do not understand', () => {
     const metadata = new Metadata(3);
     metadata.create('demo', 1, 1);
     for (const request of [
@@ -132,7 +133,7 @@ describe('the level of the metadata', () => {
     expect(MetadataSnapshot.decode(metadata.image.snapshot()).version).toBe(2);
   });
 
-  it('is in snapshots, which older brokers refuse; a level that is not known halts this one', () => {
+  it('is stored in snapshots, which older brokers reject, and an unknown level halts this broker', () => {
     const { image } = Metadata.upgraded(1);
     const snapshot = MetadataSnapshot.decode(image.snapshot());
     expect(snapshot.version).toBe(3);
@@ -150,7 +151,7 @@ function anew(partition: number, id: number): WantedMove {
 }
 
 describe('moving a partition', () => {
-  it('gives it the new replicas first and keeps the old ones until it has arrived', () => {
+  it('adds the new replicas first, and keeps the old ones until the move completes', () => {
     const metadata = withDemo();
     metadata.nowMs = 77;
     metadata.handle(move(to(0, 4, 2, 1)));
@@ -181,7 +182,7 @@ describe('moving a partition', () => {
     expect(moved!.get(0)!.first.map((replica) => replica.nodeId)).toEqual([1, 2, 3]);
   });
 
-  it('to the same brokers in another order is done at once', () => {
+  it('to the same brokers in another order completes immediately', () => {
     const metadata = withDemo();
     metadata.handle(move(to(0, 3, 2, 1)));
     expect(replicasOf(metadata, 0)).toEqual([3, 2, 1]);
@@ -189,7 +190,7 @@ describe('moving a partition', () => {
     expect(metadata.image.topic('demo')!.moved).toBeUndefined();
   });
 
-  it('gives a broker that lost its log, or returns, a replica that is not taken for its first one', () => {
+  it('gives a broker that lost its log or returns a replica that is distinct from its first one', () => {
     const metadata = withDemo();
     const idOn = (id: number) =>
       metadata.image.topic('demo')!.partitions[0]!.find((one) => one.nodeId === id)!.directoryId;
@@ -209,7 +210,7 @@ describe('moving a partition', () => {
     expect([1, 2, 3].map((id) => generationOf(idOn(id)))).toEqual([0, 1, 2]);
   });
 
-  it('does not let the only replica begin anew', () => {
+  it('does not let the only replica restart from scratch', () => {
     const metadata = withDemo();
     const topic = { topicId: idOf(2), name: 'one', placed: [[1]] };
     metadata.handle({ kind: 'create-topic', ...topic });
@@ -217,7 +218,7 @@ describe('moving a partition', () => {
     expect(metadata.refusal(request).message).toMatch(/broker 1 is the only one/);
   });
 
-  it('to where it is, or goes already, writes nothing', () => {
+  it('to its current replicas or current target writes nothing', () => {
     const metadata = withDemo();
     const written = metadata.log.length;
     metadata.handle(move(to(0, 1, 2, 3)));
@@ -227,7 +228,7 @@ describe('moving a partition', () => {
     expect(metadata.log).toHaveLength(written + 1);
   });
 
-  it('has a rate, which it keeps until it gets another, and which ends with it', () => {
+  it('keeps its rate until it is given another, and drops the rate when the move ends', () => {
     const metadata = withDemo();
     const request = (rate: number | undefined, ...replicas: number[]): MetadataRequest => {
       const moves = [to(0, ...replicas)];
@@ -256,7 +257,7 @@ describe('moving a partition', () => {
     expect(rate()).toBeUndefined();
   });
 
-  it('elsewhere on its way keeps what it has at the first target, and its way back', () => {
+  it('to a new target mid-move keeps the replicas of the first target, and can still be reverted', () => {
     const metadata = withDemo();
     metadata.handle(move(to(0, 4)));
     metadata.handle(move(to(0, 3)));
@@ -268,7 +269,7 @@ describe('moving a partition', () => {
     expect(replicasOf(metadata, 0)).toEqual([1, 2, 3]);
   });
 
-  it('ends only by what was reached of the latest target, once', () => {
+  it('completes only once, and only when the latest target is reached', () => {
     const metadata = withDemo();
     metadata.handle(move(to(0, 4)));
     metadata.handle(move(to(0, 3)));
@@ -303,7 +304,7 @@ describe('moving a partition', () => {
     ['anew where it has none', [anew(0, 4)], REFUSED, /broker 4 has no replica/],
     ['back from nowhere', [back(1)], 'NO_REASSIGNMENT_IN_PROGRESS', /demo\/1 is not moving/],
     ['among too many', Array(20_001).fill(to(0, 1)), 'POLICY_VIOLATION', /at most 20000/],
-  ])('%s is refused, with all that came beside it', (_, wrong, error, text) => {
+  ])('%s is rejected, along with the other moves in the request', (_, wrong, error, text) => {
     const metadata = withDemo();
     metadata.handle({ kind: 'set-broker-state', nodeId: nodeId(4), state: 'removed' });
     metadata.handle(register(5));
@@ -313,7 +314,7 @@ describe('moving a partition', () => {
     expect(refusal.message).toMatch(text);
   });
 
-  it('that only validates, or gives a long reason, or fills a broker, changes nothing', () => {
+  it('changes nothing with validateOnly, an overlong reason, or a full broker', () => {
     const metadata = withDemo();
     const request = { kind: 'move-partitions', moves: [to(0, 4)], reason: 'r' } as const;
     const written = metadata.log.length;
@@ -326,7 +327,7 @@ describe('moving a partition', () => {
     expect(metadata.refusal(move(to(0, 4), to(1, 4))).message).toContain('broker.partitions.max');
   });
 
-  it('goes on while partitions are added, and ends with its topic', () => {
+  it('continues while partitions are added, and ends when the topic is deleted', () => {
     const metadata = withDemo();
     metadata.handle(move(to(0, 4, 2), to(1, 3)));
     metadata.handle({ kind: 'add-partitions', name: 'demo', partitionCount: 4 });
@@ -338,7 +339,7 @@ describe('moving a partition', () => {
     metadata.handle(reached(1, 1, 3));
   });
 
-  it('beside as many others as one request may have fits into one message between brokers', () => {
+  it('in a request with the maximum number of moves fits in one message between brokers', () => {
     const nodeIds = [4, 3, 2].map(nodeId);
     const topics = Array.from({ length: 20_000 }, (_, n) => {
       return { topicId: idOf(n), partitions: [{ partition: 0, nodeIds }] };
@@ -354,7 +355,7 @@ describe('a broker', () => {
       encodeMetadataRequest({ kind: 'set-broker-state', nodeId: nodeId(id), state }),
     );
 
-  it('that is draining keeps its replicas, but gets new ones only where the others do not suffice', () => {
+  it('that is draining keeps its replicas, but gets new ones only if there are too few others', () => {
     const metadata = withDemo();
     metadata.handle(set(3, 'draining'));
     expect(metadata.image.brokerState(nodeId(3))).toBe('draining');
@@ -375,7 +376,7 @@ describe('a broker', () => {
     metadata.handle(move(to(0, 3, 1)));
   });
 
-  it('is removed only when it has no replica, and none on its way', () => {
+  it('can be removed only when it has no replica and none is moving to it', () => {
     const metadata = withDemo();
     const { error, message } = metadata.refusal(set(3, 'removed'));
     expect(error).toBe('POLICY_VIOLATION');
@@ -385,7 +386,7 @@ describe('a broker', () => {
     expect(metadata.refusal(set(9, 'draining')).message).toBe('There is no broker 9.');
   });
 
-  it('that was removed is gone for good, also from a snapshot', () => {
+  it('that was removed stays removed, even after a snapshot', () => {
     const metadata = withDemo();
     metadata.handle(set(4, 'removed'));
     metadata.image = MetadataImage.fromSnapshot(metadata.image.snapshot());
@@ -395,7 +396,7 @@ describe('a broker', () => {
     expect(metadata.refusal(() => metadata.create('a', 1, 4)).message).toMatch(/are 3 brokers/);
   });
 
-  it('that was removed is not waited for by topics of the default replication factor', () => {
+  it('that was removed does not block topics with the default replication factor', () => {
     const metadata = Metadata.upgraded(3);
     metadata.handle(set(3, 'removed'));
     expect(metadata.create('a')).toMatchObject({
@@ -410,7 +411,7 @@ describe('a broker', () => {
 });
 
 describe('the records of level 1', () => {
-  it('stay as they were first stored', () => {
+  it('keep their original encoding', () => {
     const metadata = withDemo();
     const before = metadata.log.length;
     metadata.handle(move(to(0, 4, 2), to(2, 3)));

@@ -1,5 +1,7 @@
-// Goal: no order of requests makes a broker delete a replica that its partition still counts on; a refusal leaves nothing behind.
-// Method: random requests beside a simple model: what was asked last, and partitions that go to their target and report it late.
+// Goal: no order of requests makes a broker delete a replica that its partition still relies on,
+// and a rejected request leaves nothing behind. Method: random requests, compared with a simple
+// model that tracks the last requested target, and partitions that reach their target and report it
+// late.
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { METADATA_LEVEL } from '../../../src/metadata/level.ts';
@@ -158,8 +160,8 @@ class World {
   }
 }
 
-describe('partitions that move', () => {
-  it('keep every replica that their partition may count on, and arrive where they were sent last', () => {
+describe('moving partitions', () => {
+  it('keep every replica that they may rely on, and end up at their last target', () => {
     fc.assert(
       fc.property(fc.array(anyStep, { minLength: 20, maxLength: 80 }), (steps) => {
         const world = new World();

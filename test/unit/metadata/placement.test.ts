@@ -1,5 +1,5 @@
-// Goal: replicas and preferred leaders are spread evenly, always in the same way.
-// Method: random clusters and sequences of topics; counts per broker differ by at most one.
+// Goal: replicas and preferred leaders are spread evenly and deterministically. Method: random
+// clusters and sequences of topics, in which the counts per broker must differ by at most one.
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type PartitionReplicas, placeReplicas } from '../../../src/metadata/placement.ts';
@@ -68,7 +68,7 @@ describe('placement', () => {
     );
   });
 
-  it('spreads each topic evenly, in replicas and in leaders, and the replicas of the cluster', () => {
+  it('balances the replicas and leaders of each topic, and the replicas of the whole cluster', () => {
     fc.assert(
       fc.property(anyCluster, ({ brokers, topics }) => {
         const cluster: PartitionReplicas[] = [];
@@ -113,7 +113,7 @@ describe('placement', () => {
     expect(spread(4, leadersOf(placed))).toBe(0);
   });
 
-  it('is the same each time, and does not depend on the order in which brokers are listed', () => {
+  it('is deterministic, and does not depend on the order in which brokers are listed', () => {
     const brokers = [3, 1, 2, 5, 4].map(brokerOf);
     const run = (listed: typeof brokers) =>
       placeReplicas({
@@ -128,7 +128,7 @@ describe('placement', () => {
     expect(run(brokers)).toEqual(run([...brokers].reverse()));
   });
 
-  it('lets different brokers share partitions, so that the load of a dead one is spread', () => {
+  it('varies which brokers share partitions, so that the load of a dead broker is spread out', () => {
     const placed = place(5, { partitions: 20, replicas: 3 });
     const ofFirst = placed.filter((replicas) => replicas[0]?.nodeId === 1);
     const followers = new Set(replicasOf(ofFirst).filter((id) => id !== 1));
@@ -182,7 +182,7 @@ describe('placement in racks', () => {
     );
   });
 
-  it('uses equal racks equally, also where there are more replicas than racks', () => {
+  it('uses equally sized racks equally, even with more replicas than racks', () => {
     const anyCount = fc.integer({ min: 1, max: 4 });
     fc.assert(
       fc.property(anyCount, anyCount, anyShape, (count, size, { partitions, replicas }) => {
@@ -196,7 +196,7 @@ describe('placement in racks', () => {
     );
   });
 
-  it('takes a broker without a rack for one that shares none', () => {
+  it('treats a broker without a rack as a rack of its own', () => {
     const racks = ['a', 'a', undefined, undefined];
     const placed = place(4, { partitions: 12, replicas: 3 }, [], [], racks);
     for (const replicas of placed) {

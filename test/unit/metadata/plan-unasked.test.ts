@@ -1,5 +1,5 @@
-// Goal: what the cluster moves by itself goes where it should, and no choice of a person is changed.
-// Method: a metadata partition of one; the plans are made from its image and carried out on it.
+// Goal: automatic moves go to the right brokers, and never override an operator's choice. Method: a
+// single-node metadata partition. Plans are computed from its image and applied to it.
 import { describe, expect, it } from 'vitest';
 import {
   BALANCE_REASON,
@@ -27,7 +27,7 @@ function move(metadata: Metadata, reason: string, ...lists: readonly (readonly n
   metadata.handle({ kind: 'move-partitions', moves, reason });
 }
 
-it('the reasons of plans are told from those of people', () => {
+it('the reasons of planned moves can be distinguished from those of manual moves', () => {
   const planned = [
     BALANCE_REASON,
     leaveReason(nodeId(1)),
@@ -42,8 +42,8 @@ it('the reasons of plans are told from those of people', () => {
   }
 });
 
-describe('a target that does not answer', () => {
-  it('loses the copies that a plan sent there, and keeps its old ones', () => {
+describe('an unreachable target broker', () => {
+  it('loses the new replicas that a plan sent to it, and keeps its existing ones', () => {
     const metadata = placedOn([1, 2, 3], [4, 2, 3]);
     move(metadata, leaveReason(nodeId(1)), [4, 2, 3], [4, 2, 5]);
     const request = planWithout(metadata.image, nodeId(4), ids(4))!;
@@ -70,14 +70,14 @@ describe('a target that does not answer', () => {
     ]);
   });
 
-  it('keeps what a person sent there', () => {
+  it('keeps the replicas that an operator sent to it', () => {
     const metadata = placedOn([1, 2, 3]);
     move(metadata, 'reassigned by hand', [4, 2, 3]);
     expect(planWithout(metadata.image, nodeId(4), ids(4))).toBeUndefined();
   });
 });
 
-it('brokers that joined get their share', () => {
+it('newly joined brokers get their share of the replicas', () => {
   const metadata = placedOn(...Array.from({ length: 10 }, () => [1, 2, 3]));
   metadata.handle(planForNewBrokers(metadata.image, ids(4, 5))!);
   const counts = [1, 2, 3, 4, 5].map(

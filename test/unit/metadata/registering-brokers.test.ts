@@ -1,6 +1,7 @@
-// Goal: a topic that is created in the first moments of a cluster waits for the brokers that are still to register.
-// kafkajs tries again after LEADER_NOT_AVAILABLE, but gives up after INVALID_REPLICATION_FACTOR. And what a broker says of
-// itself at a later start counts.
+// Goal: a topic that is created just after a cluster starts waits for the brokers that have yet to
+// register. kafkajs retries after LEADER_NOT_AVAILABLE, but gives up after
+// INVALID_REPLICATION_FACTOR. Also, a broker's registration is updated when it restarts with
+// different details.
 import { describe, expect, it } from 'vitest';
 import { nodeId } from '../../../src/model/ids.ts';
 import { brokerOf, contextOf, Metadata } from './samples.ts';
@@ -22,7 +23,7 @@ describe('a topic in a cluster whose brokers are still registering', () => {
     expect(metadata.create('orders', 1, 3)).toMatchObject({ topic: { replicationFactor: 3 } });
   });
 
-  it('is refused for good if there will never be enough', () => {
+  it('is rejected permanently if there will never be enough brokers', () => {
     const metadata = clusterOf(2, [1, 2, 3]);
     expect(metadata.refusal(() => metadata.create('orders', 1, 4))).toMatchObject({
       error: 'INVALID_REPLICATION_FACTOR',
@@ -35,7 +36,7 @@ describe('a topic in a cluster whose brokers are still registering', () => {
   });
 });
 
-it('a broker that says something else of itself is registered anew, and the same changes nothing', () => {
+it('a changed registration is recorded again, and an identical one changes nothing', () => {
   const metadata = new Metadata(2);
   const before = { ...brokerOf(1), rack: 'a' };
   metadata.handle({ kind: 'register-broker', broker: before });

@@ -1,5 +1,6 @@
-// Goal: every broker gets the same image from the same log, from any snapshot on, and stops at what it does not know.
-// Method: random requests; the log replayed from each snapshot; every record and request cut and flipped.
+// Goal: every broker builds the same image from the same log, starting from any snapshot, and halts
+// on records that it does not know. Method: random requests, with the log replayed from each
+// snapshot, and every record and request truncated and bit-flipped.
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
@@ -103,7 +104,7 @@ function fullLog(): Uint8Array[] {
 }
 
 describe('the image', () => {
-  it('is the same from the whole log and from any snapshot with the log behind it', () => {
+  it('is the same whether built from the whole log or from any snapshot plus the rest of the log', () => {
     fc.assert(
       fc.property(fc.array(anyRequest, { maxLength: 30 }), (requests) => {
         const { image, log } = afterRequests(requests);
@@ -123,7 +124,7 @@ describe('the image', () => {
     );
   });
 
-  it('finds a topic by name and by id as the same thing', () => {
+  it('returns the same topic by name and by id', () => {
     fc.assert(
       fc.property(fc.array(anyRequest, { maxLength: 30 }), (requests) => {
         const { image } = afterRequests(requests);
@@ -138,7 +139,7 @@ describe('the image', () => {
     );
   });
 
-  it('knows when each partition was added, also from a snapshot', () => {
+  it('knows when each partition was added, even after a snapshot', () => {
     const created = afterRequests([{ kind: 'create-topic', topicId: idOf(1), name: 'a' }]);
     created.handle({ kind: 'add-partitions', name: 'a', partitionCount: 3 });
     const image = new MetadataImage();
@@ -151,7 +152,7 @@ describe('the image', () => {
     expect(resumed.topic('a')?.addedAtMs).toEqual([...times, 2000, 2000]);
   });
 
-  it('is not changed by what a caller does with a topic that it got', () => {
+  it('is not affected by what a caller does with a returned topic', () => {
     const metadata = afterRequests([{ kind: 'create-topic', topicId: idOf(1), name: 'a' }]);
     const before = metadata.image.topic('a');
     metadata.handle({ kind: 'add-partitions', name: 'a', partitionCount: 2 });
@@ -160,7 +161,7 @@ describe('the image', () => {
 });
 
 describe('a snapshot of version 1', () => {
-  it('is of a time when no producer id had been given out', () => {
+  it('is read as having no producer ids allocated', () => {
     const { brokers, topics } = MetadataSnapshot.decode(new Metadata(2).image.snapshot());
     const old = MetadataSnapshot.encode({ version: 1, brokers, topics }).finish();
     const image = MetadataImage.fromSnapshot(old);
@@ -186,7 +187,7 @@ describe('a record of the metadata log', () => {
     expect(() => MetadataImage.fromSnapshot(newer)).toThrow(MetadataTooNew);
   });
 
-  it('that contradicts the image is a programmer error, not a second topic', () => {
+  it('that contradicts the image violates an invariant instead of creating a second topic', () => {
     const log = fullLog();
     const image = new MetadataImage();
     for (const record of log) image.replay(record);
@@ -196,7 +197,7 @@ describe('a record of the metadata log', () => {
     expect(() => image.replay(gone)).toThrow(InvariantViolation);
   });
 
-  it('gives nothing worse than a named error when any bit is flipped or the end is missing', () => {
+  it('causes nothing worse than a named error when it is truncated or any bit is flipped', () => {
     const log = fullLog();
     const tryReplay = (at: number, bytes: Uint8Array) => {
       const image = new MetadataImage();
@@ -215,7 +216,7 @@ describe('a record of the metadata log', () => {
     }
   });
 
-  it('likewise a snapshot', () => {
+  it('in a snapshot also causes nothing worse than a named error when it is corrupted', () => {
     const image = new MetadataImage();
     for (const record of fullLog()) image.replay(record);
     const snapshot = image.snapshot();
@@ -231,7 +232,7 @@ describe('a record of the metadata log', () => {
 });
 
 describe('a forwarded request', () => {
-  it('arrives as it was sent', () => {
+  it('survives a round trip', () => {
     fc.assert(
       fc.property(anyRequest, (request) => {
         expect(decodeMetadataRequest(encodeMetadataRequest(request))).toEqual(request);
@@ -248,7 +249,7 @@ describe('a forwarded request', () => {
     });
   });
 
-  it('gets an answer that arrives as it was sent', () => {
+  it('gets a response that survives a round trip', () => {
     const metadata = new Metadata(3);
     const ids = metadata.handle({ kind: 'allocate-producer-ids', brokerId: nodeId(2) });
     for (const response of [metadata.create('a', 2, 2), ids, { kind: 'done' as const }]) {
@@ -256,7 +257,7 @@ describe('a forwarded request', () => {
     }
   });
 
-  it('that is empty, cut or flipped is malformed or another request, never a crash', () => {
+  it('never causes a crash when it is empty, truncated or has flipped bits', () => {
     expect(() => decodeMetadataRequest(new Uint8Array())).toThrow(MalformedBytes);
     expect(() => decodeMetadataResponse(new Uint8Array())).toThrow(MalformedBytes);
     fc.assert(

@@ -1,5 +1,6 @@
-// Goal: what counts for a topic is its own value, else the broker's, else the default, and describing it says which.
-// Method: one topic under brokers with and without settings of their own.
+// Goal: a topic's effective config is its own value, then the broker's, then the default, and
+// describing it reports the source. Method: one topic, on brokers with and without settings of
+// their own.
 import { describe, expect, it } from 'vitest';
 import {
   describeTopicConfig,
@@ -18,7 +19,7 @@ function topicWith(configs: Record<string, string>): Metadata {
 }
 
 describe('the config of a topic', () => {
-  it('has the defaults of Kafka', () => {
+  it('has the same defaults as Kafka', () => {
     expect(effectiveTopicConfig(topicWith({}).image, 'demo', configOf())).toEqual({
       cleanupPolicy: ['delete'],
       minCleanableDirtyRatio: 0.5,
@@ -38,7 +39,7 @@ describe('the config of a topic', () => {
     });
   });
 
-  it('comes from the topic before the broker', () => {
+  it('prefers the value of the topic to that of the broker', () => {
     const { image } = topicWith({
       'retention.ms': '-1',
       'message.timestamp.type': 'LogAppendTime',
@@ -50,7 +51,7 @@ describe('the config of a topic', () => {
     });
   });
 
-  it('is described with its source, and the text that somebody set', () => {
+  it('is described with its source, and with the text as it was set', () => {
     const { image } = topicWith({ 'segment.ms': '9223372036854775807', 'flush.messages': '1' });
     const entries = describeTopicConfig(image, 'demo', BROKER);
     expect(entries.map((entry) => entry.name)).toEqual(
@@ -73,7 +74,7 @@ describe('the config of a topic', () => {
     expect(entries.every(({ documentation }) => /^[A-Z].*\.$/s.test(documentation))).toBe(true);
   });
 
-  it('accepts what the describe of a topic said, as tools that copy configs do', () => {
+  it('accepts the output of describing a topic, as tools that copy configs require', () => {
     const copied = Object.fromEntries(
       describeTopicConfig(topicWith({}).image, 'demo', BROKER).map((e) => [e.name, e.value]),
     );
@@ -83,7 +84,7 @@ describe('the config of a topic', () => {
     );
   });
 
-  it('is unknown for a topic that is not there', () => {
+  it('is unknown for a topic that does not exist', () => {
     const { image } = new Metadata(3);
     expect(() => effectiveTopicConfig(image, 'demo', BROKER)).toThrow('no topic');
     expect(() => describeTopicConfig(image, 'demo', BROKER)).toThrow('no topic');

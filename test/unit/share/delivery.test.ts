@@ -1,5 +1,5 @@
-// Goal: a delivery treats each record as the rules say, whatever happens in which order, and also after it was stored and opened.
-// Method: random steps, beside a model with one state for each offset.
+// Goal: a delivery follows the rules for each record in any order of events, even after it has been
+// stored and reopened. Method: random steps, compared with a model that has one state per offset.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BrokerError } from '../../../src/model/errors.ts';
@@ -159,7 +159,7 @@ test('a delivery agrees with one state for each offset, also after it was stored
   );
 });
 
-test('the stored state keeps the reasons of dead letters first, and stays small', () => {
+test('the stored state prioritizes the reasons of dead letters, and stays small', () => {
   const unfinished = Array.from({ length: 2000 }, (_, at) => ({
     firstOffset: 2 * at,
     lastOffset: 2 * at,

@@ -1,11 +1,11 @@
-// Goal: a door that drains keeps a connection as long as any of its members may hold records.
-// Method: the calls of one connection, and a broker that gives a record to every fetch.
+// Goal: a draining listener keeps a connection open as long as any of its members may hold records.
+// Method: the calls of one connection, and a broker that returns a record for every fetch.
 import { expect, test } from 'vitest';
 import type { BrokerApi } from '../../../src/broker/api.ts';
 import { ShareCalls } from '../../../src/gateway/ws/share-calls.ts';
 import type { ShareRequest } from '../../../src/share/requests.ts';
 
-test('the release of one member does not speak for another on the same connection', async () => {
+test('a release by one member does not cover another member on the same connection', async () => {
   const acquired = [{ firstOffset: 0, lastOffset: 0, attempt: 1 }];
   const partitions = [{ topic: 'jobs', partition: 0, batches: [], acquired }];
   const share = async ({ kind }: ShareRequest) => ({ kind, lockMs: 1, partitions });

@@ -1,5 +1,6 @@
-// Goal: what the swarm may spoil is found out by whoever starts on it, or does no harm: nothing durable is taken for a torn
-// write. Method: a real log and a real file of votes on a simulated disk; every byte that may be spoiled is, one at a time.
+// Goal: any corruption that the swarm may inject is either detected on startup or harmless, so
+// durable data is never mistaken for a torn write. Method: a real log and a real votes file on a
+// simulated disk, with the eligible bytes corrupted one at a time.
 import { describe, expect, test } from 'vitest';
 import { nodeId, term } from '../../../src/model/ids.ts';
 import { ORIGIN, position, type Position } from '../../../src/model/position.ts';
@@ -62,8 +63,8 @@ function segmentsOf(disk: SimDisk, commitIndex: Position): DamageTarget[] {
 const bytesIn = (targets: readonly DamageTarget[]): number =>
   targets.reduce((sum, { end }) => sum + end, 0);
 
-describe('of a log', () => {
-  test('every byte that may be spoiled is missed, whatever a crash leaves', async () => {
+describe('in a log', () => {
+  test('corruption of any eligible byte is detected, whatever a crash leaves', async () => {
     const disk = await diskWithLog();
     const targets = segmentsOf(disk, position(GROUPS_WRITTEN, 0));
     expect(targets.length).toBeGreaterThan(1);
@@ -82,7 +83,7 @@ describe('of a log', () => {
     await log.readEntries(ORIGIN, log.lastPosition);
   }
 
-  test('the last two writes may not: what vouches for the others, and what nothing vouches for', async () => {
+  test('the last two writes are not eligible: one proves the others durable, and nothing proves the last', async () => {
     const disk = await diskWithLog();
     const all = segmentsOf(disk, position(GROUPS_WRITTEN, 0));
     expect(all.map(({ path, end, node }) => [path, end, node.durableSize])).toEqual([
@@ -92,7 +93,7 @@ describe('of a log', () => {
     expect(disk.fileAt('/data/log-3/00000000000000000008.log')!.durableSize).toBe(GROUP_BYTES);
   });
 
-  test('nor what no committed write vouches for: a truncation may take that away', async () => {
+  test('bytes that no committed write proves durable are not eligible, as a truncation may remove the proof', async () => {
     const disk = await diskWithLog();
     const whole = bytesIn(segmentsOf(disk, position(GROUPS_WRITTEN, 0)));
     const half = bytesIn(segmentsOf(disk, position(5, 0)));
@@ -102,8 +103,8 @@ describe('of a log', () => {
   });
 });
 
-describe('of the votes', () => {
-  test('every byte that may be spoiled is missed, or says nothing', async () => {
+describe('in the votes file', () => {
+  test('corruption of any eligible byte is either detected or harmless', async () => {
     const disk = await newDisk();
     const options = { path: HARD_STATE, logger: SILENT };
     const store = await openHardStateStore({ ...options, disk, create: true });

@@ -1,5 +1,6 @@
-// Goal: a simulated crash leaves what a real one can leave, all of it, and nothing else. Method: crash images of one
-// situation under many seeds; each law is checked on every image, each possibility must show up in one.
+// Goal: a simulated crash can leave every state that a real one can, and no other. Method: crash
+// images of one situation under many seeds. Each rule is checked on every image, and each possible
+// outcome must appear in at least one.
 import { describe, expect, it } from 'vitest';
 import type { Disk, DiskFile } from '../../../src/platform/disk.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
@@ -34,7 +35,7 @@ function filled(length: number, value: number): Uint8Array {
 }
 
 describe('after a process crash', () => {
-  it('everything that was written is there, but not yet durable', async () => {
+  it('everything that was written is present, but not yet durable', async () => {
     const { disk, file } = await makeDisk();
     await file.write(0, [filled(1000, 1)]);
     disk.crash('process');
@@ -43,7 +44,7 @@ describe('after a process crash', () => {
     expect((await bytesOf(disk)).length).toBe(0);
   });
 
-  it('a lock is free again', async () => {
+  it('a lock is released', async () => {
     const { disk } = await makeDisk();
     await disk.lock('/data/lock');
     disk.crash('process');
@@ -53,7 +54,7 @@ describe('after a process crash', () => {
 });
 
 describe('after a power cut', () => {
-  it('what was written through is there', async () => {
+  it('data written with write-through survives', async () => {
     const { disk } = await makeDisk();
     const file = await disk.open('/data/log', 'write-through');
     await file.write(0, [filled(2000, 1)]);
@@ -61,7 +62,7 @@ describe('after a power cut', () => {
     expect(await bytesOf(disk)).toEqual(filled(2000, 1));
   });
 
-  it('what was synced is there, whatever else happened', async () => {
+  it('synced data survives, whatever else happened', async () => {
     const { disk, file } = await makeDisk();
     await file.write(0, [filled(2000, 1)]);
     await file.sync();
@@ -74,7 +75,7 @@ describe('after a power cut', () => {
     }
   });
 
-  it('unsynced bytes are lost, whole, a prefix, only a length, or torn at sectors', async () => {
+  it('an unsynced write is lost, complete, a prefix, only a length, or torn at sector boundaries', async () => {
     const { disk, file } = await makeDisk();
     await file.write(100, [filled(3000, 2)]);
     const seen = new Set<string>();
@@ -91,7 +92,7 @@ describe('after a power cut', () => {
     expect([...seen].sort()).toEqual(['length only', 'lost', 'prefix', 'torn', 'whole']);
   });
 
-  it('a file that was made but whose directory was not synced may be gone', async () => {
+  it('a new file whose directory was not synced may be gone', async () => {
     const { disk } = await makeDisk();
     for (const name of ['a', 'b']) {
       const file = await disk.open(`/data/${name}`, 'write');
@@ -105,7 +106,7 @@ describe('after a power cut', () => {
     expect(await namesIn(disk.clone('power', { entries: 'made' }))).toBe('a b log');
   });
 
-  it('a rename is there or not, never in between, and the file has one name', async () => {
+  it('a rename is atomic, and the file has exactly one name', async () => {
     const { disk, file } = await makeDisk();
     await file.write(0, [filled(1, 1)]);
     await file.sync();
@@ -125,7 +126,7 @@ describe('after a power cut', () => {
     );
   });
 
-  it('a file is never under two names, however often it was renamed', async () => {
+  it('a file never has two names, however often it was renamed', async () => {
     const { disk } = await makeDisk();
     await disk.rename('/data/log', '/data/b');
     await disk.rename('/data/b', '/data/c');
@@ -142,7 +143,7 @@ describe('after a power cut', () => {
     expect([...seen].sort()).toEqual(['', 'log']);
   });
 
-  it('a truncation may be undone, and then nothing that was written after it is there', async () => {
+  it('a truncation may be undone, along with everything that was written after it', async () => {
     const { disk, file } = await makeDisk();
     await file.write(0, [filled(2048, 1)]);
     await file.sync();
@@ -168,7 +169,7 @@ describe('after a power cut', () => {
     expect((await bytesOf(disk.clone('power', { data: 'synced' }), '/log')).length).toBe(10);
   });
 
-  it('what is under way at a kill has happened, or not, or in part', async () => {
+  it('an operation in flight at a kill takes effect fully, partly, or not at all', async () => {
     const lengths = new Set<number>();
     for (const seed of SEEDS) {
       const simulation = new Simulation({ seed, settle });
@@ -199,8 +200,8 @@ describe('a failed sync', () => {
   });
 });
 
-describe('ordered faults', () => {
-  it('hit the nth such operation on such a path, once', async () => {
+describe('injected faults', () => {
+  it('hit the nth matching operation on a matching path, once', async () => {
     const { disk, file } = await makeDisk();
     disk.failNext('write', '/data/log', 'no-space', 2);
     await file.write(0, [filled(4, 1)]);
@@ -210,7 +211,7 @@ describe('ordered faults', () => {
     await disk.open('/data/other', 'write');
   });
 
-  it('of a write may leave a part of it', async () => {
+  it('on a write may leave part of it behind', async () => {
     const lengths = new Set<number>();
     for (const seed of SEEDS) {
       const disk = new SimDisk({ seed });
@@ -222,7 +223,7 @@ describe('ordered faults', () => {
     expect(lengths.size).toBeGreaterThan(20);
   });
 
-  it('that last go on until they are cleared', async () => {
+  it('that are lasting continue until they are cleared', async () => {
     const { disk, file } = await makeDisk();
     disk.failAll('truncate', '', 'io');
     await expect(file.truncate(1)).rejects.toMatchObject({ kind: 'io' });
@@ -231,7 +232,7 @@ describe('ordered faults', () => {
     await file.truncate(1);
   });
 
-  it('a full disk refuses growth, and takes what needs no room', async () => {
+  it('a full disk rejects growth, but accepts writes that need no space', async () => {
     const { disk, file } = await makeDisk();
     await file.write(0, [filled(10, 1)]);
     disk.isFull = true;
@@ -243,7 +244,7 @@ describe('ordered faults', () => {
     await file.write(10, [filled(10, 3)]);
   });
 
-  it('a full disk has room again for as much as was removed or cut', async () => {
+  it('a full disk regains the space that is removed or truncated', async () => {
     const { disk, file } = await makeDisk();
     await file.write(0, [filled(1000, 1)]);
     disk.isFull = true;
@@ -256,7 +257,7 @@ describe('ordered faults', () => {
     expect(disk.isFull).toBe(false);
   });
 
-  it('a corrupted byte is read as corrupted, also after a crash', async () => {
+  it('a corrupted byte is read as corrupted, even after a crash', async () => {
     const { disk, file } = await makeDisk();
     await file.write(0, [filled(10, 0)]);
     await file.sync();
@@ -265,7 +266,7 @@ describe('ordered faults', () => {
     expect((await bytesOf(disk.clone('power')))[3]).toBe(0x80);
   });
 
-  it('damage lies under what is not synced, and stays after a crash', async () => {
+  it('damage is hidden by unsynced writes, and remains after a crash', async () => {
     const { disk, file } = await makeDisk();
     await file.write(0, [filled(10, 1)]);
     await file.sync();
@@ -276,7 +277,7 @@ describe('ordered faults', () => {
     expect(await bytesOf(cut)).toEqual(Uint8Array.of(1, 1, 1, 9, 9, 9, 9, 9, 9, 9));
   });
 
-  it('knows each sector as it was before the sync that wrote it last, if it is asked to', async () => {
+  it('the disk can optionally remember the content of each sector before its last sync', async () => {
     const { disk, file } = await makeDisk({ keepsStaleSectors: true });
     await file.write(0, [filled(700, 1)]);
     await file.sync();
@@ -291,7 +292,7 @@ describe('ordered faults', () => {
     expect(node.staleSector(2)).toBeUndefined();
   });
 
-  it('a stalled disk completes nothing until it goes on', async () => {
+  it('a stalled disk completes nothing until the stall ends', async () => {
     const simulation = new Simulation({ seed: 1, settle });
     const disk = simulation.disk('n1');
     const file = await simulation.run(disk.open('/log', 'write'));
@@ -306,7 +307,7 @@ describe('ordered faults', () => {
 });
 
 describe('a clone', () => {
-  it('at every operation gives the images of a crash there', async () => {
+  it('taken after each operation gives the crash image at that point', async () => {
     const disk = new SimDisk();
     const images: SimDisk[] = [];
     disk.onOperation(() => images.push(disk.clone('power', { data: 'synced', entries: 'synced' })));
@@ -323,7 +324,7 @@ describe('a clone', () => {
     ]);
   });
 
-  it('does not change the disk, nor what it draws later', async () => {
+  it('does not change the disk or its later random choices', async () => {
     const run = async (clones: number): Promise<string[]> => {
       const disk = new SimDisk({ seed: 9 });
       const file = await disk.open('/log', 'write');
@@ -336,7 +337,7 @@ describe('a clone', () => {
     expect(await run(5)).toEqual(await run(0));
   });
 
-  it('by another seed is another tear, by the same seed the same', async () => {
+  it('tears writes the same way for the same seed, and differently for another', async () => {
     const { disk, file } = await makeDisk();
     await file.write(0, [filled(20_000, 1)]);
     const image = async (seed: number): Promise<string> =>
@@ -346,8 +347,8 @@ describe('a clone', () => {
   });
 });
 
-describe('bytes handed to a write', () => {
-  it('may not change before it is done', async () => {
+describe('bytes passed to a write', () => {
+  it('must not change before the write completes', async () => {
     const simulation = new Simulation({ seed: 1, settle });
     const file = await simulation.run(simulation.disk('n1').open('/log', 'write'));
     const bytes = filled(10, 1);

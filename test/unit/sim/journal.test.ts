@@ -1,5 +1,6 @@
-// Goal: a range that was interrupted goes on where it was, seeds of other code do not count for this one, and figures add
-// up what the journal holds. Method: journals in a temporary directory, with results made up here.
+// Goal: an interrupted range resumes where it stopped, seeds that ran on other code do not count,
+// and the statistics sum up the journal. Method: journals with made-up results in a temporary
+// directory.
 import { appendFileSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -27,7 +28,7 @@ function kept(seed: number, more: Partial<SeedResult> = {}): SeedResult {
 }
 
 describe('a journal', () => {
-  it('knows the seeds that were run, also the one that failed', () => {
+  it('knows the seeds that were run, including a failed one', () => {
     const path = newPath();
     const journal = new Journal(path, HERE);
     journal.add(kept(1));
@@ -37,7 +38,7 @@ describe('a journal', () => {
     expect(known.get(2)?.outcome).toEqual({ failure: 'at=5ms: lost' });
   });
 
-  it('does not take seeds of other code, or of another Node, for its own', () => {
+  it('ignores seeds that ran on other code or another version of Node', () => {
     const path = newPath();
     new Journal(path, { ...HERE, code: 'other' }).add(kept(1));
     new Journal(path, { ...HERE, node: 22 }).add(kept(2));
@@ -52,15 +53,15 @@ describe('a journal', () => {
     expect(readJournal(path).map(({ seed }) => seed)).toEqual([1]);
   });
 
-  it('is not needed', () => {
+  it('records nothing without a path', () => {
     const journal = new Journal(undefined, HERE);
     journal.add(kept(1));
     expect(journal.known().size).toBe(0);
   });
 });
 
-describe('the figures of a journal', () => {
-  it('add up each seed once, by code', () => {
+describe('the statistics of a journal', () => {
+  it('count each seed once, grouped by version of the code', () => {
     const path = newPath();
     const journal = new Journal(path, HERE);
     journal.add(kept(1));

@@ -1,4 +1,5 @@
-// Goal: the simulated network fails the way TCP fails. Method: two nodes and one connection, one fault a case.
+// Goal: the simulated network fails the way TCP does. Method: two nodes and one connection, with
+// one fault per test.
 import { describe, expect, it } from 'vitest';
 import { NetworkFault } from '../../../src/platform/network.ts';
 import type { Simulation } from '../../../src/sim/simulation.ts';
@@ -25,7 +26,7 @@ async function connected(seed = 1): Promise<Setting> {
 const GONE = 'the peer does not answer any more';
 const RESET = 'the peer reset the connection';
 
-describe('a partition', () => {
+describe('a network partition', () => {
   it('holds frames back in order, and lets them through once it heals', async () => {
     const { simulation, near, far } = await connected();
     near.connection.send([text('a')]);
@@ -39,7 +40,7 @@ describe('a partition', () => {
     expect(far.texts).toEqual(['a', 'b', 'c']);
   });
 
-  it('in one direction lets the other through', async () => {
+  it('in one direction lets traffic through in the other', async () => {
     const { simulation, near, far } = await connected();
     simulation.network.cut('client', 'server');
     near.connection.send([text('lost for now')]);
@@ -49,7 +50,7 @@ describe('a partition', () => {
     expect(far.frames).toEqual([]);
   });
 
-  it('that lasts ends the connection of whoever sends, not of whoever is silent', async () => {
+  it('that lasts ends the connection on the sending side, but not on the idle side', async () => {
     const { simulation, near, far } = await connected();
     simulation.network.partition('client', 'server');
     near.connection.send([text('a')]);
@@ -63,7 +64,7 @@ describe('a partition', () => {
     expect(far.frames).toEqual([]);
   });
 
-  it('that outlasts a last word leaves the other end to find out by sending', async () => {
+  it('that swallows a close leaves the other end to find out when it sends', async () => {
     const { simulation, near, far } = await connected();
     simulation.network.partition('client', 'server');
     near.connection.close('enough');
@@ -76,7 +77,7 @@ describe('a partition', () => {
     expect(far.closings).toEqual([RESET]);
   });
 
-  it('makes a new connection unreachable, after the time-out and not before', async () => {
+  it('makes a new connection fail as unreachable, but only after the timeout', async () => {
     const { simulation, port } = await connected();
     simulation.network.cut('server', 'client');
     const start = simulation.now;
@@ -85,7 +86,7 @@ describe('a partition', () => {
     expect(simulation.now - start).toBeGreaterThanOrEqual(2000);
   });
 
-  it('that heals in time delays a new connection only', async () => {
+  it('that heals in time only delays a new connection', async () => {
     const { simulation, port } = await connected();
     simulation.network.partition('server', 'client');
     simulation.after(900, () => simulation.network.heal());
@@ -106,7 +107,7 @@ describe('a stalled link', () => {
     expect(far.texts).toEqual(['a', 'b', 'c']);
   });
 
-  it('with a latency of its own takes that long', async () => {
+  it('with a custom latency takes that long', async () => {
     const { simulation, near, far } = await connected();
     simulation.network.link('client', 'server').latencyUs = [50_000, 50_000];
     near.connection.send([text('a')]);
@@ -131,7 +132,7 @@ describe('a killed node', () => {
     expect([...received].sort()).toEqual(['', 'a', 'ab', 'abc']);
   });
 
-  it('without power answers nothing until it is back, then it knows no old connection', async () => {
+  it('without power does not respond until it is back, and then knows no old connection', async () => {
     const { simulation, near, far } = await connected();
     simulation.killNode('server', 'power');
     await simulation.runFor(60_000);
@@ -145,7 +146,7 @@ describe('a killed node', () => {
     expect(far.closings).toEqual([]);
   });
 
-  it('does not listen any more: refused while the machine runs, unreachable without power', async () => {
+  it('no longer listens: it refuses connections if the machine is up, and is otherwise unreachable', async () => {
     for (const [how, kind] of [
       ['process', 'refused'],
       ['power', 'unreachable'],
@@ -157,7 +158,7 @@ describe('a killed node', () => {
     }
   });
 
-  it('can listen on its port again in its next life', async () => {
+  it('can listen on its port again after a restart', async () => {
     const { simulation, port } = await connected();
     simulation.killNode('server');
     const accepted: unknown[] = [];
@@ -169,7 +170,7 @@ describe('a killed node', () => {
 });
 
 describe('a connection', () => {
-  it('that is reset in the middle ends for both', async () => {
+  it('that is reset in the middle ends on both sides', async () => {
     const { simulation, near, far } = await connected();
     near.connection.send([text('a')]);
     simulation.network.reset('client', 'server');
@@ -177,13 +178,13 @@ describe('a connection', () => {
     expect([near.closings, far.closings, far.frames]).toEqual([[RESET], [RESET], []]);
   });
 
-  it('to a host that nobody knows is unreachable', async () => {
+  it('to an unknown host is unreachable', async () => {
     const { simulation } = await connected();
     const connecting = simulation.network.node('client').connect({ host: 'nowhere', port: 1 });
     await expect(simulation.run(connecting)).rejects.toBeInstanceOf(NetworkFault);
   });
 
-  it('whose sender never stops is ended before memory is', async () => {
+  it('whose sender never stops is closed before memory runs out', async () => {
     const { simulation, near, far } = await connected();
     far.connection.pause();
     const chunk = new Uint8Array(16 << 20);
@@ -192,7 +193,7 @@ describe('a connection', () => {
     expect(near.closings).toEqual(['the peer takes too little of what it is sent']);
   });
 
-  it('finds out whoever changes bytes after sending them', async () => {
+  it('detects bytes that are changed after they were sent', async () => {
     const { simulation, near } = await connected();
     const bytes = text('abc');
     near.connection.send([bytes]);
@@ -201,7 +202,7 @@ describe('a connection', () => {
   });
 });
 
-describe('messages that are made for it', () => {
+describe('messages on a lossy link', () => {
   /** Those that begin with "m"; the rest is a stream. */
   const isMessage = (frame: Uint8Array): boolean => frame[0] === 'm'.charCodeAt(0);
   const SENT = Array.from({ length: 40 }, (_, at) => (at % 4 === 3 ? `s${at}` : `m${at}`));
@@ -225,7 +226,7 @@ describe('messages that are made for it', () => {
 
   const streamOf = (texts: readonly string[]): string[] => texts.filter((one) => one[0] === 's');
 
-  it('are lost, and nothing else is', async () => {
+  it('can be lost, unlike other frames', async () => {
     const { far, simulation } = await sent({ lost: 0.5 });
     expect(streamOf(far.texts)).toEqual(streamOf(SENT));
     expect(far.texts).toEqual(SENT.filter((one) => far.texts.includes(one)));
@@ -233,7 +234,7 @@ describe('messages that are made for it', () => {
     expect(simulation.network.mistreated.lost).toBeGreaterThan(5);
   });
 
-  it('come twice, the second time out of order', async () => {
+  it('can arrive twice, the second time out of order', async () => {
     const { far, simulation } = await sent({ repeated: 0.5 });
     const { repeated } = simulation.network.mistreated;
     expect(repeated).toBeGreaterThan(5);
@@ -242,7 +243,7 @@ describe('messages that are made for it', () => {
     expect(streamOf(far.texts)).toEqual(streamOf(SENT));
   });
 
-  it('come late, behind what was sent after them', async () => {
+  it('can arrive late, after frames that were sent later', async () => {
     const { far, simulation } = await sent({ late: 0.5 });
     expect(simulation.network.mistreated.late).toBeGreaterThan(5);
     expect(far.texts).not.toEqual(SENT);
@@ -250,7 +251,7 @@ describe('messages that are made for it', () => {
     expect(streamOf(far.texts)).toEqual(streamOf(SENT));
   });
 
-  it('are a stream again when the network is healed', async () => {
+  it('form an ordered stream again once the network is healed', async () => {
     const { simulation, near, far } = await sent({ lost: 1 });
     simulation.network.heal();
     near.connection.send([text('m again')]);
@@ -259,8 +260,8 @@ describe('messages that are made for it', () => {
   });
 });
 
-describe('a clogged link', () => {
-  it('brings all that it is given, in order, but late', async () => {
+describe('a congested link', () => {
+  it('delivers everything in order, but late', async () => {
     const { simulation, near, far } = await connected();
     simulation.network.link('client', 'server').clogUs = [400_000, 900_000];
     for (const one of ['a', 'b', 'c']) near.connection.send([text(one)]);

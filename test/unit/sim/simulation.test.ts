@@ -1,5 +1,6 @@
-// Goal: a simulation is its seed. Method: a toy cluster whose nodes ping each other and write what they hear to their
-// disks, with a node killed on the way, is run twice from one seed, and once from another.
+// Goal: a simulation is fully determined by its seed. Method: a toy cluster whose nodes ping each
+// other and write what they receive to their disks, with one node killed partway through. It runs
+// twice with one seed, and once with another.
 import { describe, expect, it } from 'vitest';
 import type { Connection } from '../../../src/platform/network.ts';
 import { Simulation } from '../../../src/sim/simulation.ts';
@@ -57,7 +58,7 @@ async function runToyCluster(seed: number): Promise<Simulation> {
 }
 
 describe('a simulation', () => {
-  it('gives the same run for the same seed, and another for another', async () => {
+  it('gives the same run for the same seed, and a different run for a different seed', async () => {
     const [first, second, other] = [
       await runToyCluster(81_723),
       await runToyCluster(81_723),
@@ -81,7 +82,7 @@ describe('a simulation', () => {
     expect(simulation.now).toBe(3_600_000);
   });
 
-  it('runs until something is true, and says when it did not become so', async () => {
+  it('runs until a condition is true, and reports if it never becomes true', async () => {
     const simulation = new Simulation({ seed: 1, settle });
     let fired = 0;
     for (const ms of [10, 20, 30]) simulation.after(ms, () => (fired += 1));
@@ -94,7 +95,7 @@ describe('a simulation', () => {
     );
   });
 
-  it('a failure inside of an event ends the run with it', async () => {
+  it('fails the run if an event throws', async () => {
     const simulation = new Simulation({ seed: 1, settle });
     simulation.after(5, () => {
       throw new Error('broken');
@@ -102,7 +103,7 @@ describe('a simulation', () => {
     await expect(simulation.runFor(10)).rejects.toThrow('broken');
   });
 
-  it('all promises that an event set off end before the next event', async () => {
+  it('runs all promise reactions of an event before the next event', async () => {
     const simulation = new Simulation({ seed: 1, settle });
     const order: string[] = [];
     simulation.after(1, () => {
@@ -116,7 +117,7 @@ describe('a simulation', () => {
     expect(order).toEqual(['promise', 'next event']);
   });
 
-  it('keeps the latest lines only, and hashes all of them', async () => {
+  it('keeps only the latest trace lines, but hashes all of them', async () => {
     const simulation = new Simulation({ seed: 1, settle, traceLinesMax: 3 });
     for (let i = 0; i < 100; i += 1) simulation.trace(`line ${i}`);
     expect(simulation.traceLines.map((line) => line.split('] ')[1])).toEqual([
@@ -132,7 +133,7 @@ describe('a simulation', () => {
 });
 
 describe('random streams', () => {
-  it('are independent by name: a draw more in one does not shift another', () => {
+  it('are independent by name: an extra number from one does not shift another', () => {
     const draws = (extra: number): number[] => {
       const simulation = new Simulation({ seed: 5, settle });
       for (let i = 0; i < extra; i += 1) simulation.random('a').uint32();
@@ -142,7 +143,7 @@ describe('random streams', () => {
     expect(new Set(draws(0)).size).toBe(10);
   });
 
-  it('go on over the lives of a node', () => {
+  it('continue across the incarnations of a node', () => {
     const simulation = new Simulation({ seed: 5, settle });
     const first = simulation.random('n1').uint32();
     simulation.killNode('n1');
@@ -151,7 +152,7 @@ describe('random streams', () => {
 });
 
 describe('a killed node', () => {
-  it('gets no timer, no disk completion and no network event any more', async () => {
+  it('receives no more timers, disk completions or network events', async () => {
     const simulation = new Simulation({ seed: 3, settle });
     const heard: string[] = [];
     const disk = simulation.disk('n1');
@@ -185,7 +186,7 @@ describe('a killed node', () => {
     expect(closings).toEqual(['the peer reset the connection']);
   });
 
-  it('starts a new life by asking for a clock or the network', async () => {
+  it('starts a new incarnation when it asks for a clock or the network', async () => {
     const simulation = new Simulation({ seed: 3, settle });
     const before = simulation.clock('n1').monotonic();
     simulation.killNode('n1');
@@ -199,7 +200,7 @@ describe('a killed node', () => {
 });
 
 describe('a skewed clock', () => {
-  it('runs at its own rate, timers included, and jumps when told', async () => {
+  it('runs at its own rate, including its timers, and can be made to jump', async () => {
     const simulation = new Simulation({ seed: 1, settle });
     const fast = simulation.clock('fast', { rate: 1.25 });
     const right = simulation.clock('right');

@@ -1,5 +1,6 @@
-// Goal: a suspended node is one that SIGSTOP met: nothing runs in it, its kernel and its disk go on, and afterwards all
-// that it is owed comes at once and in order. Method: one node with a timer, a disk and a connection.
+// Goal: a suspended node behaves as after SIGSTOP. Nothing runs in it, its kernel and disk keep
+// working, and on resume all pending events are delivered immediately and in order. Method: one
+// node with a timer, a disk and a connection.
 import { describe, expect, it } from 'vitest';
 import { Simulation } from '../../../src/sim/simulation.ts';
 import { settle } from '../../support/settle.ts';
@@ -11,7 +12,7 @@ function note(into: string[], what: string): () => void {
 }
 
 describe('a suspended node', () => {
-  it('hears its timers afterwards, in order, and only once', async () => {
+  it('gets its timers after it resumes, in order and only once', async () => {
     const simulation = new Simulation({ seed: 1, settle });
     const fired: string[] = [];
     const clock = simulation.clock('a');
@@ -26,7 +27,7 @@ describe('a suspended node', () => {
     expect(fired).toHaveLength(3);
   });
 
-  it('that is killed hears nothing any more', async () => {
+  it('that is killed receives nothing more', async () => {
     const simulation = new Simulation({ seed: 1, settle });
     const fired: string[] = [];
     simulation.clock('a').setTimer(10, note(fired, 'late'));
@@ -38,7 +39,7 @@ describe('a suspended node', () => {
     expect(fired).toEqual([]);
   });
 
-  it('does not hold up the disk that it has written to, only the word of it', async () => {
+  it('does not delay its disk writes, only their completion callbacks', async () => {
     const simulation = new Simulation({ seed: 1, settle });
     const disk = simulation.disk('a');
     const file = await simulation.run(disk.open('/log', 'write'));
@@ -59,7 +60,7 @@ describe('a suspended node', () => {
     expect(disk.describe()).toEqual(['/log 100 bytes, 100 durable']);
   });
 
-  it('is connected to, and reads what it was sent when it goes on', async () => {
+  it('still accepts connections, and reads what it was sent once it resumes', async () => {
     const simulation = new Simulation({ seed: 1, settle });
     const heard: string[] = [];
     const server = simulation.network.node('b');
@@ -82,7 +83,7 @@ describe('a suspended node', () => {
 });
 
 describe('a slow disk', () => {
-  it('takes as long as it is told, until it is well again', async () => {
+  it('takes the configured extra time until the slowdown ends', async () => {
     const simulation = new Simulation({ seed: 1, settle });
     const disk = simulation.disk('a');
     disk.slowDown([700, 900]);

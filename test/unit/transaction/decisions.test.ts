@@ -1,5 +1,6 @@
-// Goal: the coordinator answers as Kafka's does in every state, and never lets two producers use one transactional id.
-// Method: the pure rules, with markers that are written as soon as somebody waits for them.
+// Goal: the coordinator responds as Kafka's does in every state, and never lets two producers use
+// one transactional id. Method: the pure rules, with markers written as soon as a request waits for
+// them.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { BrokerError } from '../../../src/model/errors.ts';
@@ -113,11 +114,11 @@ describe('InitProducerId', () => {
     ['the one before, as a retry', at(0), '1/1'],
     ['a later epoch', at(5), 'PRODUCER_FENCED'],
     ['another id', at(1, 9), 'PRODUCER_FENCED'],
-  ])('with %s', (_, named, answer) => {
+  ])('responds correctly to a request with %s', (_, named, answer) => {
     expect(shown(() => after('init').init(named))).toBe(answer);
   });
 
-  test('of a new producer leaves the old one no retry by which it could come back', () => {
+  test('by a new producer prevents the old one from coming back through a retry', () => {
     const coordinator = after('commit');
     coordinator.init();
     for (const old of [at(0), at(1)]) {
@@ -127,12 +128,12 @@ describe('InitProducerId', () => {
   });
 });
 
-describe('EndTxn when nothing is open', () => {
+describe('EndTxn when no transaction is open', () => {
   test.each([
     ['init', ['PRODUCER_FENCED', '1/2', 'PRODUCER_FENCED', 'INVALID_TXN_STATE']],
     ['abort', ['1/1', '1/2', 'INVALID_TXN_STATE', 'INVALID_TXN_STATE']],
     ['commit', ['INVALID_TXN_STATE', '1/2', '1/1', 'INVALID_TXN_STATE']],
-  ] as const)('with an epoch for each transaction, after %s', (last, answers) => {
+  ] as const)('responds correctly with a new epoch per transaction, after %s', (last, answers) => {
     const asked = (['abort', 'commit'] as const).flatMap((outcome) =>
       [at(0), at(1)].map((producer) => shown(() => after(last).end(producer, outcome))),
     );
@@ -143,7 +144,7 @@ describe('EndTxn when nothing is open', () => {
     ['init', ['1/1', 'INVALID_TXN_STATE']],
     ['abort', ['1/1', 'INVALID_TXN_STATE']],
     ['commit', ['INVALID_TXN_STATE', '1/1']],
-  ] as const)('within one epoch, after %s', (last, answers) => {
+  ] as const)('responds correctly within one epoch, after %s', (last, answers) => {
     const outcomes = ['abort', 'commit'] as const;
     expect(outcomes.map((outcome) => shown(() => after(last).end(at(1), outcome, false)))).toEqual(
       answers,
@@ -151,7 +152,7 @@ describe('EndTxn when nothing is open', () => {
   });
 });
 
-test('a partition belongs to a transaction from its addition to the decision', () => {
+test('a partition belongs to a transaction from when it is added until the outcome is decided', () => {
   const coordinator = after('init');
   const asked = (partition = ORDERS) =>
     attempt(() =>
@@ -177,7 +178,7 @@ const ACTIONS = [
   'markers',
 ] as const;
 
-test('only the newest producer gets anything done, and a commit is confirmed only if it happens', () => {
+test('only the newest producer makes progress, and a commit is confirmed only if it takes effect', () => {
   const step = fc.record({
     action: fc.constantFrom(...ACTIONS),
     who: fc.nat(1),

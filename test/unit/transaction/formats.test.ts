@@ -1,5 +1,6 @@
-// Goal: what transactions store keeps its bytes, and is read as it was written. Method: one sample of each format, pinned.
-// Kafka's own classes read the key, the value and the marker's key and value.
+// Goal: the stored formats of transactions do not change, and are read back as written. Method: one
+// pinned sample of each format. Kafka's own classes can read the key, the value, and the marker's
+// key and value.
 import { expect, test } from 'vitest';
 import { offset } from '../../../src/model/ids.ts';
 import {
@@ -20,7 +21,7 @@ import { ENDING, markerBatch, transactionalBatch } from '../../support/transacti
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
-test('a record of __transaction_state', () => {
+test('a record of __transaction_state keeps its format', () => {
   const [key, value] = [encodeTransactionKey('pay'), encodeTransactionValue(ENDING)];
   expect(hex(key)).toMatchInlineSnapshot(`"00000003706179"`);
   expect(hex(value)).toMatchInlineSnapshot(
@@ -53,7 +54,7 @@ test('a snapshot has the newest record of each id that has not expired', () => {
   );
 });
 
-test('a marker', () => {
+test('a transaction marker keeps its format', () => {
   const marker = markerBatch(258, 'commit', 9);
   expect(hex(marker)).toMatchInlineSnapshot(
     `"0000000000000000000000520000000002b061824a00300000000000000000000003e800000000000003e800000000000001020000ffffffff000000014000000008000000010c000000000007020c6e756d626572100000000000000009"`,

@@ -1,10 +1,10 @@
-// Goal: the work of a coordinator grows with the number of partitions in a transaction, and not with its square.
-// Method: partitions that count how often their number is read.
+// Goal: a coordinator's work grows linearly with the number of partitions in a transaction, not
+// quadratically. Method: partitions that count how often their number is read.
 import { expect, test } from 'vitest';
 import { uuid } from '../../../src/model/ids.ts';
 import { add, init } from '../../../src/transaction/decisions.ts';
 
-test('adding partitions again looks at each only a few times', () => {
+test('adding the same partitions again reads each only a few times', () => {
   const context = { nowMs: 0, freshProducerId: 7 };
   const producer = { transactionalId: 'pay', producerId: 7, producerEpoch: 0 };
   let reads = 0;

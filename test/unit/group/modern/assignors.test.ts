@@ -63,7 +63,7 @@ test.each([...ASSIGNORS])(
 );
 
 describe('uniform', () => {
-  test('leaves no partition that a member with two fewer could read', () => {
+  test('leaves no partition that a member with two fewer partitions could take', () => {
     fc.assert(
       fc.property(anyGroups, ({ subscribers, counts }) => {
         const targets = uniform!(subscribers, counts);
@@ -77,7 +77,7 @@ describe('uniform', () => {
     );
   });
 
-  test('moves as little as even shares allow, whoever has the extra partitions', () => {
+  test('moves as few partitions as balance allows, whichever members have the extra ones', () => {
     fc.assert(
       fc.property(groups(true), ({ subscribers, counts, keys }) => {
         const targets = uniform!(subscribers, counts);
@@ -96,7 +96,7 @@ describe('uniform', () => {
   });
 });
 
-test('range gives neighbours, the same numbers of each topic, in the order of instance ids', () => {
+test('range assigns contiguous partitions, the same in each topic, in order of instance id', () => {
   const topics = new Set(TOPICS.slice(0, 2));
   const subscribers = [
     ['a', undefined],

@@ -31,7 +31,7 @@ function mixed() {
   return stage;
 }
 
-describe('to the new protocol', () => {
+describe('converting to the new protocol', () => {
   test('classic members keep their partitions and offsets, and give up only what moves', () => {
     const { rig, x, y, a } = classic();
     x.commit(5);
@@ -64,7 +64,7 @@ describe('to the new protocol', () => {
     ]);
   });
 
-  test('a cooperative member has a partition until a join no longer names it', () => {
+  test('a cooperative member owns a partition until a join no longer lists it', () => {
     const { x, a } = classic();
     x.isCooperative = true;
     a.beat();
@@ -74,7 +74,7 @@ describe('to the new protocol', () => {
     expect([x.generationId, settle(a)]).toEqual([3, [['t/2']]]);
   });
 
-  test('while joins wait, they are refused, and a member without an id is forgotten', () => {
+  test('waiting joins are rejected, and a member without an id is dropped', () => {
     const { rig, x, y, a } = classic();
     const z = new ClassicConsumer(rig);
     const tokens = [z.startJoin(), x.startJoin()];
@@ -87,7 +87,7 @@ describe('to the new protocol', () => {
     expect(rig.describe().members).toHaveLength(4);
   });
 
-  test('between join and sync nobody has an assignment, but cooperative members still read', () => {
+  test('between join and sync no member has an assignment, but cooperative members still read', () => {
     const { rig, x, y, a } = classic();
     x.isCooperative = true;
     const tokens = [x.startJoin(), y.startJoin()];
@@ -100,7 +100,7 @@ describe('to the new protocol', () => {
     expect(settle(a, x, y).flat().toSorted()).toEqual(ALL);
   });
 
-  test('during the first rebalance of a group', () => {
+  test('works during the first rebalance of a group', () => {
     const rig = new ModernRig(6, { initialRebalanceDelayMs: 3 * SECOND });
     const x = new ClassicConsumer(rig);
     x.join({ requiresKnownMemberId: true });
@@ -108,7 +108,7 @@ describe('to the new protocol', () => {
     expect(settle(new Consumer(rig, 'a'), x).map(({ length }) => length)).toEqual([3, 3]);
   });
 
-  test('static members switch one by one, although their classic selves never leave', () => {
+  test('static members switch one by one, although their classic instances never leave', () => {
     const rig = new ModernRig(6);
     const [x, y] = classicGroup(rig, HALVES, (at) => ({ groupInstanceId: `i${at}` }));
     const next = [0, 1].map((at) => new Consumer(rig, `m${at}`, { groupInstanceId: `i${at}` }));
@@ -145,7 +145,7 @@ describe('to the new protocol', () => {
         });
       },
     ],
-  ])('%s can forbid it, and then nothing changes', (_, prepare) => {
+  ])('%s can prevent it, and then nothing changes', (_, prepare) => {
     const rig = new ModernRig(6, { batchBytesMax: 200_000 });
     prepare(rig);
     const before = [rig.log.length, rig.describe()];
@@ -170,7 +170,7 @@ describe('a classic member of a consumer group', () => {
     expect(rig.ask(new ClassicConsumer(rig).joinRequest())).toBe('INCONSISTENT_GROUP_PROTOCOL');
   });
 
-  test('is removed when it only sends heartbeats for its rebalance time-out', () => {
+  test('is removed if it only heartbeats and does not rejoin within its rebalance timeout', () => {
     const { rig, x, y, a } = classic();
     for (let seconds = 0; seconds < 60; seconds += 10) {
       settle(a, y);
@@ -181,7 +181,7 @@ describe('a classic member of a consumer group', () => {
     expect(settle(a, y).flat().toSorted()).toEqual(ALL);
   });
 
-  test('stays while it commits', () => {
+  test('stays in the group as long as it commits', () => {
     const { rig, x, y, a } = mixed();
     for (let times = 0; times < 2; times += 1) {
       rig.advance(30 * SECOND);
@@ -190,7 +190,7 @@ describe('a classic member of a consumer group', () => {
     }
   });
 
-  test('hears of an old generation in its own words', () => {
+  test('gets ILLEGAL_GENERATION for an old generation', () => {
     const { x } = mixed();
     x.generationId = 1;
     expect([x.heartbeat(), x.fetchAssignment(), x.commit(1)]).toEqual([
@@ -201,9 +201,9 @@ describe('a classic member of a consumer group', () => {
   });
 });
 
-describe('back to the classic protocol', () => {
+describe('converting back to the classic protocol', () => {
   test.each([false, true])(
-    'members commit and then rebalance; the coordinator changes: %s',
+    'members commit and then rebalance (with coordinator failover: %s)',
     (changes) => {
       const { rig, x, y, a } = mixed();
       a.leave();
@@ -231,7 +231,7 @@ describe('back to the classic protocol', () => {
     expect(rig.state()).toBe('PreparingRebalance 4');
   });
 
-  test('not against the policy', () => {
+  test('does not happen if the migration policy forbids it', () => {
     const { rig, x, y, a } = mixed();
     rig.cluster.migrationPolicy = 'upgrade';
     a.leave();
@@ -239,7 +239,7 @@ describe('back to the classic protocol', () => {
   });
 });
 
-test('an empty group takes the protocol of its next member, whatever the policy, and counts on', () => {
+test('an empty group adopts the protocol of its next member under any policy, and counts on from its last epoch', () => {
   const rig = new ModernRig(6);
   rig.cluster.migrationPolicy = 'disabled';
   const a = consumers(rig, 1)[0]!;

@@ -62,7 +62,7 @@ test("records have Kafka's bytes", () => {
   });
 });
 
-test('a record that is cut or newer is refused, and changes nothing', () => {
+test('a truncated or newer record is rejected, and changes nothing', () => {
   const image = new GroupImage();
   fc.assert(
     fc.property(fc.constantFrom(...RECORDS), fc.nat(), ({ key, value }, length) => {
@@ -77,7 +77,7 @@ test('a record that is cut or newer is refused, and changes nothing', () => {
   expect(image.groupIds.size).toBe(0);
 });
 
-test('a snapshot has the group, and its new version only as long as there is one', () => {
+test('a snapshot includes the group, and uses the new version only while such a group exists', () => {
   const rig = new ModernRig();
   const version = () => flotilla.group.v1.GroupSnapshot.decode(rig.image.snapshot()).version;
   const members = consumers(rig, 2);
@@ -95,7 +95,7 @@ test('a snapshot has the group, and its new version only as long as there is one
   expect(version()).toBe(1);
 });
 
-test('requests and answers arrive as they were sent, and older clients get a state that they know', () => {
+test('requests and responses survive a round trip, and older clients get a state that they know', () => {
   const rig = new ModernRig();
   const a = consumers(rig, 1)[0]!;
   const owned = a.assignment.map(({ topicId, partitions }) => ({ topicId, partitions }));

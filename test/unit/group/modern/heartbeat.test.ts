@@ -14,7 +14,7 @@ function secondJoins(rig = new ModernRig()) {
 }
 
 describe('a rebalance', () => {
-  test('moves partitions only after their owner has given them back, and its epoch rises only then', () => {
+  test('moves partitions only after their owner has revoked them, and its epoch rises only then', () => {
     const { rig, a, b } = secondJoins();
     expect([a.epoch, a.owned, b.epoch, b.owned]).toEqual([1, ALL, 2, []]);
     a.beat();
@@ -28,7 +28,7 @@ describe('a rebalance', () => {
     expect([a.epoch, b.owned, rig.state()]).toEqual([2, ['t/2', 't/3'], 'Stable 2']);
   });
 
-  test('computes targets once in the assignment interval, however many join', () => {
+  test('computes targets once per assignment interval, however many members join', () => {
     const rig = new ModernRig(50);
     rig.cluster.times.assignmentIntervalMs = SECOND;
     const members = Array.from({ length: 50 }, (_, at) => new Consumer(rig, `m${at}`));
@@ -39,7 +39,7 @@ describe('a rebalance', () => {
     expect(rig.eventsOf('generation-began').map((event) => event.members)).toEqual([1, 50]);
   });
 
-  test('does not wait for that interval with a topic that a member has given up', () => {
+  test('does not wait for the assignment interval when a member unsubscribes from a topic', () => {
     const rig = new ModernRig();
     rig.cluster.times.assignmentIntervalMs = SECOND;
     const [a] = consumers(rig, 1);
@@ -47,7 +47,7 @@ describe('a rebalance', () => {
     expect(a!.owned).toEqual([]);
   });
 
-  test('removes a member that keeps partitions beyond its rebalance time-out, also under the next coordinator', () => {
+  test('removes a member that does not revoke within its rebalance timeout, even after a failover', () => {
     const { rig, a, b } = secondJoins();
     rig.ask(a.full());
     rig.failOver();
@@ -61,7 +61,7 @@ describe('a rebalance', () => {
     expect(rig.eventsOf('member-removed')).toMatchObject([{ memberId: 'a', loss: 'rejoin' }]);
   });
 
-  test('takes the assignor that most members name', () => {
+  test('uses the assignor that most members ask for', () => {
     const rig = new ModernRig(2);
     rig.setTopic('u', 2);
     const members = ['range', 'uniform', 'range'].map(
@@ -71,7 +71,7 @@ describe('a rebalance', () => {
   });
 });
 
-describe('lost answers', () => {
+describe('lost responses', () => {
   test('a full request gets the whole assignment, and a delta only a change', () => {
     const rig = new ModernRig();
     const a = consumers(rig, 1)[0]!;
@@ -88,7 +88,7 @@ describe('lost answers', () => {
     ]);
   });
 
-  test('the epoch before is accepted, also twice, if the member owns nothing of others', () => {
+  test('the previous epoch is accepted, even twice, if the member owns no partition of another', () => {
     const rig = new ModernRig();
     const [a, b] = consumers(rig, 2) as [Consumer, Consumer];
     for (const count of [5, 6]) {
@@ -112,10 +112,10 @@ describe('lost answers', () => {
   });
 });
 
-describe('a heartbeat that may wait', () => {
+describe('a long-polling heartbeat', () => {
   const WAIT = { waitMs: 60 * SECOND };
 
-  test('is answered at each step of a rebalance, and else after the interval', () => {
+  test('returns at each step of a rebalance, and otherwise after the heartbeat interval', () => {
     const rig = new ModernRig();
     const [a, b] = [consumers(rig, 1)[0]!, new Consumer(rig, 'b')];
     const idle = rig.send(a.full(WAIT));
@@ -135,7 +135,7 @@ describe('a heartbeat that may wait', () => {
     expect(b.owned).toEqual(['t/2', 't/3']);
   });
 
-  test('names the assignment until the member confirms it, since a response may have gone to a late request', () => {
+  test('repeats the assignment until it is confirmed, since a response may have gone to a late request', () => {
     const rig = new ModernRig();
     const [a, b] = [consumers(rig, 1)[0]!, new Consumer(rig, 'b')];
     b.beat();
@@ -147,7 +147,7 @@ describe('a heartbeat that may wait', () => {
     expect(b.owned).toEqual(['t/2', 't/3']);
   });
 
-  test('does not take what the member owned when it asked for what it has given back', () => {
+  test('does not treat the owned partitions in the held request as proof of a revocation', () => {
     const rig = new ModernRig();
     const [a, b] = [consumers(rig, 1)[0]!, new Consumer(rig, 'b')];
     // It is still setting its partitions up.
@@ -157,7 +157,7 @@ describe('a heartbeat that may wait', () => {
     expect(settle(b)).toEqual([[]]);
   });
 
-  test('ends with the next heartbeat, with the member, or with its client', () => {
+  test('ends when the member heartbeats again, leaves, or disconnects', () => {
     const rig = new ModernRig();
     const a = consumers(rig, 1)[0]!;
     const [first, second] = [rig.send(a.full(WAIT)), rig.send(a.full(WAIT))];
@@ -177,7 +177,7 @@ describe('sessions', () => {
     ["the group's", {}, 45],
     ['its own', { sessionTimeoutMs: 9 * SECOND }, 9],
   ])(
-    'a silent member goes after %s time-out, also under the next coordinator',
+    'a silent member is removed after %s timeout, even after a failover',
     (_, fields, seconds) => {
       const rig = new ModernRig();
       consumers(rig, 1, fields);
@@ -189,7 +189,7 @@ describe('sessions', () => {
     },
   );
 
-  test('a broken connection ends no membership, but shortens the session of our own client', () => {
+  test("a broken connection does not remove a member, but shortens the session of Flotilla's client", () => {
     const rig = new ModernRig();
     consumers(rig, 2);
     rig.ask({ kind: 'client-gone', groupId: 'g', memberId: 'a', how: 'closed' });
@@ -209,7 +209,7 @@ describe('a static member', () => {
     return { rig, a, b, next: new Consumer(rig, 'next', { groupInstanceId: 'i' }) };
   }
 
-  test('gets its partitions back without a rebalance, also from the next coordinator', () => {
+  test('gets its partitions back without a rebalance, even after a failover', () => {
     const { rig, a, b, next } = staticGroup();
     expect(next.beat()).toBe('UNRELEASED_INSTANCE_ID');
     expect(a.leave(-2)).toMatchObject({ memberEpoch: -2 });
@@ -220,13 +220,13 @@ describe('a static member', () => {
     expect(a.beat()).toBe('FENCED_INSTANCE_ID');
   });
 
-  test('replaces one whose process has closed its connection', () => {
+  test('replaces an instance whose process has closed its connection', () => {
     const { rig, next } = staticGroup();
     rig.ask({ kind: 'client-gone', groupId: 'g', memberId: 'a', how: 'closed' });
     expect(settle(next)).toEqual([['t/0', 't/1']]);
   });
 
-  test('loses its place when it stays away for its session, or an administrator removes it', () => {
+  test('is removed when its session expires or an administrator removes it', () => {
     const away = staticGroup();
     away.a.leave(-2);
     away.rig.advance(30 * SECOND);
@@ -268,7 +268,7 @@ describe('offsets', () => {
     expect(rig.ask({ ...a.commitRequest('t/0', -1), memberId: '' })).toBe('UNKNOWN_MEMBER_ID');
   });
 
-  test('a member commits what it gives back, and not after that', () => {
+  test('a member can commit for a partition while it revokes it, but not afterward', () => {
     const { a } = secondJoins();
     a.beat();
     expect(a.commit('t/3', 1)).toBe('ok');
@@ -276,7 +276,7 @@ describe('offsets', () => {
     expect(a.commit('t/3', 1)).toBe('STALE_MEMBER_EPOCH');
   });
 
-  test('the same holds in a transaction, with the error that producers know', () => {
+  test('transactional commits follow the same rules, with the error that producers know', () => {
     const rig = new ModernRig();
     const [a] = consumers(rig, 2) as [Consumer];
     const inTransaction = (partition: string) =>
@@ -292,7 +292,7 @@ describe('offsets', () => {
     ]);
   });
 
-  test('reading them needs the exact epoch, or no member at all', () => {
+  test('fetching offsets requires the exact epoch, or no member id at all', () => {
     const rig = new ModernRig();
     consumers(rig, 2);
     const asked = [
@@ -306,7 +306,7 @@ describe('offsets', () => {
     ).toEqual(['ok', 'ok', 'STALE_MEMBER_EPOCH', 'UNKNOWN_MEMBER_ID']);
   });
 
-  test('stay while the group has members, and go with everything else when it has long had none', () => {
+  test('are kept while the group has members, and expire with the group once it has long been empty', () => {
     const rig = new ModernRig(4, { offsetsRetentionMs: DAY / 24 });
     const a = consumers(rig, 1)[0]!;
     a.commit('t/0');
@@ -350,7 +350,7 @@ describe('topics', () => {
     ]);
   });
 
-  test('nobody has to give back the partitions of a deleted topic', () => {
+  test('members do not have to revoke the partitions of a deleted topic', () => {
     const rig = new ModernRig();
     const a = consumers(rig, 1)[0]!;
     rig.deleteTopic('t');
@@ -360,7 +360,7 @@ describe('topics', () => {
     expect([a.owned, a.epoch]).toEqual([['t/0'], 2]);
   });
 
-  test('a new coordinator whose metadata is behind takes nothing away', () => {
+  test('a new coordinator with stale metadata revokes nothing', () => {
     const rig = new ModernRig();
     const a = consumers(rig, 1)[0]!;
     const topic = rig.cluster.topic('t')!;
@@ -377,8 +377,8 @@ describe('topics', () => {
   });
 });
 
-describe('what tools see', () => {
-  test('type, state and members, also in classic bytes', () => {
+describe('describing a group', () => {
+  test('shows its type, state and members, also in classic bytes', () => {
     const { rig, a } = secondJoins();
     a.beat({ rackId: 'r' });
     const { members, ...group } = rig.describe();
@@ -427,7 +427,7 @@ describe('bad input', () => {
     [{ topics: Array.from({ length: 9000 }, (_, at) => `topic-${at}`) }, 'INVALID_REQUEST'],
     [{ assignor: 'sticky' }, 'UNSUPPORTED_ASSIGNOR'],
     [{ sessionTimeoutMs: 1 }, 'INVALID_SESSION_TIMEOUT'],
-  ])('case %# is refused and leaves nothing behind', (fields, error) => {
+  ])('case %# is rejected and leaves no state behind', (fields, error) => {
     const rig = new ModernRig();
     expect(new Consumer(rig, 'a').beat(fields)).toBe(error);
     expect([rig.log, rig.describe().state]).toEqual([[], 'Dead']);
@@ -439,11 +439,11 @@ describe('bad input', () => {
     expect(new Consumer(rig, '').beat()).toMatchObject({ memberId: 'id1', memberEpoch: 1 });
   });
 
-  test('a coordinator that knows no topics refuses the protocol', () => {
+  test('a coordinator without topic metadata rejects the protocol', () => {
     expect(new Consumer(new GroupRig(), 'a').beat()).toBe('UNSUPPORTED_VERSION');
   });
 
-  test('a full group refuses new members only', () => {
+  test('a full group rejects only new members', () => {
     const rig = new ModernRig(4, { groupSizeMax: 2 });
     const [a] = consumers(rig, 2);
     expect(new Consumer(rig, 'c').beat()).toBe('GROUP_MAX_SIZE_REACHED');

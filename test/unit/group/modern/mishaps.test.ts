@@ -1,4 +1,4 @@
-/** Requests and orders of events that are rare, and that once did harm. */
+/** Regression tests for rare requests and orderings of events. */
 import { expect, test } from 'vitest';
 import { compilePattern } from '../../../../src/group/modern/pattern.ts';
 import { SECOND } from '../rig.ts';
@@ -13,7 +13,7 @@ import {
 } from './rig.ts';
 
 test.each(['(?i)', '\\Q\\E', '*(?i)', '{1}(?s)(?-i)'])(
-  'a repetition counts for the size of a regex also behind %s',
+  'a repetition counts toward the size of a regex even after %s',
   (between) => {
     expect(() => compilePattern(`(?:${'a.'.repeat(10)})${between}{1000}`)).toThrow('is too large');
   },
@@ -30,7 +30,7 @@ test('a member cannot take the id that a classic member is about to join with', 
   expect(settle(a!, classic).flat()).toHaveLength(4);
 });
 
-test('a member that is refused for the id of a classic member converts nothing', () => {
+test('a member that is rejected for using the id of a classic member does not convert the group', () => {
   const rig = new ModernRig();
   const [classic] = classicGroup(rig, [[0, 1, 2, 3]]);
   expect(new Consumer(rig, classic!.memberId).beat()).toBe('INVALID_REQUEST');
@@ -49,7 +49,7 @@ test('the commits of a classic member keep its session alive, as they did before
   }
 });
 
-test('a member hears of partitions that went to a late heartbeat, which it had given up', () => {
+test('a member still learns of partitions that were sent in response to an abandoned heartbeat', () => {
   const rig = new ModernRig();
   const [a, b] = [new Consumer(rig, 'a'), new Consumer(rig, 'b')];
   for (const member of [a, b, a]) member.beat();
@@ -82,7 +82,7 @@ test('a full coordinator hands the partitions of a member that left to the other
   expect(settle(a!)).toEqual([['t/0', 't/1', 't/2', 't/3']]);
 });
 
-test('partitions that a full coordinator left out are read when it has room again', () => {
+test('partitions that a full coordinator left unassigned are assigned once it has space again', () => {
   const rig = new ModernRig(1, { stateBytesMax: 4000 });
   const [a] = consumers(rig, 1);
   fill(rig, 'x'.repeat(4000));
@@ -94,7 +94,7 @@ test('partitions that a full coordinator left out are read when it has room agai
   expect(settle(a!)).toEqual([['t/0', 't/1']]);
 });
 
-test('one tick looks at the topics of only some of very many groups', () => {
+test('with very many groups, one tick checks the topics of only some of them', () => {
   const rig = new ModernRig(1, { groupsMax: 1000 });
   for (let at = 0; at < 500; at += 1) new Consumer(rig, 'a', { groupId: `g${at}` }).beat();
   rig.advance(0);
@@ -112,7 +112,7 @@ test('one tick looks at the topics of only some of very many groups', () => {
   expect(looks).toBe(500);
 });
 
-test('a member gets no hidden topic that its regex matched while it had no connection', () => {
+test('a member does not get a forbidden topic that its regex matched while it was disconnected', () => {
   const rig = new ModernRig(1);
   const a = new Consumer(rig, 'a', { topics: [], regex: '.*' });
   const b = new Consumer(rig, 'b', {

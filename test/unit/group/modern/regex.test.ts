@@ -8,14 +8,14 @@ function withRegex(regex: string) {
   return { rig, a: consumers(rig, 1, { topics: [], regex })[0]! };
 }
 
-test('a regex matches whole names, and an empty one ends it', () => {
+test('a regex matches whole names, and an empty regex removes the subscription', () => {
   const { rig, a } = withRegex('logs-.|logs');
   expect(a.owned).toEqual(['logs-a/0']);
   a.beat({ regex: '', topics: ['t'] });
   expect([a.owned, [...rig.image.consumers.all('regex', 'g')]]).toEqual([[], []]);
 });
 
-test('a topic that is known by regex grows, also under the next coordinator', () => {
+test('new partitions are assigned when a topic known by regex grows, even after a failover', () => {
   const { rig, a } = withRegex('logs-a');
   rig.failOver();
   rig.advance(SECOND);
@@ -24,7 +24,7 @@ test('a topic that is known by regex grows, also under the next coordinator', ()
   expect(settle(a)).toEqual([['logs-a/0', 'logs-a/1']]);
 });
 
-test('new topics are looked for at most every 10 seconds, and read from their beginning', () => {
+test('new topics are searched for at most every 10 seconds, and read from the beginning', () => {
   const { rig, a } = withRegex('new-.*');
   rig.advance(SECOND);
   rig.setTopic('new-1', 1);
@@ -34,7 +34,7 @@ test('new topics are looked for at most every 10 seconds, and read from their be
   expect([settle(a), rig.committed('g', 'new-1')]).toEqual([[['new-1/0']], 0]);
 });
 
-test('it matches only what all its members may describe, and notices new permissions', () => {
+test('a regex matches only topics that all its members may describe, and picks up new permissions', () => {
   const { rig, a } = withRegex('logs-.*');
   let isAllowed = false;
   const b = new Consumer(rig, 'b', {
@@ -54,13 +54,13 @@ test('it matches only what all its members may describe, and notices new permiss
   expect(settle(a, b).flat()).toHaveLength(2);
 });
 
-test('a heartbeat that another broker has passed on cannot bring a regex', () => {
+test('a heartbeat forwarded by another broker cannot subscribe with a regex', () => {
   expect(new Consumer(new ModernRig(), 'a', { regex: '.*', mayDescribe: undefined }).beat()).toBe(
     'INVALID_REQUEST',
   );
 });
 
-test('a pattern that would backtrack for ever is matched, a few names in each turn', () => {
+test('a pattern that would backtrack forever is matched, a few names in each turn', () => {
   const rig = new ModernRig(1);
   for (let at = 0; at < 500; at += 1) rig.cluster.set(`${'a'.repeat(200)}-${at}`, 1);
   rig.cluster.set('aaa', 1);
@@ -81,7 +81,7 @@ test.each([
   '.{1000}'.repeat(6),
   '((a{10}){10}b{900})'.repeat(6),
   String.raw`(?i)[\x{42}-\x{1e900}]`.repeat(3),
-])('pattern %# is refused', (regex) => {
+])('pattern %# is rejected', (regex) => {
   expect(new Consumer(new ModernRig(), 'a', { regex }).beat()).toBe('INVALID_REGULAR_EXPRESSION');
 });
 

@@ -4,7 +4,7 @@ import { Tallies } from '../../../../src/sim/checkers/tallies.ts';
 
 const checkers = () => new ConsumerCheckers(new Tallies(), true);
 
-test('OneOwnerPerEpoch sees a second owner in one epoch', () => {
+test('OneOwnerPerEpoch detects a second owner in one epoch', () => {
   const { oneOwnerPerEpoch } = checkers();
   oneOwnerPerEpoch.assigned('a', 1, ['t/0']);
   oneOwnerPerEpoch.assigned('a', 1, ['t/0']);
@@ -12,7 +12,7 @@ test('OneOwnerPerEpoch sees a second owner in one epoch', () => {
   expect(() => oneOwnerPerEpoch.assigned('b', 1, ['t/0'])).toThrow('a and b have t/0 in epoch 1');
 });
 
-test('OnlyOwnersCommit sees an owner that is refused, and a commit after a successor', () => {
+test('OnlyOwnersCommit detects a rejected owner, and a commit after a successor took over', () => {
   const { onlyOwnersCommit } = checkers();
   onlyOwnersCommit.assigned('a', 1, ['t/0']);
   const early = onlyOwnersCommit.committing('a', 1, 't/0');
@@ -29,7 +29,7 @@ test.each([
   ['Stable', [['t/0'], []]],
   ['Stable', [['t/0', 't/1'], ['t/1']]],
   ['Stable', [['t/0', 't/1'], []]],
-])('GroupConverges waits for, and then refuses, %s with %j', (state, shares) => {
+])('GroupConverges waits and then fails for a group in state %s with %j', (state, shares) => {
   const { converges } = checkers();
   const partitions = ['t/0', 't/1'];
   expect(converges.look({ state: 'Stable', partitions, shares: [['t/1'], ['t/0']] }, 0)).toBe(true);

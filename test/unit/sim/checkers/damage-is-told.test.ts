@@ -1,5 +1,5 @@
-// Goal: a broker that starts on a spoiled file of votes, or ends with it in another way than it should, is seen. Method: the
-// disk of a damaged broker by hand, and errors of all kinds.
+// Goal: the checker detects a broker that starts with a corrupted votes file, or fails on it in the
+// wrong way. Method: a manually damaged disk, and errors of all kinds.
 import { describe, expect, test } from 'vitest';
 import { DiskFault } from '../../../../src/platform/disk.ts';
 import { Tally } from '../../../../src/sim/checkers/checker.ts';
@@ -27,8 +27,8 @@ async function spoiledAt(at: number): Promise<{ damaged: DamagedBroker; disk: Si
   return { damaged, disk };
 }
 
-describe('spoiled votes', () => {
-  test('must be refused, as that', async () => {
+describe('a corrupted votes file', () => {
+  test('must make the broker refuse to start and report the damage', async () => {
     const { damaged } = await spoiledAt(8200);
     expect(() => damaged.started()).toThrow(/broker 2 starts, and \/data\/hard-state is damaged/);
     expect(() => damaged.notStarted(new Error('the disk is damaged'))).toThrow(/does not call/);
@@ -40,7 +40,7 @@ describe('spoiled votes', () => {
     damaged.notStarted(new DiskFault('io', VOTES, 'read: simulated io'));
   });
 
-  test('are no matter where nothing stands, nor when they were written anew', async () => {
+  test('is harmless if the damage is in an unused region, or the file has been rewritten', async () => {
     const between = await spoiledAt(5000);
     between.damaged.started();
     const { damaged, disk } = await spoiledAt(8200);
@@ -52,7 +52,7 @@ describe('spoiled votes', () => {
   });
 });
 
-test('only the partitions whose files were hit are spoiled, and only of this broker', async () => {
+test('only the partitions whose files were hit count as corrupted, and only on this broker', async () => {
   const { damaged, disk } = await spoiledAt(5000);
   const hit = { path: '/data/orders-1/log-start', node: disk.fileAt(VOTES)!, at: 0 };
   damaged.hit({ ...hit, bytes: Uint8Array.of(1) });

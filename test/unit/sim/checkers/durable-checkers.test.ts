@@ -1,5 +1,6 @@
-// Goal: the checkers that read the synced bytes of disks see what a power cut would leave, no more and no less. Method: real
-// logs on simulated disks; the incremental reading of a disk is held against one from scratch after every change.
+// Goal: the checkers that read the synced bytes of disks see exactly what a power cut would leave.
+// Method: real logs on simulated disks. After every change, the incremental reading of a disk is
+// compared with one from scratch.
 import { describe, expect, test } from 'vitest';
 import { offset } from '../../../../src/model/ids.ts';
 import { isAtOrBefore, ORIGIN, position } from '../../../../src/model/position.ts';
@@ -31,7 +32,7 @@ describe('the synced log of a disk', () => {
     entries.map(({ batch, ...names }) => `${JSON.stringify(names)} ${batch?.length}`);
 
   test.each(Array.from({ length: 12 }, (_, i) => i + 1))(
-    'is the same when it is followed and when it is read anew (seed %i)',
+    'is the same whether it is read incrementally or from scratch (seed %i)',
     async (seed) => {
       const random = new SimRandom(seed, 'synced-log');
       const rig = await new LogRig(new SimDisk({ seed })).open();
@@ -81,7 +82,7 @@ describe('the synced log of a disk', () => {
     await settle();
   }
 
-  test('has nothing whose sync failed, and keeps what only lost bits', async () => {
+  test('excludes entries whose sync failed, and keeps entries that only had bits flipped', async () => {
     const rig = await new LogRig(new SimDisk()).open();
     rig.append(rig.maker.batches(1));
     await settle();
@@ -98,7 +99,7 @@ describe('the synced log of a disk', () => {
   });
 });
 
-describe('what must be synced on a majority', () => {
+describe('durability on a majority', () => {
   const partition: WatchedPartition = { key: 'g', id: GROUP, topic: 'log' };
   const configuration = configurationOf(1, 2, 3);
 
@@ -148,7 +149,7 @@ describe('what must be synced on a majority', () => {
 
   const third = { position: position(3, 0), term: 1 };
 
-  test('DurableBeforeCommit sees a commit that one disk alone has', async () => {
+  test('DurableBeforeCommit detects a commit that only one disk has', async () => {
     const { synced } = await threeDisks(1);
     new DurableBeforeCommit(tally(), synced).committed(partition, { configuration }, third);
     const { synced: fewer } = await threeDisks(2);
@@ -159,7 +160,7 @@ describe('what must be synced on a majority', () => {
     expect(() => checker.committed(partition, { configuration }, otherTerm)).toThrow(BrokenPromise);
   });
 
-  test('DurableBeforeAck sees an answer that one disk alone has, and another value', async () => {
+  test('DurableBeforeAck detects an acknowledged record that only one disk has, or a different value', async () => {
     const { synced, disks } = await threeDisks(2);
     const batch = new SyncedLog({ disk: disks[0]!, directory: '/data/log-3', id: GROUP });
     const valueAt = (at: number): string =>
@@ -174,7 +175,7 @@ describe('what must be synced on a majority', () => {
     expect(() => checker.acknowledged(partition, 1, [valueAt(0)])).toThrow(/only \[\] have/);
   });
 
-  test('a disk that was spoiled may have had it; the others are looked at all the same', async () => {
+  test('a corrupted disk counts as holding the record, but the other disks are still checked', async () => {
     const { synced } = await threeDisks(2, (broker) => broker === 3);
     const all = new Set([synced.isSpoiled(1, partition), synced.isSpoiled(3, partition)]);
     expect(all).toEqual(new Set([false, true]));
@@ -192,7 +193,7 @@ describe('what must be synced on a majority', () => {
     ).toThrow(/of 2 is synced up to \(2,0\)/);
   });
 
-  test('ByteEqualLogs sees bytes that differ, and a log that is too short or unsound', async () => {
+  test('ByteEqualLogs detects differing bytes, and a log that is too short or invalid', async () => {
     const range = { from: position(0, 0), to: position(2, 0) };
     const { synced } = await threeDisks(1);
     const checker = new ByteEqualLogs(tally(), synced);

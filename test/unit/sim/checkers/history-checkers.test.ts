@@ -1,4 +1,5 @@
-// Goal: each checker of what clients are told sees a planted violation, and nothing in what is well. Method: answers made by hand.
+// Goal: each checker of client responses detects a planted violation, and accepts a valid history.
+// Method: handwritten responses.
 import { describe, expect, test } from 'vitest';
 import { BatchBuilder } from '../../../../src/record/batch-builder.ts';
 import { AckedNeverLost } from '../../../../src/sim/checkers/acked-never-lost.ts';
@@ -34,20 +35,20 @@ describe('AckedNeverLost', () => {
     return made;
   }
 
-  test('sees what is lost, replaced, or behind the end', () => {
+  test('detects a record that is lost, replaced, or beyond the end of the log', () => {
     expect(() => checker().readToEnd(log('a'), 0, 1)).toThrow(/acknowledged 1 is not there/);
     expect(() => checker().readToEnd(log('a', 'c'), 0, 2)).toThrow(/acknowledged 1 is c/);
     expect(() => checker().readToEnd(new Map(), 0, 0)).toThrow(BrokenPromise);
   });
 
-  test('sees what is acknowledged without an offset and is nowhere', () => {
+  test('detects a missing record that was acknowledged without an offset', () => {
     const made = checker();
     made.acknowledgedSomewhere('c');
     made.readToEnd(log('a', 'b', 'c'), 0, 3);
     expect(() => made.readToEnd(log('a', 'b'), 0, 2)).toThrow(/"c" is nowhere/);
   });
 
-  test('sees an order that is not that of the acknowledgements, and a latest offset of long ago', () => {
+  test('detects offsets that contradict the order of acknowledgements, and a stale latest offset', () => {
     expect(() => checker().acknowledged(1, ['c'], 2)).toThrow(/given out/);
     expect(() => checker().latestListed(1, 2)).toThrow(/latest is 1/);
   });
@@ -74,14 +75,14 @@ test('OffsetDense sees a gap, a repetition, and a start that moved without reten
   }).startSeen(1);
 });
 
-test('OffsetStable sees a second value at an offset', () => {
+test('OffsetStable detects a second value at an offset', () => {
   const checker = new OffsetStable(tally(), 'orders/0');
   checker.seen(1, 'a', 'read');
   checker.seen(1, 'a', 'acknowledged');
   expect(() => checker.seen(1, 'b', 'read')).toThrow(/1 was read as "b", was "a"/);
 });
 
-test('NoPhantomRead sees what nobody sent, and what was read and is gone', () => {
+test('NoPhantomRead detects a record that was never sent, and one that was read but is gone', () => {
   const checker = new NoPhantomRead(tally(), 'orders/0');
   checker.sending(['a', 'b']);
   checker.read(0, 'a');
@@ -94,14 +95,14 @@ test('NoPhantomRead sees what nobody sent, and what was read and is gone', () =>
 describe('NoDuplicate', () => {
   const checker = (): NoDuplicate => new NoDuplicate(tally(), { partition: 'orders/0', originOf });
 
-  test('sees a value at two offsets', () => {
+  test('detects a value at two offsets', () => {
     const made = checker();
     made.seen(1, 'a');
     made.seen(1, 'a');
     expect(() => made.seen(2, 'a')).toThrow(/at 1 and at 2/);
   });
 
-  test('sees an idempotent producer whose records are out of order, and lets raw writers be', () => {
+  test('detects out-of-order records of an idempotent producer, but ignores raw writers', () => {
     checker().readToEnd(['p1-1-x', 'p2-1-', 'p1-2-x', 'p1-9-', '1-5-0-', '1-4-0-']);
     expect(() => checker().readToEnd(['p1-2-', 'p2-1-', 'p1-1-'])).toThrow(/of p1, 1 is behind 2/);
   });
@@ -114,7 +115,7 @@ describe('HighWatermarkMonotone', () => {
     end,
   });
 
-  test('sees one that goes back within an epoch, and a record at or above it', () => {
+  test('detects a high watermark that goes back within an epoch, and a record at or above it', () => {
     const checker = new HighWatermarkMonotone(tally(), 'orders/0');
     const early = checker.asking();
     checker.answered(checker.asking(), answer(2, 5, 5));
@@ -136,7 +137,7 @@ describe('NoServeCorrupt', () => {
     return builder.finish();
   }
 
-  test('sees a flipped bit under the CRC, and what is not one whole batch', () => {
+  test('detects a flipped bit covered by the CRC, and bytes that are not one whole batch', () => {
     const checker = new NoServeCorrupt(tally());
     checker.served('orders/0', [batch(), batch()]);
     const flipped = batch();
@@ -154,7 +155,7 @@ describe('GroupOffsetMonotone', () => {
     });
   }
 
-  test('sees a commit that went back, and one that nobody tried', () => {
+  test('detects a commit that went back, and one that was never attempted', () => {
     const checker = new GroupOffsetMonotone(tally());
     checker.fetched(ledger(), 4, 4);
     checker.fetched(ledger(), 5, 4);
@@ -164,14 +165,14 @@ describe('GroupOffsetMonotone', () => {
     expect(() => checker.fetched(ledger(), 6, 4)).toThrow(/tried were 5/);
   });
 
-  test('lets a commit of unknown outcome come late', () => {
+  test('allows a commit with an unknown outcome to be applied late', () => {
     const late = ledger();
     late.mayComeLate.add(2);
     new GroupOffsetMonotone(tally()).fetched(late, 2, 4);
   });
 });
 
-test('GroupDeliversAll sees a record that a group was never given', () => {
+test('GroupDeliversAll detects a record that a group never received', () => {
   const options = { partition: 'orders/0', mayLosePrefix: false };
   const checker = new GroupDeliversAll(tally(), options);
   checker.delivered(0);
@@ -183,7 +184,7 @@ test('GroupDeliversAll sees a record that a group was never given', () => {
   new GroupDeliversAll(tally(), { ...options, mayLosePrefix: true }).delivered(4);
 });
 
-test('BoundedQueues sees a queue beyond its bound', () => {
+test('BoundedQueues detects a queue that exceeds its bound', () => {
   const checker = new BoundedQueues(tally());
   checker.looksAt(1, [{ name: 'readers', length: 3, lengthMax: 3 }]);
   expect(() => checker.looksAt(1, [{ name: 'readers', length: 4, lengthMax: 3 }])).toThrow(
@@ -191,7 +192,7 @@ test('BoundedQueues sees a queue beyond its bound', () => {
   );
 });
 
-test('LivenessAfterHeal sees what is not well when the time is over', () => {
+test('LivenessAfterHeal fails if the cluster is still unhealthy when the time is up', () => {
   const checker = new LivenessAfterHeal(tally());
   checker.waited('well', 900, { ms: 1000, complaint: 'broker 1 is down' });
   checker.waited('well', 1100, { ms: 1000, complaint: undefined });
@@ -201,7 +202,7 @@ test('LivenessAfterHeal sees what is not well when the time is over', () => {
 });
 
 describe('the tallies of a run', () => {
-  test('name the checkers that should have looked and never did', () => {
+  test('name the checkers that were expected to run but never did', () => {
     const tallies = new Tallies();
     const looking = tallies.of('OffsetStable');
     tallies.of('ElectionSafety');

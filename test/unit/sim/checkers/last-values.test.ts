@@ -1,5 +1,5 @@
-// Goal: the checker of compacted topics sees what is lost, changed or different, and nothing in what is well. Method: batches made
-// by hand, on disks that are lists.
+// Goal: the checker of compacted topics detects lost, changed and diverging records, and accepts
+// valid logs. Method: handwritten batches, with lists standing in for disks.
 import { describe, expect, test } from 'vitest';
 import { position } from '../../../../src/model/position.ts';
 import { BatchBuilder } from '../../../../src/record/batch-builder.ts';
@@ -39,7 +39,7 @@ function checkerOn(...disks: readonly (readonly KeyedRecord[])[]): LastValues {
 }
 
 describe('Last Values', () => {
-  test('takes a later record of the key for an acknowledged one, on a majority of disks', () => {
+  test('accepts a later record with the same key in place of an acknowledged one, on a majority of disks', () => {
     const checker = checkerOn([A0, B1, A2], [B1, A2], []);
     checker.told(PARTITION, [1, 2, 3], A0);
     checker.told(PARTITION, [1, 2, 3], A2);
@@ -47,7 +47,7 @@ describe('Last Values', () => {
     expect(() => fewer.told(PARTITION, [1, 2, 3], A2)).toThrow(/only \[1\] have/);
   });
 
-  test('sees a key that is lost, older or different on one replica', () => {
+  test('detects a key that is lost, older or different on one replica', () => {
     const checker = checkerOn([A0, B1, A2], [A0, B1, A2]);
     for (const record of [A0, B1, A2]) checker.told(PARTITION, [1, 2], record);
     const whole = [A0, B1, A2];
@@ -72,7 +72,7 @@ describe('Last Values', () => {
     expect(() => checker.compare(new Map([[1, [...whole, unknown]]]))).toThrow(/nobody sent/);
   });
 
-  test('takes no record of a deleted key for its deletion, but no older value', () => {
+  test('accepts a missing record in place of a tombstone, but not an older value', () => {
     const after = (...replicas: readonly (readonly KeyedRecord[])[]): void => {
       const checker = checkerOn([A0, A1], [A0, A1]);
       checker.sending('a', null);
@@ -87,7 +87,7 @@ describe('Last Values', () => {
     checkerOn([{ ...B1, offset: 7 }], [A1]).told(PARTITION, [1, 2], A1);
   });
 
-  test('sees replicas that end with different values, also where nothing was acknowledged', () => {
+  test('detects replicas that end with different values, even if nothing was acknowledged', () => {
     const checker = checkerOn();
     expect(() =>
       checker.compare(

@@ -1,5 +1,5 @@
-// Goal: each checker of what must hold between replicas sees a planted violation, and nothing in what is well. Method: facts
-// as the watcher of a replica reports them, made by hand.
+// Goal: each Raft checker detects a planted violation, and accepts valid behavior. Method:
+// handwritten observations, as a replica's watcher would report them.
 import { describe, expect, test } from 'vitest';
 import { term } from '../../../../src/model/ids.ts';
 import type { HardState, LogBase, TermRun } from '../../../../src/model/log-entry.ts';
@@ -44,7 +44,7 @@ function logOf(runs: readonly [number, number][], commit: number, base = baseAt(
 }
 
 describe('Election Safety', () => {
-  test('sees two leaders of a term, of one group', () => {
+  test('detects two leaders of one Raft group in the same term', () => {
     const checker = new ElectionSafety(tally());
     checker.elected('g', 3, 1);
     checker.elected('g', 3, 1);
@@ -62,7 +62,7 @@ describe('Leader Append-Only', () => {
     term: term(3),
   } as const;
 
-  test('sees a leader that truncates, shrinks or appends what is of another term', () => {
+  test('detects a leader that truncates, shrinks its log, or appends an entry of another term', () => {
     const checker = new LeaderAppendOnly(tally());
     checker.led('g', at(5), {
       last: at(6),
@@ -90,7 +90,7 @@ describe('Leader Append-Only', () => {
 describe('Log Matching', () => {
   const entry = { prev: at(3), prevTerm: 1, end: at(4), term: 2, content: 77 };
 
-  test('sees one name for two entries, by what is in them or behind what they stand', () => {
+  test('detects two entries with the same position and term but different content or predecessors', () => {
     const checker = new LogMatching(tally());
     checker.appended('g', entry);
     checker.appended('g', { ...entry });
@@ -121,7 +121,7 @@ describe('Log Matching with gaps', () => {
     return checker;
   }
 
-  test('sees a gap that stands for a marker, a part of a batch, or nothing that was there', () => {
+  test('detects a gap that replaces a marker, part of a batch, or entries that never existed', () => {
     const checker = appended();
     checker.appended('g', gap);
     checker.appended('g', { ...gap, prev: at(4), prevTerm: 2 });
@@ -136,7 +136,7 @@ describe('Log Matching with gaps', () => {
     }
   });
 
-  test('sees what is in a rewritten batch and was not there before', () => {
+  test('detects a record in a rewritten batch that was not in the original', () => {
     const [both, first, other] = [['a', 'b'], ['a'], ['c', 'b']].map((values) =>
       batchOf(...values),
     );
@@ -161,7 +161,7 @@ describe('State Machine Safety and Leader Completeness', () => {
     return { safety, completeness: new LeaderCompleteness(tally(), partitions) };
   }
 
-  test('see nothing in logs that agree', () => {
+  test('accept logs that agree', () => {
     const { safety, completeness } = checkers();
     safety.committed('g', 1, logOf([[1, 5]], 3));
     safety.committed('g', 2, logOf([[1, 3]], 2));
@@ -193,7 +193,7 @@ describe('State Machine Safety and Leader Completeness', () => {
     completeness.elected('g', 3, { ...logOf([[1, 2]], 0), currentTerm: 1 });
   });
 
-  test('see another term at a position that was committed', () => {
+  test('detect a different term at a committed position', () => {
     const { safety } = checkers();
     safety.committed('g', 1, logOf([[1, 5]], 5));
     expect(() =>
@@ -212,13 +212,13 @@ describe('State Machine Safety and Leader Completeness', () => {
     expect(() => safety.committed('g', 2, logOf([[2, 4]], 4))).toThrow(/has term 2/);
   });
 
-  test('see a log that begins where nobody has committed', () => {
+  test('detect a log whose base was never committed', () => {
     const { safety } = checkers();
     safety.committed('g', 1, logOf([[1, 5]], 5));
     expect(() => safety.committed('g', 2, logOf([[1, 9]], 8, baseAt(at(7), 1)))).toThrow(/begins/);
   });
 
-  test('see a leader that lacks what was committed in an earlier term', () => {
+  test('detect a leader that lacks an entry committed in an earlier term', () => {
     const { safety, completeness } = checkers();
     safety.committed('g', 1, logOf([[1, 5]], 5));
     const short = { ...logOf([[1, 4]], 0), currentTerm: 2 };
@@ -257,7 +257,7 @@ describe('MonotonicState', () => {
     ['a term that goes back', { currentTerm: 2 }],
     ['a commit position that goes back', { commitIndex: at(3) }],
     ['a base that goes back', { base: baseAt(at(1), 1) }],
-  ])('sees, within a life, %s', (_, changes) => {
+  ])('detects, within one incarnation, %s', (_, changes) => {
     const checker = new MonotonicState(tally());
     checker.opened('r', core());
     checker.changed('r', core());
@@ -270,14 +270,14 @@ describe('MonotonicState', () => {
     ['another vote', { votedFor: 2 }],
     ['a synced entry that is gone', { termAt: () => undefined }],
     ['another entry in its place', { termAt: () => 1 }],
-  ])('sees, after a crash, %s', (_, changes) => {
+  ])('detects, after a crash, %s', (_, changes) => {
     const checker = new MonotonicState(tally());
     checker.opened('r', core());
     checker.changed('r', core());
     expect(() => checker.opened('r', core(changes))).toThrow(/starts with/);
   });
 
-  test('sees nothing in a commit position that begins anew with a life, or a log that begins elsewhere', () => {
+  test('accepts a commit position that resets on a restart, and a log that is reset to another base', () => {
     const checker = new MonotonicState(tally());
     checker.opened('r', core());
     checker.opened('r', core({ commitIndex: at(2), currentTerm: 4, votedFor: undefined }));
@@ -288,7 +288,7 @@ describe('MonotonicState', () => {
   });
 });
 
-test('CoreInvariants runs what src/raft/invariants.ts says of one core', () => {
+test('CoreInvariants runs the checks of src/raft/invariants.ts on one core', () => {
   const checker = new CoreInvariants(tally());
   const describe = (): RaftDescription =>
     ({

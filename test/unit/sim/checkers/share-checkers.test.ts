@@ -1,5 +1,5 @@
-// Goal: each checker of share groups finds what it is there for, and takes what is allowed.
-// Method: deliveries and answers, written by hand.
+// Goal: each share group checker detects its violation, and accepts what is allowed. Method:
+// handwritten deliveries and responses.
 import { expect, test } from 'vitest';
 import { ShareCheckers } from '../../../../src/sim/checkers/shares/share-checkers.ts';
 import { Tallies } from '../../../../src/sim/checkers/tallies.ts';
@@ -15,7 +15,7 @@ function checked() {
   return { checkers, deliver, story: checkers.storyOf('job') };
 }
 
-test('an acknowledged record may come only from an earlier fetch or a deposed leader', () => {
+test('an acknowledged record may be redelivered only by an earlier fetch or a deposed leader', () => {
   const { deliver, story } = checked();
   story.finished = { atMs: 10, term: 2 };
   deliver(1, 9);
@@ -23,7 +23,7 @@ test('an acknowledged record may come only from an earlier fetch or a deposed le
   expect(() => deliver(1, 20)).toThrow(/^FinishedStaysFinished/);
 });
 
-test('an attempt may repeat, but neither fall nor pass the limit', () => {
+test('an attempt number may repeat, but may not decrease or exceed the limit', () => {
   const { deliver } = checked();
   deliver(2, 10);
   deliver(2, 20);
@@ -31,7 +31,7 @@ test('an attempt may repeat, but neither fall nor pass the limit', () => {
   expect(() => deliver(5, 30)).toThrow(/^AttemptsNeverFall: .* 5 of 4/);
 });
 
-test('a finished record was accepted or has a true dead letter', () => {
+test('a finished record must have been accepted or have a matching dead letter', () => {
   const { checkers, story } = checked();
   const end =
     (...letters: { value: string; attempts: number }[]) =>
@@ -45,7 +45,7 @@ test('a finished record was accepted or has a true dead letter', () => {
   end()();
 });
 
-test('a start offset neither falls nor stands still for ever', () => {
+test('a start offset may neither decrease nor stall forever', () => {
   const { startOffsetMoves } = checked().checkers;
   startOffsetMoves.saw('p', 5);
   expect(() => startOffsetMoves.saw('p', 4)).toThrow(/^StartOffsetMoves: .* fell/);

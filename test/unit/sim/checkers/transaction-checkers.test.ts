@@ -1,5 +1,5 @@
-// Goal: each checker of transactions finds what it is there for, and takes what is allowed.
-// Method: a ledger and answers of brokers, written by hand.
+// Goal: each transaction checker detects its violation, and accepts what is allowed. Method: a
+// handwritten ledger and broker responses.
 import { describe, expect, test } from 'vitest';
 import { Tallies } from '../../../../src/sim/checkers/tallies.ts';
 import type { LedgerEntry } from '../../../../src/sim/checkers/transactions/ledger.ts';
@@ -34,7 +34,7 @@ function recordsAt(offsets: readonly number[]) {
 }
 
 describe('AllOrNothing', () => {
-  test('a commit without an answer may be there or not, but not half', () => {
+  test('a commit that got no response may be fully visible or not at all, but not partly', () => {
     after('asked to commit').read(0, 2, [0, 1]);
     after('asked to commit').read(0, 2, []);
     expect(() => after('asked to commit').read(0, 2, [0])).toThrow(/^AllOrNothing: .* shows at 0/);
@@ -45,7 +45,7 @@ describe('AllOrNothing', () => {
     expect(() => after('committed').read(0, 2, [1])).toThrow(/^AllOrNothing: .* was committed/);
   });
 
-  test('an outcome must fit what readers got before', () => {
+  test('an outcome must match what readers have already seen', () => {
     const passed = after('open');
     passed.read(0, 2, []);
     const told =
@@ -60,16 +60,16 @@ describe('AllOrNothing', () => {
 });
 
 describe('NoAbortedRead', () => {
-  test.each(['open', 'aborted'] as const)('a record that is %s', (told) => {
+  test.each(['open', 'aborted'] as const)('detects the read of a record whose transaction is %s', (told) => {
     expect(() => after(told).read(0, 1, [0])).toThrow(new RegExp(`^NoAbortedRead: .* is ${told}`));
   });
 
-  test('a record without a receipt', () => {
+  test('detects the read of a record that has no receipt', () => {
     expect(() => after('committed').read(0, 3, [0, 1, 2])).toThrow(/^NoAbortedRead: .* receipt/);
   });
 });
 
-test('StableOffsetMoves: a transaction that stays open', () => {
+test('StableOffsetMoves detects a transaction that stays open', () => {
   const { stableOffsetMoves } = after().checkers;
   stableOffsetMoves.waited(1000, 'p is held');
   stableOffsetMoves.waited(60_000, undefined);
@@ -77,7 +77,7 @@ test('StableOffsetMoves: a transaction that stays open', () => {
 });
 
 describe('OffsetsAgree', () => {
-  test('only an unstable offset may be behind, and none is that of an abort', () => {
+  test('only an unstable offset may lag, and no offset may come from an aborted transaction', () => {
     const { offsetsAgree } = after('committed', 'committed', 'aborted').checkers;
     const committed = offsetsAgree.asking('g');
     offsetsAgree.fetched('g', { offset: 1 }, committed);
@@ -86,14 +86,14 @@ describe('OffsetsAgree', () => {
     expect(() => offsetsAgree.fetched('g', { offset: 2 }, committed)).toThrow(/has not committed/);
   });
 
-  test('an offset that counts needs its records', () => {
+  test('a visible offset requires the records of its transaction to be visible', () => {
     const { checkers, read } = after('asked to commit');
     checkers.offsetsAgree.fetched('g', { offset: 0 }, -1);
     expect(() => read(0, 2, [])).toThrow(/shows at the offset of g/);
   });
 });
 
-test('CommittedLastValues: a key that an aborted record has displaced', () => {
+test('CommittedLastValues detects a key that an aborted record has displaced', () => {
   const { lastValues } = after('committed', 'aborted').checkers;
   lastValues.compare('p', 1, recordsAt([1]));
   expect(() => lastValues.compare('p', 1, [])).toThrow(/^CommittedLastValues: k of p is null/);
