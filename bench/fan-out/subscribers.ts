@@ -9,10 +9,9 @@ const CONNECTED_AT_ONCE = 100;
 /** Enough for a whole run, as for a consumer that returns its credit in large steps. */
 const CREDIT = { creditBytes: 1 << 24, creditRecords: 100_000 };
 
-const { connect } =
-  await fromBuild<typeof import('../../src/client/connection/connection.ts')>(
-    'client/connection.js',
-  );
+const { connect } = await fromBuild<typeof import('../../src/client/connection/connection.ts')>(
+  'client/connection/connection.js',
+);
 const nextOffsets: number[] = [];
 let latenciesMs: number[] = [];
 let pushes = 0;

@@ -126,6 +126,23 @@ describe('references', () => {
     expect(code.flatMap(deadSources)).toEqual([]);
   });
 
+  it('to built modules lead to a source, which the type checker cannot verify', () => {
+    const loaded = code
+      .flatMap(({ text }) => [...text.matchAll(/\bfromBuild<.*?>\(\s*'([^']+)\.js'/g)])
+      .map(([, name]) => `src/${name}.ts`);
+    expect(loaded).not.toEqual([]);
+    expect(loaded.filter((path) => !paths.has(path))).toEqual([]);
+  });
+
+  it('to the items of `npm run shown` lead to one', () => {
+    const { text: manual } = pages.find(({ path }) => path === 'docs/testing.md')!;
+    const { text: main } = code.find(({ path }) => path === 'test/e2e/shown/main.ts')!;
+    const paragraph = manual.split('\n').find((line) => line.startsWith('`npm run shown'))!;
+    const named = [...paragraph.matchAll(/`([a-z-]+)`/g)].map(([, name]) => name!);
+    expect(named).not.toEqual([]);
+    expect(named.filter((name) => !new RegExp(`^  '?${name}'?:`, 'm').test(main))).toEqual([]);
+  });
+
   it('that are dead are seen', () => {
     const text = '# A b\n[1](gone.md) [2](#a-b) [3](#gone) GONE.md `raft/gone.ts` `raft/raft.ts`';
     const image = { path: 'docs/raft.md', text: '<img alt="A" src="gone.png">' };

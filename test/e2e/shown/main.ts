@@ -31,7 +31,7 @@ import { showScheduled } from './scheduled.ts';
 import { showSlowConsumers } from './slow-consumers.ts';
 import { showSlowSubscriber } from './slow-subscriber.ts';
 import { showStart } from './start.ts';
-import { showUnauthenticated } from './strangers.ts';
+import { showUnauthenticated } from './unauthenticated.ts';
 import { showText } from './text.ts';
 import { showUpgrade } from './upgrade.ts';
 
@@ -50,7 +50,7 @@ const ITEMS: Readonly<Record<string, Item>> = {
   console: showConsole,
   'slow-subscriber': showSlowSubscriber,
   'slow-consumers': showSlowConsumers,
-  pendingLogins: showUnauthenticated,
+  unauthenticated: showUnauthenticated,
   disconnects: showDisconnects,
   group: showGroup,
   'large-group': showLargeGroup,
