@@ -36,7 +36,7 @@ interface Write {
 }
 
 /** One broker, asked in Kafka's words. */
-class ListenerKind {
+class KafkaEndpoint {
   readonly cluster: TestCluster;
   private readonly address: string;
   private client: KafkaClient;
@@ -48,9 +48,9 @@ class ListenerKind {
     this.client = client;
   }
 
-  static async open(cluster: TestCluster, broker = 1): Promise<ListenerKind> {
+  static async open(cluster: TestCluster, broker = 1): Promise<KafkaEndpoint> {
     const address = cluster.kafkaAddresses[broker - 1]!;
-    return new ListenerKind(cluster, address, await KafkaClient.connect(address));
+    return new KafkaEndpoint(cluster, address, await KafkaClient.connect(address));
   }
 
   /** The time of the brokers. */
@@ -164,11 +164,11 @@ function outcomeOf(answer: { errorCode: number; errorMessage: string | null }): 
 
 describe('what a topic takes', () => {
   let cluster: TestCluster;
-  let gateway: ListenerKind;
+  let gateway: KafkaEndpoint;
 
   beforeAll(async () => {
     cluster = await startCluster({ brokers: 1 });
-    gateway = await ListenerKind.open(cluster);
+    gateway = await KafkaEndpoint.open(cluster);
   });
   afterAll(async () => {
     await gateway?.[Symbol.asyncDispose]();
@@ -342,14 +342,14 @@ describe('what a topic keeps', () => {
   const RETENTION_CHECK_MS = 6 * 60 * SECOND_MS;
   const KEEP_ALL = { 'retention.ms': '-1' };
 
-  async function withGateway(run: (gateway: ListenerKind) => Promise<void>): Promise<void> {
+  async function withGateway(run: (gateway: KafkaEndpoint) => Promise<void>): Promise<void> {
     await using cluster = await startCluster({ brokers: 1 });
-    await using gateway = await ListenerKind.open(cluster);
+    await using gateway = await KafkaEndpoint.open(cluster);
     await run(gateway);
   }
 
   /** Each record takes a little less than 1,024 bytes on the disk. */
-  async function fill(gateway: ListenerKind, topic: string): Promise<void> {
+  async function fill(gateway: KafkaEndpoint, topic: string): Promise<void> {
     for (let at = 0; at < 10; at += 1) await gateway.write(topic, { bytes: 900 });
   }
 
@@ -462,10 +462,10 @@ describe('min.insync.replicas', () => {
   it('is what a write with acks=all needs, at creation and altered', async () => {
     await using cluster = await startCluster({ brokers: 3 });
     const topic = 'three';
-    await using maker = await ListenerKind.open(cluster);
+    await using maker = await KafkaEndpoint.open(cluster);
     await maker.create(topic, { 'min.insync.replicas': '3' });
     const leader = await cluster.leaderOf(topic);
-    await using gateway = await ListenerKind.open(cluster, leader);
+    await using gateway = await KafkaEndpoint.open(cluster, leader);
     await expect.poll(() => gateway.inSync(topic)).toBe(3);
     expect(await gateway.write(topic)).toBe(0);
     await cluster.kill(cluster.brokers.find(({ id }) => id !== leader)!.id);

@@ -26,7 +26,7 @@ import {
   holdsNothing,
   SharePartition,
   type SharePartitionModules,
-  type Taker,
+  type Fetcher,
 } from './share-partition.ts';
 import { Turns } from './turns.ts';
 import { Listeners, sleep, until } from './waiting.ts';
@@ -92,7 +92,7 @@ export class LedShares implements ShareLeader {
       aheadMax: request.aheadMax,
       bytesMax: Math.min(request.bytesMax, this.modules.fetchBytesMax),
     });
-    const eligibleBroker = eligibleBrokerOf(holder, fetch);
+    const fetcher = fetcherOf(holder, fetch);
     const isWanted = (): boolean => holder.running.has(serial);
     let partitions: FetchedPartition[] = [];
     const sources = new Map<FetchedPartition, SharePartition>();
@@ -109,8 +109,8 @@ export class LedShares implements ShareLeader {
       try {
         partition = this.partitionOf(groupId, tp);
         if (partition.refusal !== undefined) throw partition.refusal;
-        partition.visit(eligibleBroker);
-        if (!partition.hasNewsFor(eligibleBroker)) continue;
+        partition.visit(fetcher);
+        if (!partition.hasNewsFor(fetcher)) continue;
         holder.partitions.add(partition);
         await partition.acquire({ portion, lease, isWanted }, haul);
       } catch (error) {
@@ -142,14 +142,13 @@ export class LedShares implements ShareLeader {
     const { groupId, partitions: wanted = [], waitMsMax } = fetch.request;
     const { clock } = this.modules;
     const holder = this.holderOf(fetch, fetch.request);
-    const eligibleBroker = eligibleBrokerOf(holder, fetch);
+    const fetcher = fetcherOf(holder, fetch);
     const partitions = wanted.map((tp) => this.partitionOf(groupId, tp));
-    for (const partition of partitions) partition.visit(eligibleBroker);
+    for (const partition of partitions) partition.visit(fetcher);
     // The caller has just found nothing. If that repeats, the event loop must get its turn.
-    if (partitions.some((partition) => partition.hasNewsFor(eligibleBroker)))
-      return sleep(clock, 1);
+    if (partitions.some((partition) => partition.hasNewsFor(fetcher))) return sleep(clock, 1);
     await until(clock, waitMsMax, (wake) => {
-      const stops = partitions.map((one) => one.watch(eligibleBroker, wake));
+      const stops = partitions.map((one) => one.watch(fetcher, wake));
       stops.push(holder.ended.add(wake));
       return () => stops.forEach((stop) => stop());
     });
@@ -329,7 +328,7 @@ async function onceStored(
   return fetched.filter((_, at) => isSafe[at]);
 }
 
-function eligibleBrokerOf({ stamp }: Holder, { takesLast, request }: WorkerFetch): Taker {
+function fetcherOf({ stamp }: Holder, { takesLast, request }: WorkerFetch): Fetcher {
   return { stamp, takesLast, prefersCommitted: request.prefersCommitted ?? false };
 }
 

@@ -59,7 +59,7 @@ export interface SharePartitionModules {
 }
 
 /** What a fetch brings along. */
-export interface Taker {
+export interface Fetcher {
   /** When its holder came to this broker. An operator may have reset the group before that. */
   readonly stamp: number;
   readonly takesLast: boolean;
@@ -143,23 +143,22 @@ export class SharePartition implements Writer {
   }
 
   /** Whether a fetch would find something: records, an error, or that this one has closed. */
-  hasNewsFor(eligibleBroker: Taker): boolean {
+  hasNewsFor(fetcher: Fetcher): boolean {
     const { delivery, end } = this;
     if (!this.isCurrent || this.refusal !== undefined) return true;
     if (delivery === undefined) return false;
-    if (this.confirmedStamp < eligibleBroker.stamp) return false;
+    if (this.confirmedStamp < fetcher.stamp) return false;
     delivery.beginAt(this.replica.log.logStartOffset);
     if (delivery.hasRoom && delivery.nextOffset < end) return true;
     const { attemptsMax } = this.rules();
     for (const [offset, record] of delivery.retries()) {
-      if (offset < end && (eligibleBroker.takesLast || !isLastOfSuspect(record, attemptsMax)))
-        return true;
+      if (offset < end && (fetcher.takesLast || !isLastOfSuspect(record, attemptsMax))) return true;
     }
     return false;
   }
 
   /** Call this for each fetch. A leader that hands out nothing writes nothing, and would never learn of a reset. */
-  visit({ stamp, prefersCommitted }: Taker): void {
+  visit({ stamp, prefersCommitted }: Fetcher): void {
     this.prefersCommitted ||= prefersCommitted;
     this.usedAtMs = this.modules.clock.monotonic();
     if (this.confirmedStamp < stamp) this.confirm();
@@ -171,8 +170,8 @@ export class SharePartition implements Writer {
   }
 
   /** Calls `wake` when there is news for the taker. Returns how to stop. */
-  watch(eligibleBroker: Taker, wake: () => void): () => void {
-    const stop = this.readers.add({ hasNews: () => this.hasNewsFor(eligibleBroker), wake });
+  watch(fetcher: Fetcher, wake: () => void): () => void {
+    const stop = this.readers.add({ hasNews: () => this.hasNewsFor(fetcher), wake });
     this.watchLog();
     return stop;
   }

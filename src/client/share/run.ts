@@ -27,7 +27,7 @@ const BLOCKING_MS = 500;
 
 export class ShareRun {
   private readonly context: MemberContext;
-  private readonly eligibleBroker: Receiver;
+  private readonly receiver: Receiver;
   private readonly membership: ShareMembership;
   private readonly acquiredRecords: AcquiredRecords;
   private readonly deadlines: Deadlines;
@@ -52,10 +52,10 @@ export class ShareRun {
   private unlisten: (() => void) | undefined;
   private readonly watchers = new Set<() => void>();
 
-  constructor(context: MemberContext, eligibleBroker: Receiver) {
+  constructor(context: MemberContext, receiver: Receiver) {
     const { platform, rateLimit } = context;
     this.context = context;
-    this.eligibleBroker = eligibleBroker;
+    this.receiver = receiver;
     this.membership = new ShareMembership(context);
     this.deadlines = new Deadlines(platform.clock, (delivery, ms) => this.timeOut(delivery, ms));
     const host = {
@@ -65,7 +65,7 @@ export class ShareRun {
     this.acquiredRecords = new AcquiredRecords(context, host, () => this.wake());
     const parts = { membership: this.membership, proceed: () => this.proceed() };
     this.limiter = rateLimit && new RateLimiter(context, rateLimit, parts);
-    const fetchesAhead = eligibleBroker.isEager && rateLimit === undefined;
+    const fetchesAhead = receiver.isEager && rateLimit === undefined;
     this.prefetched = new PrefetchBuffer(platform.clock, fetchesAhead ? context.fetchAhead : 0);
   }
 
@@ -78,7 +78,7 @@ export class ShareRun {
       connected: (connection) => this.connected(connection),
       refused: (error) => this.refused(error),
     });
-    const fetchesNow = this.eligibleBroker.demand > 0 && !this.context.isPaused();
+    const fetchesNow = this.receiver.demand > 0 && !this.context.isPaused();
     if (!this.context.fromBeginning && fetchesNow) await this.untilBegun();
   }
 
@@ -111,7 +111,7 @@ export class ShareRun {
     this.isStopping = true;
     this.backoff?.cancel();
     this.limiter?.stop();
-    this.eligibleBroker.end();
+    this.receiver.end();
     this.wake();
     await this.until(() => this.places.size === 0, graceMs);
   }
@@ -173,7 +173,7 @@ export class ShareRun {
     while (this.waiting.length > 0 && this.takesJobs) {
       const delivery = this.waiting[0]!;
       const mayStart = (): boolean =>
-        this.eligibleBroker.demand > 0 && (this.limiter?.take(this.waiting.length) ?? true);
+        this.receiver.demand > 0 && (this.limiter?.take(this.waiting.length) ?? true);
       if (!delivery.isOver && !mayStart()) return;
       this.waiting.shift();
       if (delivery.isOver) {
@@ -182,7 +182,7 @@ export class ShareRun {
       }
       const startedMs = clock.monotonic();
       this.deadlines.start(delivery, this.timeoutMs);
-      this.eligibleBroker.take(delivery, () => this.ended(delivery));
+      this.receiver.take(delivery, () => this.ended(delivery));
       this.wasBlocked = clock.monotonic() - startedMs >= BLOCKING_MS;
       if (this.wasBlocked) this.putBackUnstarted();
     }
@@ -220,8 +220,7 @@ export class ShareRun {
       UNCONFIRMED_A_PLACE * context.concurrency + UNCONFIRMED_AHEAD * this.prefetched.wanted;
     if (this.acquiredRecords.backlog >= unconfirmedMax) return;
     const demand =
-      Math.min(this.eligibleBroker.demand, context.rateLimit?.max ?? Infinity) -
-      this.waiting.length;
+      Math.min(this.receiver.demand, context.rateLimit?.max ?? Infinity) - this.waiting.length;
     const room = Math.min(
       context.concurrency - this.places.size,
       demand,

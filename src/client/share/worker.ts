@@ -95,13 +95,13 @@ export class ShareWorker {
     await (this.running ? this.halt(this.running, graceMs) : this.context.cluster.disconnect());
   }
 
-  private async start(eligibleBroker: Receiver, signal?: AbortSignal): Promise<Running> {
+  private async start(receiver: Receiver, signal?: AbortSignal): Promise<Running> {
     const { running: before, stops } = this;
     if (before?.stopped) {
       await before.stopped;
       // A stop that came meanwhile was meant for this run, too.
       if (this.stops !== stops) {
-        eligibleBroker.end();
+        receiver.end();
         return before;
       }
     }
@@ -111,7 +111,7 @@ export class ShareWorker {
     const memberId = uuidToText(context.platform.random.bytes(16));
     const member = { ...context, memberId, topics: [...this.topics], fromBeginning };
     const abort = (): void => void this.halt(running, undefined);
-    const run = new ShareRun(member, eligibleBroker);
+    const run = new ShareRun(member, receiver);
     const running: Running = { run, unlisten: onAbort(signal, abort) };
     this.running = running;
     if (signal?.aborted) abort();

@@ -49,7 +49,7 @@ export const GATEWAY_LIMITS: GatewayLimits = {
 };
 
 /** What happens to a client when the broker stops. */
-interface UnknownPeer {
+interface ClientSession {
   /** Answers what is in flight, and ends. */
   drain(withinMs: number): void;
   stop(): void;
@@ -64,11 +64,11 @@ export interface KafkaOverWebSocket {
     connection: WsConnection,
     broker: number | undefined,
     login: { readonly listener: string; readonly isEncrypted: boolean } | undefined,
-  ): UnknownPeer;
+  ): ClientSession;
 }
 
 interface Client {
-  readonly guest: UnknownPeer;
+  readonly guest: ClientSession;
   readonly socket: WebSocket;
   readonly connection: WsConnection;
   /** Called when the connection no longer counts for its address. */
@@ -309,7 +309,7 @@ export class WebSocketGateway {
     connection: WsConnection,
     visitor: Visitor,
     { protocol, url }: { readonly protocol: string; readonly url: string },
-  ): UnknownPeer {
+  ): ClientSession {
     const { kafka } = this;
     if (kafka === undefined || protocol !== KAFKA_SUBPROTOCOL) {
       const { listener, pathPrefix, authentication, isEncrypted, principal } = visitor;

@@ -53,10 +53,10 @@ export class Tunnels {
     if (this.arrived >= this.arrivedMax) {
       throw new HandshakeRejected(`this broker has ${this.arrived} tunnels, the maximum`);
     }
-    let unknownPeer: TunnelClient | undefined;
+    let session: TunnelClient | undefined;
     const tunnel: Tunnel = new Tunnel(client, {
-      opened: () => (unknownPeer = accept(tunnel)),
-      draining: () => unknownPeer?.drain(),
+      opened: () => (session = accept(tunnel)),
+      draining: () => session?.drain(),
       ended: () => {
         this.arrived -= 1;
         this.forget(peer, tunnel);
