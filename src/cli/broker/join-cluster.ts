@@ -26,6 +26,7 @@ import {
 import { CliError } from '../cli-error.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
 import { refuseLocalAddress } from './join-address.ts';
+import { storedRack } from '../local-brokers/local-files.ts';
 import { newId } from '../new-id.ts';
 import { changeCluster, readFromCluster } from '../reading.ts';
 import { tell } from '../output/stdout.ts';
@@ -70,7 +71,9 @@ export async function joinCluster(config: BrokerConfig, options: JoinOptions): P
   }
   if (!existsSync(join(resolve(config.dataDir), META_PROPERTIES)))
     refuseLocalAddress(config, addressesOf(config).host, cluster.list.brokers);
-  const id = await formatAndRegister(config, cluster, {
+  // Without its rack, a broker that joins again would count as a different machine from the other local brokers.
+  const brokerRack = config.brokerRack ?? (await storedRack(config.dataDir));
+  const id = await formatAndRegister({ ...config, brokerRack }, cluster, {
     nodeId: options.nodeId,
     read,
     register: (broker) => changeCluster(target, (client) => client.ask(registerBroker, { broker })),

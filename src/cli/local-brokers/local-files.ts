@@ -19,8 +19,8 @@ const disk = new NodeDisk();
  */
 export async function defaultRack(dataDir: string, hostName = hostname()): Promise<string> {
   const directory = localDirectory(dataDir);
-  const stored = await readWholeFile(disk, join(directory, RACK));
-  if (stored !== undefined) return new TextDecoder().decode(stored).trim();
+  const stored = await storedRack(dataDir);
+  if (stored !== undefined) return stored;
   if (/^(localhost(\..*)?)?$/.test(hostName)) {
     throw new CliError(
       `The host name "${hostName}" cannot serve as a rack, because other machines may have it too.`,
@@ -29,6 +29,11 @@ export async function defaultRack(dataDir: string, hostName = hostname()): Promi
   }
   await replaceFile(disk, directory, RACK, new TextEncoder().encode(`${hostName}\n`));
   return hostName;
+}
+
+export async function storedRack(dataDir: string): Promise<string | undefined> {
+  const bytes = await readWholeFile(disk, join(localDirectory(dataDir), RACK));
+  return bytes === undefined ? undefined : new TextDecoder().decode(bytes).trim();
 }
 
 /** Whether a broker has ever run in this directory. If so, the cluster has accepted its node id. */

@@ -1,12 +1,13 @@
 // Goal: brokers that join at the same time all get in, each under an id of its own. Method: the command's own function
 // against a test cluster, with directories as the loser of such a race left them.
 import { removeSync } from 'fs-extra/esm';
-import { mkdtempSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { listBrokers } from '../../../../src/broker/operations.ts';
 import { joinCluster } from '../../../../src/cli/broker/join-cluster.ts';
+import { defaultRack } from '../../../../src/cli/local-brokers/local-files.ts';
 import { resolveBrokerConfig } from '../../../../src/config/broker-config.ts';
 import { METADATA_LEVEL } from '../../../../src/metadata/level.ts';
 import { nodeId, uuid } from '../../../../src/model/ids.ts';
@@ -79,4 +80,13 @@ it('gives no other id than the one that was asked for', async () => {
   const taken = await joined('third');
   await formatFor('named', taken);
   await expect(joined('named', taken)).rejects.toThrow(`Node id ${taken} is taken`);
+});
+
+it('keeps the default rack of --brokers when the join is repeated', async () => {
+  const id = await joined('racked');
+  mkdirSync(join(root, 'racked', 'brokers'));
+  await defaultRack(join(root, 'racked'), 'host-a');
+  await joined('racked');
+  const { brokers } = await (await cluster.client()).ask(listBrokers, {});
+  expect(brokers.find((one) => one.nodeId === id)?.rack).toBe('host-a');
 });
