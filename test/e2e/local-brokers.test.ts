@@ -1,7 +1,7 @@
 // Goal: `broker start --brokers N` grows a cluster without racks into a balanced one, and supervises its children.
 // Method: real processes with mutual TLS between the brokers. Each "machine" is one supervisor with its own rack.
-import { rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { rmSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { listBrokers, listMoves } from '../../src/broker/operations.ts';
 import { lockHolder } from '../../src/nodejs/lock-holder.ts';
@@ -12,12 +12,13 @@ import { flotilla } from '../support/run-command.ts';
 
 const TOPIC = 'orders';
 const PARTITIONS = 4;
+const WAIT_MS = 120_000;
 
 it('runs two brokers on each of three machines', { timeout: 400_000 }, async () => {
   using authority = new TestAuthority();
   const { certificateFile, keyFile } = authority.issue('broker');
   await using cluster = await ClusterProcesses.start({
-    waitMsMax: 120_000,
+    waitMsMax: WAIT_MS,
     settings: {
       'ssl.certificate.location': certificateFile,
       'ssl.key.location': keyFile,
@@ -74,11 +75,8 @@ it('runs two brokers on each of three machines', { timeout: 400_000 }, async () 
   expect(fewer.stderr).toContain('npx flotilla broker remove 4');
   startMachine(1);
   await cluster.waitHealthy();
-  const removal = await flotilla(['broker', 'remove', '4', '--broker', cluster.urls.join()]);
-  expect(removal.stdout.toString()).toContain('Broker 4 is removed');
-  await cluster.until('the supervisor gives up the removed broker', () =>
-    Promise.resolve(cluster.logOf(1).includes('local-broker-excluded')),
-  );
+  const removal = await removeLocalBroker(cluster, 4);
+  expect(removal).toContain('unless it contains the directories of other brokers');
 
   // `broker stop` stops the supervisor, which stops its children.
   const ended = cluster.endOf(1);
@@ -87,7 +85,51 @@ it('runs two brokers on each of three machines', { timeout: 400_000 }, async () 
   expect(await pidIn(paths[0]!)).toBeUndefined();
   rmSync(secondPath(1), { recursive: true });
   await cluster.restart(1);
+
+  // The cleanup kills a slow supervisor, and its children would still write while their directories are deleted.
+  await Promise.all([2, 3].map((id) => cluster.stopBroker(id)));
 });
+
+it('replaces a removed broker whose directory was deleted', { timeout: 400_000 }, async () => {
+  await using cluster = await ClusterProcesses.format({
+    brokers: 1,
+    waitMsMax: WAIT_MS,
+    settings: { 'broker.rack': 'machine-1' },
+  });
+  const step = await freePortStep(cluster.ports, 2);
+  const { dataPath } = cluster.place(1);
+  const secondPath = join(dataPath, 'brokers/2');
+  const waitConnected = (id: number) =>
+    cluster.until(`broker ${id} is connected`, async () => {
+      const { brokers } = await cluster.ask((client) => client.describeCluster());
+      return brokers.some(({ nodeId, isConnected }) => nodeId === id && isConnected);
+    });
+  cluster.startBroker(1, {}, ['--brokers', '2', '--port-step', String(step)]);
+  await waitConnected(2);
+  // A backup user who may read the first broker's directory must be able to read this one too.
+  expect.soft(statSync(secondPath).mode).toBe(statSync(dirname(secondPath)).mode);
+
+  await removeLocalBroker(cluster, 2);
+  rmSync(secondPath, { recursive: true });
+  process.kill((await pidIn(dataPath))!, 'SIGKILL');
+  await waitConnected(3);
+  await cluster.stopBroker(1);
+});
+
+/** Removes a broker of the first machine and waits until it has exited. Returns the output of the command. */
+async function removeLocalBroker(cluster: ClusterProcesses, id: number): Promise<string> {
+  const args = ['broker', 'remove', String(id), '--broker', cluster.urls.join()];
+  // The command times out after a few seconds without a controller, and it is safe to repeat.
+  const output = await cluster.until(`broker ${id} is removed`, async () => {
+    const { code, stdout, stderr } = await flotilla(args);
+    if (code !== 0) throw new Error(stderr);
+    return stdout.toString();
+  });
+  await cluster.until('the supervisor gives up the removed broker', () =>
+    Promise.resolve(cluster.logOf(1).includes('local-broker-excluded')),
+  );
+  return output;
+}
 
 /** The process that holds the lock of a data directory. */
 async function pidIn(directory: string): Promise<number | undefined> {

@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { setBrokerState } from '../../broker/operations.ts';
 import type { BrokerState } from '../../metadata/entities.ts';
 import { leaveReason } from '../../metadata/move-reasons.ts';
+import { machineOf } from '../../metadata/racks.ts';
 import { NODE_ID_MAX, nodeId, type NodeId } from '../../model/ids.ts';
 import { parseInteger } from '../arguments.ts';
 import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
@@ -94,7 +95,14 @@ async function retire(id: NodeId, options: MoveOptions, next?: NodeId): Promise<
     if (options.dryRun === true) return;
     await setState(id, 'removed', options);
   }
-  await writeOutput(`Broker ${id} is removed. Its data directory can be deleted.\n`);
+  const machine = machineOf(brokers.find((broker) => broker.nodeId === id)!);
+  const sharesMachine = brokers.some(
+    (other) => other.nodeId !== id && other.state !== 'removed' && machineOf(other) === machine,
+  );
+  const caveat = sharesMachine
+    ? ', unless it contains the directories of other brokers (see its "brokers" subdirectory)'
+    : '';
+  await writeOutput(`Broker ${id} is removed. Its data directory can be deleted${caveat}.\n`);
 }
 
 async function setState(id: NodeId, state: BrokerState, options: BrokerOption): Promise<void> {

@@ -93,6 +93,8 @@ async function joinOne(
     addressBlocker(cluster.list, { ...addressesOf(config, voterHost), dataDir, directoryId });
   if (obstacle !== undefined) return obstacle;
   await markBalancePending(first.dataDir);
+  // The first broker's directory already controls access. An owner-only directory would lock out a backup user in its group.
+  await disk.makeDirectory(dataDir);
   const nodeId = await formatAndRegister(config, cluster, {
     nodeId: undefined,
     voterHost,

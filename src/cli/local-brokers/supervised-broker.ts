@@ -22,7 +22,7 @@ export function nextBackoffMs(previousMs: number | undefined, uptimeMs: number):
 }
 
 export class SupervisedBroker {
-  state: 'new' | 'running' | 'backing-off' | 'ended' = 'new';
+  state: 'new' | 'running' | 'backing-off' | 'excluded' | 'ended' = 'new';
   hasServed = false;
   hasFailed = false;
   /** The message with which it last exited. */
@@ -49,9 +49,9 @@ export class SupervisedBroker {
     });
   }
 
-  /** Does nothing if it was started or stopped before. */
+  /** Does nothing if it is running or was stopped. An excluded broker starts again, because a new one may now have its directory. */
   start(): void {
-    if (this.state === 'new') this.spawn();
+    if (this.state === 'new' || this.state === 'excluded') this.spawn();
   }
 
   async stop(): Promise<void> {
@@ -64,6 +64,7 @@ export class SupervisedBroker {
     this.state = 'running';
     this.startedMs = performance.now();
     this.lastError = undefined;
+    this.isExcluded = false;
     void this.process.start().then((serves) => (this.hasServed ||= serves));
     this.options.logger.info('local-broker-spawned', { pid: this.process.pid });
   }
@@ -77,7 +78,7 @@ export class SupervisedBroker {
     const { logger, onDied } = this.options;
     this.hasFailed = true;
     if (this.isExcluded) {
-      this.state = 'ended';
+      this.state = 'excluded';
       logger.error('local-broker-excluded', { pid, reason: this.lastError });
     } else {
       this.state = 'backing-off';

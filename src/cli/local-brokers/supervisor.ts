@@ -95,6 +95,6 @@ async function runBrokers(
 function cannotRun(brokers: readonly SupervisedBroker[]): boolean {
   return brokers.every(
     ({ state, hasFailed, hasServed }) =>
-      state === 'new' || state === 'ended' || (hasFailed && !hasServed),
+      state === 'new' || state === 'excluded' || (hasFailed && !hasServed),
   );
 }
