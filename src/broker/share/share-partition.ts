@@ -60,7 +60,7 @@ export interface SharePartitionModules {
 }
 
 /** The properties of a fetch that determine which records it can receive. */
-export interface Taker {
+export interface Fetcher {
   /**
    * When the fetch's holder first contacted this broker. An operator may have reset the group
    * before that.
@@ -150,17 +150,16 @@ export class SharePartition implements Writer {
   }
 
   /** True if a fetch would find something: records, an error, or that this instance has closed. */
-  hasNewsFor(eligibleBroker: Taker): boolean {
+  hasNewsFor(fetcher: Fetcher): boolean {
     const { delivery, end } = this;
     if (!this.isCurrent || this.refusal !== undefined) return true;
     if (delivery === undefined) return false;
-    if (this.confirmedStamp < eligibleBroker.stamp) return false;
+    if (this.confirmedStamp < fetcher.stamp) return false;
     delivery.beginAt(this.replica.log.logStartOffset);
     if (delivery.hasRoom && delivery.nextOffset < end) return true;
     const { attemptsMax } = this.rules();
     for (const [offset, record] of delivery.retries()) {
-      if (offset < end && (eligibleBroker.takesLast || !isLastOfSuspect(record, attemptsMax)))
-        return true;
+      if (offset < end && (fetcher.takesLast || !isLastOfSuspect(record, attemptsMax))) return true;
     }
     return false;
   }
@@ -169,7 +168,7 @@ export class SharePartition implements Writer {
    * Call this for each fetch. Otherwise a leader that hands out no records would write nothing, and
    * never learn of a reset.
    */
-  visit({ stamp, prefersCommitted }: Taker): void {
+  visit({ stamp, prefersCommitted }: Fetcher): void {
     this.prefersCommitted ||= prefersCommitted;
     this.usedAtMs = this.modules.clock.monotonic();
     if (this.confirmedStamp < stamp) this.confirm();
@@ -184,8 +183,8 @@ export class SharePartition implements Writer {
    * Calls `wake` when `hasNewsFor` becomes true for this receiver. Returns a function that stops
    * watching.
    */
-  watch(eligibleBroker: Taker, wake: () => void): () => void {
-    const stop = this.readers.add({ hasNews: () => this.hasNewsFor(eligibleBroker), wake });
+  watch(fetcher: Fetcher, wake: () => void): () => void {
+    const stop = this.readers.add({ hasNews: () => this.hasNewsFor(fetcher), wake });
     this.watchLog();
     return stop;
   }

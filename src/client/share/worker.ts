@@ -98,13 +98,13 @@ export class ShareWorker {
     await (this.running ? this.halt(this.running, graceMs) : this.context.cluster.disconnect());
   }
 
-  private async start(eligibleBroker: Receiver, signal?: AbortSignal): Promise<Running> {
+  private async start(receiver: Receiver, signal?: AbortSignal): Promise<Running> {
     const { running: before, stops } = this;
     if (before?.stopped) {
       await before.stopped;
       // A stop that was requested in the meantime also applies to this run.
       if (this.stops !== stops) {
-        eligibleBroker.end();
+        receiver.end();
         return before;
       }
     }
@@ -114,7 +114,7 @@ export class ShareWorker {
     const memberId = uuidToText(context.platform.random.bytes(16));
     const member = { ...context, memberId, topics: [...this.topics], fromBeginning };
     const abort = (): void => void this.halt(running, undefined);
-    const run = new ShareRun(member, eligibleBroker);
+    const run = new ShareRun(member, receiver);
     const running: Running = { run, unlisten: onAbort(signal, abort) };
     this.running = running;
     if (signal?.aborted) abort();

@@ -52,7 +52,7 @@ export const GATEWAY_LIMITS: GatewayLimits = {
 };
 
 /** The operations that the gateway calls on a client's session, mainly at shutdown. */
-interface UnknownPeer {
+interface ClientSession {
   /** Finishes the requests in flight, and then closes the connection. */
   drain(withinMs: number): void;
   stop(): void;
@@ -73,11 +73,11 @@ export interface KafkaOverWebSocket {
     connection: WsConnection,
     broker: number | undefined,
     login: { readonly listener: string; readonly isEncrypted: boolean } | undefined,
-  ): UnknownPeer;
+  ): ClientSession;
 }
 
 interface Client {
-  readonly guest: UnknownPeer;
+  readonly guest: ClientSession;
   readonly socket: WebSocket;
   readonly connection: WsConnection;
   /** Removes the connection from its address's count. */
@@ -325,7 +325,7 @@ export class WebSocketGateway {
     connection: WsConnection,
     visitor: Visitor,
     { protocol, url }: { readonly protocol: string; readonly url: string },
-  ): UnknownPeer {
+  ): ClientSession {
     const { kafka } = this;
     if (kafka === undefined || protocol !== KAFKA_SUBPROTOCOL) {
       const { listener, pathPrefix, authentication, isEncrypted, principal } = visitor;
