@@ -61,6 +61,11 @@ export function installBackgroundCodec(id: CompressionId, codec: BackgroundCodec
   backgroundCodecs.set(id, codec);
 }
 
+/** For tests. A simulation in the same process must not wait for real threads. */
+export function removeBackgroundCodecs(): void {
+  backgroundCodecs.clear();
+}
+
 export function compressionName(id: number): CompressionName | undefined {
   return COMPRESSION_NAMES[id];
 }

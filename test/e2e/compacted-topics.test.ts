@@ -50,14 +50,19 @@ test.each([1, 2])('broker %i tells a Kafka client which records have no key', as
   expect((await write(batchOf('a', 'b'))).errorCode).toBe(0);
 });
 
-test.each([1, 2])('broker %i tells a WebSocket client which records have no key', async (broker) => {
-  const client = await cluster.client({ broker });
-  const request = { topic: TOPIC, partition: 0, acks: -1, timeoutMs: 9000 } as const;
-  await expect(client.produce({ ...request, records: batchOf('a', null) })).rejects.toMatchObject({
-    errorName: 'INVALID_RECORD',
-    faultyRecords: [1],
-  });
-});
+test.each([1, 2])(
+  'broker %i tells a WebSocket client which records have no key',
+  async (broker) => {
+    const client = await cluster.client({ broker });
+    const request = { topic: TOPIC, partition: 0, acks: -1, timeoutMs: 9000 } as const;
+    await expect(client.produce({ ...request, records: batchOf('a', null) })).rejects.toMatchObject(
+      {
+        errorName: 'INVALID_RECORD',
+        faultyRecords: [1],
+      },
+    );
+  },
+);
 
 test('records of a compact-only topic cannot be deleted by offset', async () => {
   const leader = await cluster.leaderOf(TOPIC);

@@ -52,19 +52,22 @@ describe('broker start with FLOTILLA_VOTERS', () => {
     expect([code, said]).toEqual([0, expect.stringMatching(/^Formatted .* of cluster \S{22}\.$/)]);
   });
 
-  it.skipIf(process.getuid?.() !== 0)('reports a data directory that this user cannot write', async () => {
-    chmodSync(directory, 0o755);
-    const data = join(directory, 'of-root');
-    mkdirSync(data);
-    const { code, stderr } = await flotilla(['broker', 'start'], {
-      env: { ...ports, ...alone, FLOTILLA_CONFIG_DATA_DIR: data },
-      uid: 1000,
-    });
-    expect([code, stderr]).toEqual([
-      1,
-      `Error: ${data} is not writable by this user (id 1000).\nNext: check the owner and the permissions of the directory.\n`,
-    ]);
-  });
+  it.skipIf(process.getuid?.() !== 0)(
+    'reports a data directory that this user cannot write',
+    async () => {
+      chmodSync(directory, 0o755);
+      const data = join(directory, 'of-root');
+      mkdirSync(data);
+      const { code, stderr } = await flotilla(['broker', 'start'], {
+        env: { ...ports, ...alone, FLOTILLA_CONFIG_DATA_DIR: data },
+        uid: 1000,
+      });
+      expect([code, stderr]).toEqual([
+        1,
+        `Error: ${data} is not writable by this user (id 1000).\nNext: check the owner and the permissions of the directory.\n`,
+      ]);
+    },
+  );
 
   it.each([
     [

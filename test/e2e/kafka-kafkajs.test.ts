@@ -212,25 +212,29 @@ describe('kafkajs', () => {
     expect(await offsets()).toEqual([{ partition: 0, offset: '10', high: '10', low: '10' }]);
   });
 
-  it.each([1, 3])('can delete records immediately after writing them with acks=1 to %i replicas', async (count) => {
-    const topic = `acks-1-${count}`;
-    await admin.createTopics({ topics: [{ topic, numPartitions: 1, replicationFactor: count }] });
-    // `deleteTopicRecords` needs to know the topic.
-    await admin.fetchTopicOffsets(topic);
-    await producing(async (producer) => {
-      for (const { id } of cluster.brokers) cluster.slowDisk(id, 50);
-      for (let end = 10; end <= 50; end += 10) {
-        const messages = numbers(10).map((value) => ({ value }));
-        await producer.send({ topic, acks: 1, messages });
-        // A single replica has them in its end offset by now, as in Kafka.
-        if (count === 1) expect((await admin.fetchTopicOffsets(topic))[0]!.high).toBe(String(end));
-        const partitions = [{ partition: 0, offset: String(end) }];
-        await admin.deleteTopicRecords({ topic, partitions });
-        expect((await admin.fetchTopicOffsets(topic))[0]!.low).toBe(String(end));
-      }
-      for (const { id } of cluster.brokers) cluster.slowDisk(id, 0);
-    });
-  });
+  it.each([1, 3])(
+    'can delete records immediately after writing them with acks=1 to %i replicas',
+    async (count) => {
+      const topic = `acks-1-${count}`;
+      await admin.createTopics({ topics: [{ topic, numPartitions: 1, replicationFactor: count }] });
+      // `deleteTopicRecords` needs to know the topic.
+      await admin.fetchTopicOffsets(topic);
+      await producing(async (producer) => {
+        for (const { id } of cluster.brokers) cluster.slowDisk(id, 50);
+        for (let end = 10; end <= 50; end += 10) {
+          const messages = numbers(10).map((value) => ({ value }));
+          await producer.send({ topic, acks: 1, messages });
+          // A single replica has them in its end offset by now, as in Kafka.
+          if (count === 1)
+            expect((await admin.fetchTopicOffsets(topic))[0]!.high).toBe(String(end));
+          const partitions = [{ partition: 0, offset: String(end) }];
+          await admin.deleteTopicRecords({ topic, partitions });
+          expect((await admin.fetchTopicOffsets(topic))[0]!.low).toBe(String(end));
+        }
+        for (const { id } of cluster.brokers) cluster.slowDisk(id, 0);
+      });
+    },
+  );
 
   it('supports the admin calls that the contract tests do not cover', async () => {
     const topic = 'administered';

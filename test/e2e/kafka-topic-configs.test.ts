@@ -226,20 +226,23 @@ describe('topic configs that control writes', () => {
   it.each([
     ['message.timestamp.before.max.ms', -1, null],
     ['message.timestamp.after.max.ms', 1, HOUR_MS],
-  ])('%s rejects timestamps beyond it, unless the leader assigns them', async (name, sign, unsetMs) => {
-    const at = (ms: number): Write => ({ timestampMs: gateway.nowMs + sign * ms });
-    await gateway.create(name, { [name]: String(60 * SECOND_MS) });
-    expect(await gateway.write(name, at(90 * SECOND_MS))).toBe('INVALID_TIMESTAMP');
-    expect(await gateway.write(name, at(30 * SECOND_MS))).toBe(0);
-    await gateway.alter(name, { [name]: String(2 * DAY_MS) });
-    expect(await gateway.write(name, at(DAY_MS))).toBe(1);
-    expect(await gateway.write(name, at(3 * DAY_MS))).toBe('INVALID_TIMESTAMP');
-    await gateway.alter(name, { 'message.timestamp.type': 'LogAppendTime' });
-    expect(await gateway.write(name, at(3 * DAY_MS))).toBe(2);
-    await gateway.alter(name, { 'message.timestamp.type': null, [name]: null });
-    const unset = await gateway.write(name, at(3 * DAY_MS));
-    expect(unset).toBe(unsetMs === null ? 3 : 'INVALID_TIMESTAMP');
-  });
+  ])(
+    '%s rejects timestamps beyond it, unless the leader assigns them',
+    async (name, sign, unsetMs) => {
+      const at = (ms: number): Write => ({ timestampMs: gateway.nowMs + sign * ms });
+      await gateway.create(name, { [name]: String(60 * SECOND_MS) });
+      expect(await gateway.write(name, at(90 * SECOND_MS))).toBe('INVALID_TIMESTAMP');
+      expect(await gateway.write(name, at(30 * SECOND_MS))).toBe(0);
+      await gateway.alter(name, { [name]: String(2 * DAY_MS) });
+      expect(await gateway.write(name, at(DAY_MS))).toBe(1);
+      expect(await gateway.write(name, at(3 * DAY_MS))).toBe('INVALID_TIMESTAMP');
+      await gateway.alter(name, { 'message.timestamp.type': 'LogAppendTime' });
+      expect(await gateway.write(name, at(3 * DAY_MS))).toBe(2);
+      await gateway.alter(name, { 'message.timestamp.type': null, [name]: null });
+      const unset = await gateway.write(name, at(3 * DAY_MS));
+      expect(unset).toBe(unsetMs === null ? 3 : 'INVALID_TIMESTAMP');
+    },
+  );
 
   it('compression.type keeps the compression of the producer', async () => {
     const topic = 'compressed';

@@ -95,10 +95,14 @@ describe.each(['scram-sha-256', 'scram-sha-512'] as const)('%s', (mechanism) => 
     expect(await withAdmin(as('eve'), topics)).toEqual([]);
   });
 
-  it('rejects wrong passwords and unknown users in the same way', { timeout: TEST_MS_MAX }, async () => {
-    await expect(withAdmin(as('ada', 'guess'), topics)).rejects.toThrow(WRONG);
-    await expect(withAdmin(as('nobody'), topics)).rejects.toThrow(WRONG);
-  });
+  it(
+    'rejects wrong passwords and unknown users in the same way',
+    { timeout: TEST_MS_MAX },
+    async () => {
+      await expect(withAdmin(as('ada', 'guess'), topics)).rejects.toThrow(WRONG);
+      await expect(withAdmin(as('nobody'), topics)).rejects.toThrow(WRONG);
+    },
+  );
 });
 
 it('permissions granted with the CLI apply immediately', { timeout: TEST_MS_MAX }, async () => {
@@ -172,23 +176,31 @@ it('a user created with a Kafka tool can log in', { timeout: TEST_MS_MAX }, asyn
   expect(await withAdmin(bob, topics)).toEqual([]);
 });
 
-it('changing a password does not break existing connections', { timeout: TEST_MS_MAX }, async () => {
-  const eve = (password: string) => ({
-    mechanism: 'scram-sha-512' as const,
-    username: 'eve',
-    password,
-  });
-  await withAdmin(eve("eve's secret"), async (admin) => {
-    await setPassword('eve', 'another one');
-    expect(await admin.listTopics()).toEqual([]);
-    await expect(withAdmin(eve("eve's secret"), topics)).rejects.toThrow(WRONG);
-    expect(await withAdmin(eve('another one'), topics)).toEqual([]);
-  });
-});
+it(
+  'changing a password does not break existing connections',
+  { timeout: TEST_MS_MAX },
+  async () => {
+    const eve = (password: string) => ({
+      mechanism: 'scram-sha-512' as const,
+      username: 'eve',
+      password,
+    });
+    await withAdmin(eve("eve's secret"), async (admin) => {
+      await setPassword('eve', 'another one');
+      expect(await admin.listTopics()).toEqual([]);
+      await expect(withAdmin(eve("eve's secret"), topics)).rejects.toThrow(WRONG);
+      expect(await withAdmin(eve('another one'), topics)).toEqual([]);
+    });
+  },
+);
 
-it('an unauthenticated client learns nothing about the cluster', { timeout: TEST_MS_MAX }, async () => {
-  const kafka = new Kafka({ brokers: [`${HOST}:${ports.open}`], logLevel: logLevel.NOTHING });
-  const admin = kafka.admin({ retry: { retries: 0 } });
-  await expect(admin.connect().then(topics.bind(undefined, admin))).rejects.toThrow();
-  await admin.disconnect();
-});
+it(
+  'an unauthenticated client learns nothing about the cluster',
+  { timeout: TEST_MS_MAX },
+  async () => {
+    const kafka = new Kafka({ brokers: [`${HOST}:${ports.open}`], logLevel: logLevel.NOTHING });
+    const admin = kafka.admin({ retry: { retries: 0 } });
+    await expect(admin.connect().then(topics.bind(undefined, admin))).rejects.toThrow();
+    await admin.disconnect();
+  },
+);

@@ -42,34 +42,38 @@ it('consume stops at an open transaction, and reports it', { timeout: TEST_MS_MA
   expect((await run('consume orders -g audit -n 4 --uncommitted')).out).toBe(all.out);
 });
 
-it('txn lists open transactions, and the suggested commands abort them', { timeout: TEST_MS_MAX }, async () => {
-  const { out: list } = await run('txn list');
-  expect(list.split('\n').slice(0, 3)).toEqual([
-    expect.stringMatching(/^TRANSACTIONAL-ID +STATE +PRODUCER +EPOCH +AGE +TIME-OUT +WAITING/),
-    expect.stringMatching(`^- +Hanging +${HANGING_PRODUCER} +3 +.* - +2 +refunds/0$`),
-    expect.stringMatching(/^-pay's \$HOME +Ongoing +\d+ +2 +.* 15 min +2 +orders\/0$/),
-  ]);
-  expect(JSON.parse((await run('txn describe --format json --', ID)).out)).toMatchObject({
-    transactionalId: ID,
-    state: 'Ongoing',
-    timeoutMs: 900_000,
-    holds: [{ topic: 'orders', partition: 0, firstOffset: 4, waiting: 2 }],
-  });
-  expect((await run('txn abort --hanging orders/0')).err).toMatch(
-    /No transaction is known to hang in orders\/0\.\nNext: a coordinator knows/,
-  );
-  expect((await run('txn abort nobody')).err).toContain('There is no transactional id nobody.');
+it(
+  'txn lists open transactions, and the suggested commands abort them',
+  { timeout: TEST_MS_MAX },
+  async () => {
+    const { out: list } = await run('txn list');
+    expect(list.split('\n').slice(0, 3)).toEqual([
+      expect.stringMatching(/^TRANSACTIONAL-ID +STATE +PRODUCER +EPOCH +AGE +TIME-OUT +WAITING/),
+      expect.stringMatching(`^- +Hanging +${HANGING_PRODUCER} +3 +.* - +2 +refunds/0$`),
+      expect.stringMatching(/^-pay's \$HOME +Ongoing +\d+ +2 +.* 15 min +2 +orders\/0$/),
+    ]);
+    expect(JSON.parse((await run('txn describe --format json --', ID)).out)).toMatchObject({
+      transactionalId: ID,
+      state: 'Ongoing',
+      timeoutMs: 900_000,
+      holds: [{ topic: 'orders', partition: 0, firstOffset: 4, waiting: 2 }],
+    });
+    expect((await run('txn abort --hanging orders/0')).err).toMatch(
+      /No transaction is known to hang in orders\/0\.\nNext: a coordinator knows/,
+    );
+    expect((await run('txn abort nobody')).err).toContain('There is no transactional id nobody.');
 
-  const lines = Array.from(list.matchAll(/^ {2}\$ (.*)$/gm), ([, line]) => line!);
-  expect(await paste(lines[0]!)).toBe(
-    `Aborted the hanging transaction of producer ${HANGING_PRODUCER} in refunds/0.\n`,
-  );
-  expect(await paste(lines[1]!)).toContain('Its producer is fenced');
-  expect(await paste(lines[1]!)).toContain('has no transaction to abort.');
-  // Without -e, it waits for the marker.
-  expect((await run('consume orders -n 2')).out).toBe('a=committed\nplain\n');
-  expect((await run('consume refunds -e')).out).toBe('plain\n');
-  expect(JSON.parse((await run('txn list --all --format json')).out)).toMatchObject([
-    { transactionalId: ID, state: 'CompleteAbort' },
-  ]);
-});
+    const lines = Array.from(list.matchAll(/^ {2}\$ (.*)$/gm), ([, line]) => line!);
+    expect(await paste(lines[0]!)).toBe(
+      `Aborted the hanging transaction of producer ${HANGING_PRODUCER} in refunds/0.\n`,
+    );
+    expect(await paste(lines[1]!)).toContain('Its producer is fenced');
+    expect(await paste(lines[1]!)).toContain('has no transaction to abort.');
+    // Without -e, it waits for the marker.
+    expect((await run('consume orders -n 2')).out).toBe('a=committed\nplain\n');
+    expect((await run('consume refunds -e')).out).toBe('plain\n');
+    expect(JSON.parse((await run('txn list --all --format json')).out)).toMatchObject([
+      { transactionalId: ID, state: 'CompleteAbort' },
+    ]);
+  },
+);

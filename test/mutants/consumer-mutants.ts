@@ -148,6 +148,6 @@ export const CONSUMER_MUTANTS: Mutants = {
         replace: "return reply.response.kind.endsWith('heartbeat');",
       },
     ],
-    finders: [brokers('no epoch is told before')],
+    finders: [brokers('no epoch is returned before its record is committed')],
   },
 };

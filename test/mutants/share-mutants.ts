@@ -18,7 +18,7 @@ export const SHARE_MUTANTS: Mutants = {
         replace: '',
       },
     ],
-    finders: [traps('kills its consumer')],
+    finders: [traps('a record that crashes its consumer is the only')],
   },
   'closing-lowers-attempts': {
     what: 'an attempt does not count if the connection of its member ends',
@@ -30,7 +30,7 @@ export const SHARE_MUTANTS: Mutants = {
         replace: "if (detachedBy) entry.attempts -= 1; else entry.silence = 'lock';",
       },
     ],
-    finders: [delivery('come again after')],
+    finders: [delivery('an expired lock or a closed connection')],
   },
   'retry-before-stored': {
     what: 'a released record comes again before its attempt is stored',
@@ -42,7 +42,7 @@ export const SHARE_MUTANTS: Mutants = {
         replace: 'this.available) yield',
       },
     ],
-    finders: [traps('only when it is stored')],
+    finders: [traps('and a released record is redelivered')],
   },
   'compacted-job-stays': {
     what: 'a record that compaction has removed stays unfinished',
@@ -90,7 +90,7 @@ export const SHARE_MUTANTS: Mutants = {
         replace: 'wished',
       },
     ],
-    finders: [delivery('younger than its subscription')],
+    finders: [delivery('at the beginning of partitions and topics that are')],
   },
   'latest-found-twice': {
     what: 'the leader does not store where the group began',
@@ -102,7 +102,7 @@ export const SHARE_MUTANTS: Mutants = {
         replace: '',
       },
     ],
-    finders: [traps('the end of the log again')],
+    finders: [traps('the next leader keeps the stored start offset instead')],
   },
   'reset-undone': {
     what: 'the coordinator takes a write with any token',
@@ -126,7 +126,7 @@ export const SHARE_MUTANTS: Mutants = {
         replace: 'if (version >= before) return;',
       },
     ],
-    finders: [traps('only when it is stored'), SWARM],
+    finders: [traps('and a released record is redelivered'), SWARM],
   },
   'lost-broker-holds': {
     what: 'a leader keeps the locks of members whose broker is lost',
@@ -138,7 +138,7 @@ export const SHARE_MUTANTS: Mutants = {
         replace: 'one < 0',
       },
     ],
-    finders: [traps('a broker that it has lost')],
+    finders: [traps('a leader releases the records that were acquired through')],
   },
   'letter-not-awaited': {
     what: 'a record is finished although its dead letter failed',

@@ -100,7 +100,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
         replace: "throw new BrokerError('INVALID_PRODUCER_EPOCH');",
       },
     ],
-    finders: [traps('answer to its marker was lost'), SWARM],
+    finders: [traps('a transaction ends even if the response to its'), SWARM],
   },
   'epoch-overflow': {
     what: 'a producer gets the last epoch, and none is left to fence it',
@@ -185,7 +185,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
         replace: '? lane.length : lane.length;',
       },
     ],
-    finders: [traps('refusal of a late copy')],
+    finders: [traps('the rejection of a late copy does not affect')],
   },
   'fenced-as-abortable': {
     what: 'a fenced producer hears that its partition is not in the transaction',
@@ -199,7 +199,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
           "const state = known!;\n  if (isCurrent(producer, state) && state.phase === 'Ongoing' && has(",
       },
     ],
-    finders: [traps('hears just that')],
+    finders: [traps('gets the fencing error and no other')],
   },
   'marker-expires-early': {
     what: 'a partition forgets the last marker of a producer whose next transaction is open',
@@ -223,7 +223,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
         replace: '',
       },
     ],
-    finders: [expiry('does not expire under')],
+    finders: [expiry('an offset does not expire while a transaction is')],
   },
   'pending-group-deleted': {
     what: 'a group that has only pending offsets counts as unused',
@@ -285,7 +285,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
         replace: 'return aborted;',
       },
     ],
-    finders: [events('list has forgotten'), SWARM],
+    finders: [events('readers still skip aborted transactions that were evicted from'), SWARM],
   },
   'forgotten-aborts-not-stored': {
     what: 'a checkpoint does not say that the list has forgotten aborted transactions',
@@ -297,7 +297,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
         replace: 'writer.int64(0).int64(0);',
       },
     ],
-    finders: [events('list has forgotten')],
+    finders: [events('readers still skip aborted transactions that were evicted from')],
   },
   'aborted-key-displaces': {
     what: 'compaction takes an aborted record for the newest of its key',
@@ -333,6 +333,6 @@ export const TRANSACTION_MUTANTS: Mutants = {
         replace: 'isNeeded ? batch : undefined',
       },
     ],
-    finders: [lastValues('replica that was away')],
+    finders: [lastValues('markers are kept for a replica that is down')],
   },
 };

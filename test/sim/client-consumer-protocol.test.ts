@@ -248,39 +248,41 @@ it('gives a returning static member its partitions back, and makes a second memb
 it.each([
   ['all of their work is committed', true, 'sent'],
   ['the transaction may hold work on them', false, 'REBALANCE_IN_PROGRESS'],
-])('handles a transaction during the revocation of other partitions if %s', (_, autoCommit, outcome) =>
-  inCluster(async (cluster) => {
-    await send(cluster);
-    const kafka = cluster.kafka();
-    const consumer = kafka.consumer({ groupId: GROUP, groupProtocol: 'consumer' });
-    await consumer.connect();
-    await consumer.subscribe({ topics: [TOPIC], fromBeginning: true });
-    await consumer.run({ ...idle, autoCommit });
-    await cluster.sleep('2s');
-    const open = async (transactionalId: string) => {
-      const producer = kafka.producer({ transactionalId });
-      await producer.connect();
-      const transaction = await producer.transaction();
-      return (partition: number): Promise<string> => {
-        const topics = [{ topic: TOPIC, partitions: [{ partition, offset: '1' }] }];
-        return transaction.sendOffsets({ consumerGroupId: GROUP, topics }).then(
-          () => transaction.commit().then(() => 'sent'),
-          (error: { type: string }) => error.type,
-        );
+])(
+  'handles a transaction during the revocation of other partitions if %s',
+  (_, autoCommit, outcome) =>
+    inCluster(async (cluster) => {
+      await send(cluster);
+      const kafka = cluster.kafka();
+      const consumer = kafka.consumer({ groupId: GROUP, groupProtocol: 'consumer' });
+      await consumer.connect();
+      await consumer.subscribe({ topics: [TOPIC], fromBeginning: true });
+      await consumer.run({ ...idle, autoCommit });
+      await cluster.sleep('2s');
+      const open = async (transactionalId: string) => {
+        const producer = kafka.producer({ transactionalId });
+        await producer.connect();
+        const transaction = await producer.transaction();
+        return (partition: number): Promise<string> => {
+          const topics = [{ topic: TOPIC, partitions: [{ partition, offset: '1' }] }];
+          return transaction.sendOffsets({ consumerGroupId: GROUP, topics }).then(
+            () => transaction.commit().then(() => 'sent'),
+            (error: { type: string }) => error.type,
+          );
+        };
       };
-    };
-    const [forKept, forMoved] = [await open('a'), await open('b')];
-    const other = await new Member(cluster).run();
-    const moved = other.partitions[0]!;
-    const kept = ALL.find((one) => !other.partitions.includes(one))!;
-    await other.consumer.disconnect();
-    await cluster.sleep('3s');
-    expect([await forKept(kept), await forMoved(moved)]).toEqual([
-      outcome,
-      'REBALANCE_IN_PROGRESS',
-    ]);
-    expect(await (await open('c'))(moved)).toBe('sent');
-  }),
+      const [forKept, forMoved] = [await open('a'), await open('b')];
+      const other = await new Member(cluster).run();
+      const moved = other.partitions[0]!;
+      const kept = ALL.find((one) => !other.partitions.includes(one))!;
+      await other.consumer.disconnect();
+      await cluster.sleep('3s');
+      expect([await forKept(kept), await forMoved(moved)]).toEqual([
+        outcome,
+        'REBALANCE_IN_PROGRESS',
+      ]);
+      expect(await (await open('c'))(moved)).toBe('sent');
+    }),
 );
 
 it.each([1, 2])(

@@ -84,23 +84,25 @@ test.each([
 test.each([
   ['commit', ['b']],
   ['abort', ['a', 'b']],
-] as const)('a consumer waits for the %s of a transaction that contains its offset', (end, expected) =>
-  withTopics(async (world) => {
-    const producer = await producerOf(world.kafka);
-    await producer.send(to(IN, 'a', 'b'));
-    const transaction = await producer.transaction();
-    await transaction.sendOffsets(offsetOf(GROUP, IN, 1));
-    const seen: string[] = [];
-    const started = running(clientIn(world, { host: 'other' }), {
-      eachMessage: async ({ message }) => void seen.push(String(message.value)),
-    });
-    await pause(world.simulation, 15_000);
-    expect(seen).toEqual([]);
-    await transaction[end]();
-    await started;
-    await until(world, () => seen.includes('b'));
-    expect(seen).toEqual(expected);
-  }, ONE),
+] as const)(
+  'a consumer waits for the %s of a transaction that contains its offset',
+  (end, expected) =>
+    withTopics(async (world) => {
+      const producer = await producerOf(world.kafka);
+      await producer.send(to(IN, 'a', 'b'));
+      const transaction = await producer.transaction();
+      await transaction.sendOffsets(offsetOf(GROUP, IN, 1));
+      const seen: string[] = [];
+      const started = running(clientIn(world, { host: 'other' }), {
+        eachMessage: async ({ message }) => void seen.push(String(message.value)),
+      });
+      await pause(world.simulation, 15_000);
+      expect(seen).toEqual([]);
+      await transaction[end]();
+      await started;
+      await until(world, () => seen.includes('b'));
+      expect(seen).toEqual(expected);
+    }, ONE),
 );
 
 test.each([

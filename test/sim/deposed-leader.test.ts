@@ -50,42 +50,51 @@ async function recordsIn(cluster: SimulatedCluster): Promise<number> {
   return Number(partition?.high);
 }
 
-it.each(SEEDS)('a deposed leader that reconnects fails the requests that were never written (%i)', async (seed) => {
-  await simulate({ topics: { orders: 1 }, seed }, async (cluster) => {
-    const { leader, send } = await sending(cluster, true);
-    await cluster.isolateLeader('orders');
-    const sent = send();
-    const cutMs = cluster.now;
-    while ((await cluster.leaderOf('orders')) === leader) await cluster.sleep(20);
-    cluster.heal();
-    const heldMs = cluster.now - cutMs;
-    expect((await sent) - heldMs).toBeLessThan(AFTER_HEAL_MS_MAX);
-  });
-});
+it.each(SEEDS)(
+  'a deposed leader that reconnects fails the requests that were never written (%i)',
+  async (seed) => {
+    await simulate({ topics: { orders: 1 }, seed }, async (cluster) => {
+      const { leader, send } = await sending(cluster, true);
+      await cluster.isolateLeader('orders');
+      const sent = send();
+      const cutMs = cluster.now;
+      while ((await cluster.leaderOf('orders')) === leader) await cluster.sleep(20);
+      cluster.heal();
+      const heldMs = cluster.now - cutMs;
+      expect((await sent) - heldMs).toBeLessThan(AFTER_HEAL_MS_MAX);
+    });
+  },
+);
 
-it.each(SEEDS)('a deposed leader that stays cut off also fails its waiting requests (%i)', async (seed) => {
-  await simulate({ topics: { orders: 1 }, seed }, async (cluster) => {
-    const { send } = await sending(cluster, true);
-    await cluster.isolateLeader('orders');
-    const sent = send();
-    await cluster.sleep(CUT_OFF_MS);
-    expect(await sent).toBeLessThan(CUT_OFF_MS_MAX);
-    cluster.heal();
-    expect(await recordsIn(cluster)).toBe(2);
-  });
-});
+it.each(SEEDS)(
+  'a deposed leader that stays cut off also fails its waiting requests (%i)',
+  async (seed) => {
+    await simulate({ topics: { orders: 1 }, seed }, async (cluster) => {
+      const { send } = await sending(cluster, true);
+      await cluster.isolateLeader('orders');
+      const sent = send();
+      await cluster.sleep(CUT_OFF_MS);
+      expect(await sent).toBeLessThan(CUT_OFF_MS_MAX);
+      cluster.heal();
+      expect(await recordsIn(cluster)).toBe(2);
+    });
+  },
+);
 
-it.each(SEEDS)('a leader that can receive but not send also fails its waiting requests (%i)', async (seed) => {
-  await simulate({ topics: { orders: 1 }, seed }, async (cluster) => {
-    const { leader, others, send } = await sending(cluster, true);
-    cluster.partition(leader, others, 'a-to-b');
-    const sent = send();
-    await cluster.sleep(CUT_OFF_MS);
-    expect(await sent).toBeLessThan(CUT_OFF_MS_MAX);
-    cluster.heal();
-    expect(await recordsIn(cluster)).toBe(2);
-  });
-});
+it.each(SEEDS)(
+  'a leader that can receive but not send also fails its waiting requests (%i)',
+  async (seed) => {
+    await simulate({ topics: { orders: 1 }, seed }, async (cluster) => {
+      const { leader, others, send } = await sending(cluster, true);
+      cluster.partition(leader, others, 'a-to-b');
+      const sent = send();
+      await cluster.sleep(CUT_OFF_MS);
+      expect(await sent).toBeLessThan(CUT_OFF_MS_MAX);
+      cluster.heal();
+      expect(await recordsIn(cluster)).toBe(2);
+    });
+  },
+);
 
 describe.each([true, false])(
   'a producer rides out an outage, and its record is written once (idempotent: %s)',

@@ -53,27 +53,33 @@ async function fillLink({ simulation, cluster }: World): Promise<void> {
   }
 }
 
-it.each(SEEDS)('a leader that was elected while the link was full is discovered (%i)', async (seed) => {
-  await inWorld({ brokers: 5, seed, limits: LIMITS }, async (world) => {
-    const { simulation, cluster } = world;
-    await createTopics(world);
-    await fillLink(world);
-    await makeLead(world, 'small', 1);
-    await pause(simulation, 10_000);
-    expect(await leaderOf(cluster.broker(FORWARDER), 'small')).toBe(1);
-    const receipt = await cluster.broker(FORWARDER).produce(writeTo('small', 'v'));
-    expect(receipt.baseOffset).toBe(0);
-  });
-});
+it.each(SEEDS)(
+  'a leader that was elected while the link was full is discovered (%i)',
+  async (seed) => {
+    await inWorld({ brokers: 5, seed, limits: LIMITS }, async (world) => {
+      const { simulation, cluster } = world;
+      await createTopics(world);
+      await fillLink(world);
+      await makeLead(world, 'small', 1);
+      await pause(simulation, 10_000);
+      expect(await leaderOf(cluster.broker(FORWARDER), 'small')).toBe(1);
+      const receipt = await cluster.broker(FORWARDER).produce(writeTo('small', 'v'));
+      expect(receipt.baseOffset).toBe(0);
+    });
+  },
+);
 
-it.each(SEEDS)('a write that was forwarded while the link was full gets a response (%i)', async (seed) => {
-  await inWorld({ brokers: 5, seed, limits: LIMITS }, async (world) => {
-    const { simulation, cluster } = world;
-    await createTopics(world);
-    await fillLink(world);
-    const sentMs = simulation.now;
-    const receipt = await cluster.broker(FORWARDER).produce(writeTo('big', 'v'));
-    expect(receipt.baseOffset).toBe(BATCHES);
-    expect(simulation.now - sentMs).toBeLessThan(ANSWERED_MS_MAX);
-  });
-});
+it.each(SEEDS)(
+  'a write that was forwarded while the link was full gets a response (%i)',
+  async (seed) => {
+    await inWorld({ brokers: 5, seed, limits: LIMITS }, async (world) => {
+      const { simulation, cluster } = world;
+      await createTopics(world);
+      await fillLink(world);
+      const sentMs = simulation.now;
+      const receipt = await cluster.broker(FORWARDER).produce(writeTo('big', 'v'));
+      expect(receipt.baseOffset).toBe(BATCHES);
+      expect(simulation.now - sentMs).toBeLessThan(ANSWERED_MS_MAX);
+    });
+  },
+);

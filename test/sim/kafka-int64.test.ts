@@ -60,81 +60,83 @@ test('the largest offset is out of range for its own partition, and no record ha
     expect(partitions[1]!.records!.length).toBeGreaterThan(0);
   }));
 
-test.each([LARGEST, SMALLEST])('every request with %d in its int64 fields gets a response', (value) =>
-  onStage({ hasGateways: true }, async (stage) => {
-    await stage.plain(A, 'a');
-    await stage.producer('pay');
-    const { topicId } = await stage.located(A);
-    const producer = { transactionalId: 'pay', producerId: N, producerEpoch: 0 };
-    const name = A.topic;
-    const offset = { partitionIndex: 0, committedOffset: N, committedMetadata: '' };
-    const offsets = { groupId: GROUP, topics: [{ name, partitions: [offset] }] };
-    const acknowledgementBatches = [{ firstOffset: N, lastOffset: N, acknowledgeTypes: [1] }];
-    const shared = {
-      groupId: 'queue',
-      memberId: 'member',
-      topics: [{ topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches }] }],
-    };
-    const builder = new BatchBuilder();
-    builder.append({ key: null, value: null, timestampMs: N });
-    const topicData = [{ name, partitionData: [{ index: 0, records: builder.finish() }] }];
-    // Each broker leads some of what is asked for. The first requests have the versions of kafkajs, so they are forwarded.
-    for (const broker of stage.cluster.ids) {
-      const client = await connect(stage, broker, value);
-      const responses = [
-        await client.ask('Fetch', 11, fetchOf([{ partition: 0, fetchOffset: N }])),
-        await client.ask('ListOffsets', 3, timesOf(N)),
-        await client.ask('DeleteRecords', 1, {
-          topics: [{ name, partitions: [{ partitionIndex: 0, offset: N }] }],
-          timeoutMs: 1000,
-        }),
-        await client.ask('Produce', 7, { acks: -1, timeoutMs: 1000, topicData }),
-        await client.ask('AddOffsetsToTxn', 1, { ...producer, groupId: GROUP }),
-        await client.ask('AddPartitionsToTxn', 1, {
-          v3AndBelowTransactionalId: 'pay',
-          v3AndBelowProducerId: N,
-          v3AndBelowProducerEpoch: 0,
-          v3AndBelowTopics: [{ name, partitions: [0] }],
-        }),
-        await client.ask('TxnOffsetCommit', 1, { ...producer, ...offsets }),
-        await client.ask('EndTxn', 1, { ...producer, committed: true }),
-        await client.ask('InitProducerId', 4, { ...producer, transactionTimeoutMs: 1000 }),
-        await client.ask('OffsetCommit', 4, { ...offsets, memberId: '', retentionTimeMs: N }),
-        await client.ask('OffsetFetch', 5, { groupId: GROUP, topics: null }),
-        await client.ask('ListTransactions', 1, {
-          stateFilters: [],
-          producerIdFilters: [N],
-          durationFilter: N,
-        }),
-        await client.ask('WriteTxnMarkers', 1, {
-          markers: [
-            {
-              ...producer,
-              transactionResult: false,
-              coordinatorEpoch: 0,
-              topics: [{ name, partitionIndexes: [0] }],
-            },
-          ],
-        }),
-        await client.ask('AlterShareGroupOffsets', 0, {
-          groupId: 'queue',
-          topics: [{ topicName: name, partitions: [{ partitionIndex: 0, startOffset: N }] }],
-        }),
-        await client.ask('ShareFetch', 1, {
-          ...shared,
-          shareSessionEpoch: 0,
-          maxWaitMs: 0,
-          minBytes: 0,
-          maxRecords: 1,
-          batchSize: 1,
-          forgottenTopicsData: [],
-          topics: [{ topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches: [] }] }],
-        }),
-        await client.ask('ShareAcknowledge', 1, { ...shared, shareSessionEpoch: 1 }),
-      ];
-      // UNKNOWN_SERVER_ERROR.
-      expect(JSON.stringify(responses)).not.toMatch(/rrorCode":-1/);
-    }
-    expect(await stage.values(A)).toEqual(['a']);
-  }),
+test.each([LARGEST, SMALLEST])(
+  'every request with %d in its int64 fields gets a response',
+  (value) =>
+    onStage({ hasGateways: true }, async (stage) => {
+      await stage.plain(A, 'a');
+      await stage.producer('pay');
+      const { topicId } = await stage.located(A);
+      const producer = { transactionalId: 'pay', producerId: N, producerEpoch: 0 };
+      const name = A.topic;
+      const offset = { partitionIndex: 0, committedOffset: N, committedMetadata: '' };
+      const offsets = { groupId: GROUP, topics: [{ name, partitions: [offset] }] };
+      const acknowledgementBatches = [{ firstOffset: N, lastOffset: N, acknowledgeTypes: [1] }];
+      const shared = {
+        groupId: 'queue',
+        memberId: 'member',
+        topics: [{ topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches }] }],
+      };
+      const builder = new BatchBuilder();
+      builder.append({ key: null, value: null, timestampMs: N });
+      const topicData = [{ name, partitionData: [{ index: 0, records: builder.finish() }] }];
+      // Each broker leads some of what is asked for. The first requests have the versions of kafkajs, so they are forwarded.
+      for (const broker of stage.cluster.ids) {
+        const client = await connect(stage, broker, value);
+        const responses = [
+          await client.ask('Fetch', 11, fetchOf([{ partition: 0, fetchOffset: N }])),
+          await client.ask('ListOffsets', 3, timesOf(N)),
+          await client.ask('DeleteRecords', 1, {
+            topics: [{ name, partitions: [{ partitionIndex: 0, offset: N }] }],
+            timeoutMs: 1000,
+          }),
+          await client.ask('Produce', 7, { acks: -1, timeoutMs: 1000, topicData }),
+          await client.ask('AddOffsetsToTxn', 1, { ...producer, groupId: GROUP }),
+          await client.ask('AddPartitionsToTxn', 1, {
+            v3AndBelowTransactionalId: 'pay',
+            v3AndBelowProducerId: N,
+            v3AndBelowProducerEpoch: 0,
+            v3AndBelowTopics: [{ name, partitions: [0] }],
+          }),
+          await client.ask('TxnOffsetCommit', 1, { ...producer, ...offsets }),
+          await client.ask('EndTxn', 1, { ...producer, committed: true }),
+          await client.ask('InitProducerId', 4, { ...producer, transactionTimeoutMs: 1000 }),
+          await client.ask('OffsetCommit', 4, { ...offsets, memberId: '', retentionTimeMs: N }),
+          await client.ask('OffsetFetch', 5, { groupId: GROUP, topics: null }),
+          await client.ask('ListTransactions', 1, {
+            stateFilters: [],
+            producerIdFilters: [N],
+            durationFilter: N,
+          }),
+          await client.ask('WriteTxnMarkers', 1, {
+            markers: [
+              {
+                ...producer,
+                transactionResult: false,
+                coordinatorEpoch: 0,
+                topics: [{ name, partitionIndexes: [0] }],
+              },
+            ],
+          }),
+          await client.ask('AlterShareGroupOffsets', 0, {
+            groupId: 'queue',
+            topics: [{ topicName: name, partitions: [{ partitionIndex: 0, startOffset: N }] }],
+          }),
+          await client.ask('ShareFetch', 1, {
+            ...shared,
+            shareSessionEpoch: 0,
+            maxWaitMs: 0,
+            minBytes: 0,
+            maxRecords: 1,
+            batchSize: 1,
+            forgottenTopicsData: [],
+            topics: [{ topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches: [] }] }],
+          }),
+          await client.ask('ShareAcknowledge', 1, { ...shared, shareSessionEpoch: 1 }),
+        ];
+        // UNKNOWN_SERVER_ERROR.
+        expect(JSON.stringify(responses)).not.toMatch(/rrorCode":-1/);
+      }
+      expect(await stage.values(A)).toEqual(['a']);
+    }),
 );

@@ -36,39 +36,41 @@ describe('a worker that releases unstarted jobs', () => {
     ));
 
   // With 0 ms the acknowledgements of the stock stay open, and with 150 ms its return.
-  it.each([0, 150])('continues with other partitions while their partition has no leader (%i ms)', (ms) =>
-    withQueue(
-      async (world) => {
-        const { cluster, admin, kafka } = world;
-        await admin.createTopics({
-          topics: [{ topic: 'lone', numPartitions: 1, replicationFactor: 1 }],
-        });
-        const leader = await cluster.leaderOf('lone');
-        await using producer = kafka.producer();
-        await producer.connect();
-        await producer.send({
-          topic: 'lone',
-          messages: numbered(400).map((value) => ({ value })),
-        });
-        await using worker = await world.worker(
-          { concurrency: 1 },
-          { brokers: [1 + (leader % 3)] },
-        );
-        await worker.subscribe({ topics: ['lone'] });
-        let [isKilled, done] = [false, 0];
-        await worker.run(async ({ topic, offset }) => {
-          if (topic === QUEUE.topic) await cluster.sleep(30).then(() => (done += 1));
-          else if (offset === '250') {
-            await cluster.kill(leader);
-            isKilled = true;
-            if (ms > 0) await cluster.sleep(ms);
-          }
-        });
-        await cluster.until(() => isKilled);
-        await world.send(...numbered(20));
-        await cluster.until(() => done >= 20, '30s');
-      },
-      { brokers: 3 },
-    ),
+  it.each([0, 150])(
+    'continues with other partitions while their partition has no leader (%i ms)',
+    (ms) =>
+      withQueue(
+        async (world) => {
+          const { cluster, admin, kafka } = world;
+          await admin.createTopics({
+            topics: [{ topic: 'lone', numPartitions: 1, replicationFactor: 1 }],
+          });
+          const leader = await cluster.leaderOf('lone');
+          await using producer = kafka.producer();
+          await producer.connect();
+          await producer.send({
+            topic: 'lone',
+            messages: numbered(400).map((value) => ({ value })),
+          });
+          await using worker = await world.worker(
+            { concurrency: 1 },
+            { brokers: [1 + (leader % 3)] },
+          );
+          await worker.subscribe({ topics: ['lone'] });
+          let [isKilled, done] = [false, 0];
+          await worker.run(async ({ topic, offset }) => {
+            if (topic === QUEUE.topic) await cluster.sleep(30).then(() => (done += 1));
+            else if (offset === '250') {
+              await cluster.kill(leader);
+              isKilled = true;
+              if (ms > 0) await cluster.sleep(ms);
+            }
+          });
+          await cluster.until(() => isKilled);
+          await world.send(...numbered(20));
+          await cluster.until(() => done >= 20, '30s');
+        },
+        { brokers: 3 },
+      ),
   );
 });

@@ -34,15 +34,17 @@ it('a repeated release leaves the next attempt of the same worker alone', () =>
     expect([attempts, outcomes]).toEqual([[1, 2], [true]]);
   }));
 
-it.each(['release', 'reject'] as const)('a leader rejects a %s that refers to an earlier fetch', (type) =>
-  onShareStage({}, async (queue) => {
-    await queue.add(numbered(1));
-    const member = await queue.join('m');
-    const first = await member.fetch(1, { fetchNumber: 1 });
-    await member.tell('release', first, { upToFetch: 1 });
-    const second = await member.fetch(1, { fetchNumber: 2 });
-    expect(seen(second)).toEqual(['j0#2']);
-    expect(await member.tell(type, first, { upToFetch: 1 })).toBe('INVALID_RECORD_STATE');
-    expect(await member.tell(type, second, { upToFetch: 2 })).toBeUndefined();
-  }),
+it.each(['release', 'reject'] as const)(
+  'a leader rejects a %s that refers to an earlier fetch',
+  (type) =>
+    onShareStage({}, async (queue) => {
+      await queue.add(numbered(1));
+      const member = await queue.join('m');
+      const first = await member.fetch(1, { fetchNumber: 1 });
+      await member.tell('release', first, { upToFetch: 1 });
+      const second = await member.fetch(1, { fetchNumber: 2 });
+      expect(seen(second)).toEqual(['j0#2']);
+      expect(await member.tell(type, first, { upToFetch: 1 })).toBe('INVALID_RECORD_STATE');
+      expect(await member.tell(type, second, { upToFetch: 2 })).toBeUndefined();
+    }),
 );

@@ -54,19 +54,22 @@ async function outcomesAt(
   return outcomes;
 }
 
-it.each(SEEDS)('an offset that only the next leader has does not cause a reset (%i)', async (seed) => {
-  await inWorld({ brokers: 3, seed }, async (world) => {
-    const { simulation, cluster } = world;
-    await cluster
-      .broker(1)
-      .createTopic({ name: TP.topic, partitionCount: 1, replicationFactor: 3 });
-    const old = await untilLed(world, 1);
-    await write(cluster, old, 'one');
-    const others = cluster.ids.filter((id) => id !== old);
-    for (const other of others) simulation.network.partition(hostOf(old), hostOf(other));
-    const next = await untilLed(world, others[0]!, (leader) => leader !== old);
-    const last = await write(cluster, next, 'two');
-    expect(await leaderOf(cluster.broker(old), TP.topic)).toBe(old);
-    expect(await outcomesAt(world, old, last + 1)).toEqual(new Set(['NOT_LEADER_OR_FOLLOWER']));
-  });
-});
+it.each(SEEDS)(
+  'an offset that only the next leader has does not cause a reset (%i)',
+  async (seed) => {
+    await inWorld({ brokers: 3, seed }, async (world) => {
+      const { simulation, cluster } = world;
+      await cluster
+        .broker(1)
+        .createTopic({ name: TP.topic, partitionCount: 1, replicationFactor: 3 });
+      const old = await untilLed(world, 1);
+      await write(cluster, old, 'one');
+      const others = cluster.ids.filter((id) => id !== old);
+      for (const other of others) simulation.network.partition(hostOf(old), hostOf(other));
+      const next = await untilLed(world, others[0]!, (leader) => leader !== old);
+      const last = await write(cluster, next, 'two');
+      expect(await leaderOf(cluster.broker(old), TP.topic)).toBe(old);
+      expect(await outcomesAt(world, old, last + 1)).toEqual(new Set(['NOT_LEADER_OR_FOLLOWER']));
+    });
+  },
+);

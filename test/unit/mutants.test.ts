@@ -10,11 +10,14 @@ import { notFound } from '../mutants/results.ts';
 import { KNOWN_FAULTS } from '../support/known-faults.ts';
 
 describe('the mutants', () => {
-  it.each(Object.entries(MUTANTS))('%s: applies to the current sources', (_, { edits, finders }) => {
-    const changed = applyEdits(edits);
-    expect(changed.size).toBeGreaterThan(0);
-    expect(finders.length).toBeGreaterThan(0);
-  });
+  it.each(Object.entries(MUTANTS))(
+    '%s: applies to the current sources',
+    (_, { edits, finders }) => {
+      const changed = applyEdits(edits);
+      expect(changed.size).toBeGreaterThan(0);
+      expect(finders.length).toBeGreaterThan(0);
+    },
+  );
 
   it('plant every known bug', () => {
     const planted = new Set<string>(Object.values(MUTANTS).flatMap(({ faults }) => faults));

@@ -151,8 +151,7 @@ export class LedShares implements ShareLeader {
     for (const partition of partitions) partition.visit(fetcher);
     // The caller has just found nothing. Sleep briefly, so that a repeat of that cannot starve the
     // event loop.
-    if (partitions.some((partition) => partition.hasNewsFor(fetcher)))
-      return sleep(clock, 1);
+    if (partitions.some((partition) => partition.hasNewsFor(fetcher))) return sleep(clock, 1);
     await until(clock, waitMsMax, (wake) => {
       const stops = partitions.map((one) => one.watch(fetcher, wake));
       stops.push(holder.ended.add(wake));

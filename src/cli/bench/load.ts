@@ -51,7 +51,7 @@ export function makeHistogram(): Histogram {
 }
 
 export function runLoad(options: LoadOptions, clock: Clock, send: Send): Promise<LoadResult> {
-  return new Promise((resolve) => new Load(options, clock, send, resolve).readInput());
+  return new Promise((resolve) => new Load(options, clock, send, resolve).sendMore());
 }
 
 class Load {
@@ -68,7 +68,7 @@ class Load {
   private failures = 0;
   private firstFailure: unknown;
   private isWaiting = false;
-  private isPumping = false;
+  private isSending = false;
 
   constructor(
     options: LoadOptions,
@@ -90,9 +90,9 @@ class Load {
    * Sends every batch that may be sent now. A reentrant call (a response from within `send`)
    * returns immediately and leaves the work to the outer call.
    */
-  readInput(): void {
-    if (this.isPumping) return;
-    this.isPumping = true;
+  sendMore(): void {
+    if (this.isSending) return;
+    this.isSending = true;
     while (this.issued - this.answered < this.options.inFlight && this.hasMore()) {
       const now = this.clock.monotonic();
       const dueAt = this.dueAt(this.issued) ?? now;
@@ -103,7 +103,7 @@ class Load {
       this.lateness?.recordValue(micros(now - dueAt));
       this.issue(dueAt);
     }
-    this.isPumping = false;
+    this.isSending = false;
     if (this.answered === this.issued && !this.hasMore()) this.finish();
   }
 
@@ -118,7 +118,7 @@ class Load {
         this.failures += 1;
         this.firstFailure ??= error;
       }
-      this.readInput();
+      this.sendMore();
     });
   }
 
@@ -142,7 +142,7 @@ class Load {
     this.isWaiting = true;
     this.clock.setTimer(delayMs, () => {
       this.isWaiting = false;
-      this.readInput();
+      this.sendMore();
     });
   }
 

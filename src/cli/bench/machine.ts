@@ -127,12 +127,12 @@ async function tcpSink(durationMs: number): Promise<number> {
   socket.on('error', () => undefined);
   const block = Buffer.alloc(256 * 1024, 1);
   const endAt = performance.now() + durationMs;
-  const readInput = (): void => {
+  const sendMore = (): void => {
     while (performance.now() < endAt) if (!socket.write(block)) return;
     socket.end();
   };
-  socket.on('drain', readInput);
-  socket.on('connect', readInput);
+  socket.on('drain', sendMore);
+  socket.on('connect', sendMore);
   const { bytes, elapsedMs } = await next();
   sink.disconnect();
   return megabytesPerSecond(bytes, elapsedMs);

@@ -69,7 +69,7 @@ export class CopyRate {
     }
     while (this.yieldMs >= REST_MS_MIN && hasAppends()) {
       const restedMs = await this.rest(REST_MS_MIN);
-      this.yieldMs -= restedMs;
+      this.yieldMs = Math.max(this.yieldMs - restedMs, 0);
     }
   }
 

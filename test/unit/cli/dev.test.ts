@@ -161,12 +161,9 @@ test('a socket path that is too long moves to the temporary directory', () => {
   expect(controlPath(deep).length).toBeLessThan(100);
 });
 
-test.runIf(process.platform === 'linux')(
-  'a data directory under /proc gives a clear error',
-  () => {
-    expect(() => makeDataDirectory('/proc/flotilla')).toThrow('cannot be created or written to');
-  },
-);
+test.runIf(process.platform === 'linux')('a data directory under /proc gives a clear error', () => {
+  expect(() => makeDataDirectory('/proc/flotilla')).toThrow('cannot be created or written to');
+});
 
 test('out-of-range ports are rejected before anything is started', async () => {
   const options = { data: directory, httpPort: 65_535 };

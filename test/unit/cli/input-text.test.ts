@@ -33,13 +33,16 @@ describe('an input with a byte order mark', () => {
     ['UTF-8', Buffer.from(MARK + TEXT), 'starts with a byte order mark'],
     ['UTF-16', utf16le(MARK + TEXT), 'is UTF-16 according to'],
     ['UTF-16 (big endian)', utf16be(MARK + TEXT), 'is UTF-16 (big endian) according to'],
-  ])('in %s is converted to UTF-8 without the mark, however it is chunked', async (_, input, notice) => {
-    for (const chunkBytes of [1, 2, 3, 5, 1000]) {
-      const { bytes, isText, told } = await read(input, undefined, chunkBytes);
-      expect([bytes.toString(), isText]).toEqual([TEXT, true]);
-      expect(told).toEqual([expect.stringContaining(notice)]);
-    }
-  });
+  ])(
+    'in %s is converted to UTF-8 without the mark, however it is chunked',
+    async (_, input, notice) => {
+      for (const chunkBytes of [1, 2, 3, 5, 1000]) {
+        const { bytes, isText, told } = await read(input, undefined, chunkBytes);
+        expect([bytes.toString(), isText]).toEqual([TEXT, true]);
+        expect(told).toEqual([expect.stringContaining(notice)]);
+      }
+    },
+  );
 
   it('in UTF-32 is rejected', async () => {
     const input = Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]);

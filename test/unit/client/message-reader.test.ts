@@ -46,40 +46,43 @@ function read(
 const text = (...frames: readonly Buffer[]): string => Buffer.concat(frames).toString('latin1');
 
 describe('a message reader', () => {
-  it.each(Array.from({ length: 40 }, (_, seed) => seed))('delivers the messages that were sent, seed %i', (seed) => {
-    const random = new SimRandom(seed, 'messages');
-    const sizes = [0, 1, 125, 126, 4000, 20_000, 65_535, 65_536];
-    const payload = (): Buffer => {
-      const bytes = sizes[random.integer(0, sizes.length - 1)]!;
-      return Buffer.alloc(bytes, random.bytes(97));
-    };
-    const sent: Buffer[] = [Buffer.from(ANSWER)];
-    const messages: Buffer[] = [];
-    const others: Buffer[] = [Buffer.from(ANSWER)];
-    for (let n = random.integer(1, 6); n > 0; n -= 1) {
-      const pieces = Array.from({ length: random.integer(1, 4) }, payload);
-      for (const [at, piece] of pieces.entries()) {
-        if (random.integer(0, 2) === 0) {
-          const ping = frame(PING, random.bytes(random.integer(0, 125)));
-          sent.push(ping);
-          others.push(ping);
+  it.each(Array.from({ length: 40 }, (_, seed) => seed))(
+    'delivers the messages that were sent, seed %i',
+    (seed) => {
+      const random = new SimRandom(seed, 'messages');
+      const sizes = [0, 1, 125, 126, 4000, 20_000, 65_535, 65_536];
+      const payload = (): Buffer => {
+        const bytes = sizes[random.integer(0, sizes.length - 1)]!;
+        return Buffer.alloc(bytes, random.bytes(97));
+      };
+      const sent: Buffer[] = [Buffer.from(ANSWER)];
+      const messages: Buffer[] = [];
+      const others: Buffer[] = [Buffer.from(ANSWER)];
+      for (let n = random.integer(1, 6); n > 0; n -= 1) {
+        const pieces = Array.from({ length: random.integer(1, 4) }, payload);
+        for (const [at, piece] of pieces.entries()) {
+          if (random.integer(0, 2) === 0) {
+            const ping = frame(PING, random.bytes(random.integer(0, 125)));
+            sent.push(ping);
+            others.push(ping);
+          }
+          const isLast = at === pieces.length - 1;
+          sent.push(frame((at === 0 ? BINARY_START : MORE) | (isLast ? END : 0), piece));
         }
-        const isLast = at === pieces.length - 1;
-        sent.push(frame((at === 0 ? BINARY_START : MORE) | (isLast ? END : 0), piece));
+        messages.push(Buffer.concat(pieces));
       }
-      messages.push(Buffer.concat(pieces));
-    }
-    const widest = [9, 50, 1000, 70_000, 1_000_000][seed % 5]!;
-    const told = [0, 10, 30_000, 2_000_000][seed % 4]!;
-    const found = read(
-      Buffer.concat(sent),
-      () => random.integer(1, widest),
-      () => told,
-    );
-    expect(found.messages.map(({ length }) => length)).toEqual(messages.map((one) => one.length));
-    expect(found.messages.every((message, at) => message.equals(messages[at]!))).toBe(true);
-    expect(found.passed).toBe(text(...others));
-  });
+      const widest = [9, 50, 1000, 70_000, 1_000_000][seed % 5]!;
+      const told = [0, 10, 30_000, 2_000_000][seed % 4]!;
+      const found = read(
+        Buffer.concat(sent),
+        () => random.integer(1, widest),
+        () => told,
+      );
+      expect(found.messages.map(({ length }) => length)).toEqual(messages.map((one) => one.length));
+      expect(found.messages.every((message, at) => message.equals(messages[at]!))).toBe(true);
+      expect(found.passed).toBe(text(...others));
+    },
+  );
 
   it('returns messages that do not alias the shared read buffer', () => {
     const [one, two] = ['one', 'two'].map((word) => Buffer.from(word));

@@ -109,10 +109,13 @@ describe('numeric options', () => {
     expect(() => make[kind]({ [name]: null })).not.toThrow();
   });
 
-  it.each(['Kafka', 'producer', 'consumer'] as const)('the %s validates its retry options', (kind) => {
-    expect(() => make[kind]({ retry: { retries: 'many' } })).toThrow("Invalid retries 'many'");
-    expect(() => make[kind]({ retry: null })).not.toThrow();
-  });
+  it.each(['Kafka', 'producer', 'consumer'] as const)(
+    'the %s validates its retry options',
+    (kind) => {
+      expect(() => make[kind]({ retry: { retries: 'many' } })).toThrow("Invalid retries 'many'");
+      expect(() => make[kind]({ retry: null })).not.toThrow();
+    },
+  );
 
   it('the client accepts null or undefined for unused options', () => {
     expect(() => make.Kafka({ ssl: null, sasl: null, socketFactory: undefined })).not.toThrow();

@@ -55,11 +55,14 @@ async function isRefused(ask: (broker: BrokerApi) => unknown, name: string, writ
   }
 }
 
-it.each(Object.entries(OPERATIONS))('the read-only console may call %s only if it is a read: %s', async (_name, [isWrite, ask]) => {
-  expect(await isRefused(ask, 'flotilla-console', false)).toBe(isWrite);
-  expect(await isRefused(ask, 'flotilla-console', true)).toBe(false);
-  expect(await isRefused(ask, 'kafkajs', false)).toBe(false);
-});
+it.each(Object.entries(OPERATIONS))(
+  'the read-only console may call %s only if it is a read: %s',
+  async (_name, [isWrite, ask]) => {
+    expect(await isRefused(ask, 'flotilla-console', false)).toBe(isWrite);
+    expect(await isRefused(ask, 'flotilla-console', true)).toBe(false);
+    expect(await isRefused(ask, 'kafkajs', false)).toBe(false);
+  },
+);
 
 it.each([false, true])('a session tells the console whether it may write: %s', async (writes) => {
   const connection = new RecordingConnection();

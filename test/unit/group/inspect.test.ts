@@ -155,15 +155,20 @@ describe('a coordinator', () => {
   });
 
   // Nobody knows yet how seldom the second one sends heartbeats.
-  it.each([2, 0])('waits for the next heartbeat of a disconnected client that sent %i infrequent ones', (beats) => {
-    const rig = new GroupRig();
-    const member = join(rig, { ...TIMES, sessionTimeoutMs: 30 * SECOND });
-    const { memberId } = member;
-    if (beats > 0) beatTwice(rig, member, 14);
-    rig.ask({ kind: 'client-gone', groupId: 'g', memberId, how: 'closed', returnsSoon: true });
-    rig.advance(15 * SECOND);
-    expect(rig.ask({ kind: 'heartbeat', groupId: 'g', ...member })).toEqual({ kind: 'heartbeat' });
-  });
+  it.each([2, 0])(
+    'waits for the next heartbeat of a disconnected client that sent %i infrequent ones',
+    (beats) => {
+      const rig = new GroupRig();
+      const member = join(rig, { ...TIMES, sessionTimeoutMs: 30 * SECOND });
+      const { memberId } = member;
+      if (beats > 0) beatTwice(rig, member, 14);
+      rig.ask({ kind: 'client-gone', groupId: 'g', memberId, how: 'closed', returnsSoon: true });
+      rig.advance(15 * SECOND);
+      expect(rig.ask({ kind: 'heartbeat', groupId: 'g', ...member })).toEqual({
+        kind: 'heartbeat',
+      });
+    },
+  );
 
   it('keeps a member whose client comes back over another connection', () => {
     const rig = new GroupRig();

@@ -70,13 +70,16 @@ describe('a static member that comes back', () => {
     ['what it owned, which differs after every restart', [...subscription('t'), 1, 2], 'Stable 2'],
     ['its topics', [...subscription('t', 'u')], 'PreparingRebalance 2'],
     ['something that is no subscription', [1], 'PreparingRebalance 2'],
-  ])('starts a rebalance only if its subscription differs: a change of %s', (_, metadata, state) => {
-    const rig = new GroupRig();
-    stableGroup(rig, 2, options);
-    const protocols = [{ name: 'range', metadata: Uint8Array.from(metadata) }];
-    new TestMember(rig, { ...options(1), protocols }).startJoin();
-    expect(rig.state()).toBe(state);
-  });
+  ])(
+    'starts a rebalance only if its subscription differs: a change of %s',
+    (_, metadata, state) => {
+      const rig = new GroupRig();
+      stableGroup(rig, 2, options);
+      const protocols = [{ name: 'range', metadata: Uint8Array.from(metadata) }];
+      new TestMember(rig, { ...options(1), protocols }).startJoin();
+      expect(rig.state()).toBe(state);
+    },
+  );
 
   it('during a rebalance joins that rebalance, and the request of the old instance fails', () => {
     const rig = new GroupRig();

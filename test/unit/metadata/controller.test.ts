@@ -305,14 +305,17 @@ describe('adding partitions', () => {
     expect(metadata.changes.at(-1)).toEqual({ kind: 'partitions-added', topic, firstAdded: 2 });
   });
 
-  it.each([2, 1, 0, -1])('to a total of %d is rejected for a topic that already has 2', (partitionCount) => {
-    const metadata = new Metadata(3);
-    metadata.create('demo', 2);
-    const request = { kind: 'add-partitions', name: 'demo', partitionCount } as const;
-    const { error, message } = metadata.refusal(request);
-    expect(error).toBe('INVALID_PARTITIONS');
-    expect(message).toContain('has 2 partitions');
-  });
+  it.each([2, 1, 0, -1])(
+    'to a total of %d is rejected for a topic that already has 2',
+    (partitionCount) => {
+      const metadata = new Metadata(3);
+      metadata.create('demo', 2);
+      const request = { kind: 'add-partitions', name: 'demo', partitionCount } as const;
+      const { error, message } = metadata.refusal(request);
+      expect(error).toBe('INVALID_PARTITIONS');
+      expect(message).toContain('has 2 partitions');
+    },
+  );
 
   it('beyond the limit is rejected', () => {
     const metadata = new Metadata(3);

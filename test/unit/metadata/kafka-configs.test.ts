@@ -69,12 +69,15 @@ function imageWith(configs: Record<string, string>) {
 }
 
 describe('a topic config', () => {
-  it.each(Object.entries(TOPIC_CONFIGS))('%s accepts the values that Kafka accepts', (name, values) => {
-    for (const value of values) {
-      const described = describeTopicConfig(imageWith({ [name]: value }), 'demo', BROKER);
-      expect(described.find((entry) => entry.name === name)?.source).toBe('topic');
-    }
-  });
+  it.each(Object.entries(TOPIC_CONFIGS))(
+    '%s accepts the values that Kafka accepts',
+    (name, values) => {
+      for (const value of values) {
+        const described = describeTopicConfig(imageWith({ [name]: value }), 'demo', BROKER);
+        expect(described.find((entry) => entry.name === name)?.source).toBe('topic');
+      }
+    },
+  );
 
   // An older broker uses its default in place of a value that it cannot read, and might then delete records.
   it.each([

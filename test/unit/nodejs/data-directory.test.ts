@@ -37,17 +37,20 @@ describe.skipIf(process.platform === 'win32')('the data directory', () => {
     expect(modeOf(data)).toBe(0o750);
   });
 
-  it.runIf(isTemporaryOpen)('is accessible to all users only if every parent directory is too', async () => {
-    const data = `${root}/above/data`;
-    await disk.makeDirectory(data);
-    chmodSync(data, 0o755);
-    chmodSync(`${root}/above`, 0o755);
-    chmodSync(root, 0o755);
-    expect(await isOpenToAll(data)).toBe(true);
-    chmodSync(root, 0o700);
-    expect(await isOpenToAll(data)).toBe(false);
-    chmodSync(root, 0o755);
-    chmodSync(data, 0o750);
-    expect(await isOpenToAll(data)).toBe(false);
-  });
+  it.runIf(isTemporaryOpen)(
+    'is accessible to all users only if every parent directory is too',
+    async () => {
+      const data = `${root}/above/data`;
+      await disk.makeDirectory(data);
+      chmodSync(data, 0o755);
+      chmodSync(`${root}/above`, 0o755);
+      chmodSync(root, 0o755);
+      expect(await isOpenToAll(data)).toBe(true);
+      chmodSync(root, 0o700);
+      expect(await isOpenToAll(data)).toBe(false);
+      chmodSync(root, 0o755);
+      chmodSync(data, 0o750);
+      expect(await isOpenToAll(data)).toBe(false);
+    },
+  );
 });

@@ -144,24 +144,27 @@ describe('a lock between processes', () => {
     expect(readdirSync(path)).toEqual([]);
   });
 
-  it.runIf(process.platform !== 'win32')('identifies its holder, so that the holder can be stopped', async () => {
-    const directory = `${root}/stopped`;
-    const path = `${directory}/lock`;
-    mkdirSync(path, { recursive: true });
-    expect(await stopBroker(directory)).toBe(false);
-    const child = spawn('sleep', ['30']);
-    const processes = processesOf();
-    const start = (await processes.startOf(child.pid!))!;
-    const [named, written] = processes.isStartInName ? [start, ''] : ['unknown', start];
-    writeFileSync(`${path}/${child.pid}.${named}.1`, written);
-    expect(await lockHolder(path)).toEqual({ pid: child.pid, isCertain: true });
-    const end = once(child, 'exit');
-    expect(await stopBroker(directory)).toBe(true);
-    expect(await end).toEqual([null, 'SIGTERM']);
-    expect(await lockHolder(path)).toBeUndefined();
-    writeFileSync(`${path}/${process.pid}.unknown.1`, '');
-    await expect(stopBroker(directory)).rejects.toThrow('not certain');
-  });
+  it.runIf(process.platform !== 'win32')(
+    'identifies its holder, so that the holder can be stopped',
+    async () => {
+      const directory = `${root}/stopped`;
+      const path = `${directory}/lock`;
+      mkdirSync(path, { recursive: true });
+      expect(await stopBroker(directory)).toBe(false);
+      const child = spawn('sleep', ['30']);
+      const processes = processesOf();
+      const start = (await processes.startOf(child.pid!))!;
+      const [named, written] = processes.isStartInName ? [start, ''] : ['unknown', start];
+      writeFileSync(`${path}/${child.pid}.${named}.1`, written);
+      expect(await lockHolder(path)).toEqual({ pid: child.pid, isCertain: true });
+      const end = once(child, 'exit');
+      expect(await stopBroker(directory)).toBe(true);
+      expect(await end).toEqual([null, 'SIGTERM']);
+      expect(await lockHolder(path)).toBeUndefined();
+      writeFileSync(`${path}/${process.pid}.unknown.1`, '');
+      await expect(stopBroker(directory)).rejects.toThrow('not certain');
+    },
+  );
 
   it('does not mistake a later process with the same pid for the holder', async () => {
     const path = `${root}/lock-b`;

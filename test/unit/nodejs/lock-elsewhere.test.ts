@@ -133,13 +133,16 @@ it('a lock whose file was removed is retaken, unless another process has announc
   expect(readdirSync(path)).toEqual(['1.12345678-5.1']);
 });
 
-it.runIf(process.platform === 'linux')('the lock file has a name that older versions understand', async () => {
-  const path = `${root}/named`;
-  const lock = await new NodeDisk().lock(path);
-  const start = await linuxProcesses.startOf(process.pid);
-  expect(readdirSync(path)[0]).toMatch(new RegExp(`^${process.pid}\\.${start}\\.\\d+$`));
-  await lock.release();
-});
+it.runIf(process.platform === 'linux')(
+  'the lock file has a name that older versions understand',
+  async () => {
+    const path = `${root}/named`;
+    const lock = await new NodeDisk().lock(path);
+    const start = await linuxProcesses.startOf(process.pid);
+    expect(readdirSync(path)[0]).toMatch(new RegExp(`^${process.pid}\\.${start}\\.\\d+$`));
+    await lock.release();
+  },
+);
 
 const hasNamespaces =
   spawnSync('unshare', ['--pid', '--fork', '--mount-proc', 'true']).status === 0;

@@ -1,7 +1,7 @@
 // Goal: compaction reads and writes the same records, within the same bound, when a codec runs on another thread.
 // Method: data that is large enough to be handed to that thread.
 import { createHash } from 'node:crypto';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import { installBackgroundCodecs } from '../../../src/nodejs/background-codecs.ts';
 import { installRecordCodecs } from '../../../src/nodejs/record-codecs.ts';
@@ -9,6 +9,7 @@ import {
   compressAgainInBackground,
   decompressInBackground,
   decompressRecords,
+  removeBackgroundCodecs,
   TooManyBytes,
 } from '../../../src/record/compression.ts';
 import { Encoder } from '@toondepauw/node-zstd';
@@ -23,6 +24,7 @@ beforeAll(() => {
   installRecordCodecs();
   installBackgroundCodecs();
 });
+afterAll(removeBackgroundCodecs);
 
 describe.each([
   { name: 'gzip', id: 1, packed: gzipSync(PLAIN) },

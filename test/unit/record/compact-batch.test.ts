@@ -2,7 +2,8 @@
 // they are needed. Method: compare random records with a simple model, and cover cases in which
 // other systems lost data.
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
+import { removeBackgroundCodecs } from '../../../src/record/compression.ts';
 import { installBackgroundCodecs } from '../../../src/nodejs/background-codecs.ts';
 import { installRecordCodecs } from '../../../src/nodejs/record-codecs.ts';
 import {
@@ -205,6 +206,7 @@ it('pauses at least every 100 records of a large batch', async () => {
 
 it('keeps the same records when gzip runs on another thread', async () => {
   installBackgroundCodecs();
+  onTestFinished(removeBackgroundCodecs);
   const records = Array.from({ length: 3000 }, (_, n) => record(`k${n}`, String(Math.sin(n))));
   const bytes = batchOf(records, { compression: 1 });
   stampBatch(bytes, BASE, 3);

@@ -66,17 +66,20 @@ it.each([
     'Hc5yec3NmCD7t+kFRw4/3yD6/F3SQHc7AVYschRja+Bc3sbdjlA0eH1OjJc0DD4ghn1tnXN5/Wr6qm9xmaHt4A==',
     'BQuhnKHqYDwQWS5jAw4sZed+C9KFUALsbrq81bB0mh+bcUUbbMPNNmBIupnS2AmyyDnG5CTBQtkjJ9kyY4kzmw==',
   ],
-] as const)('%s matches the published exchange', async (mechanism, ownNonce, salt, proof, signature) => {
-  const salting = { salt: Buffer.from(salt, 'base64'), iterations: 4096 };
-  const user = await credentialOf(mechanism, 'pencil', salting);
-  const exchange = new ScramExchange(mechanism, usersWith({ user }), ownNonce);
-  const nonce = `rOprNGfwEbeRWgbNEkqO${ownNonce}`;
-  const challenge = await exchange.answer(utf8('n,,n=user,r=rOprNGfwEbeRWgbNEkqO'));
-  expect(textOf(challenge)).toBe(`r=${nonce},s=${salt},i=4096`);
-  const last = await exchange.answer(utf8(`c=biws,r=${nonce},p=${proof}`));
-  expect(textOf(last)).toBe(`v=${signature}`);
-  expect(last.identity).toEqual({ name: 'user', shownBy: 'password' });
-});
+] as const)(
+  '%s matches the published exchange',
+  async (mechanism, ownNonce, salt, proof, signature) => {
+    const salting = { salt: Buffer.from(salt, 'base64'), iterations: 4096 };
+    const user = await credentialOf(mechanism, 'pencil', salting);
+    const exchange = new ScramExchange(mechanism, usersWith({ user }), ownNonce);
+    const nonce = `rOprNGfwEbeRWgbNEkqO${ownNonce}`;
+    const challenge = await exchange.answer(utf8('n,,n=user,r=rOprNGfwEbeRWgbNEkqO'));
+    expect(textOf(challenge)).toBe(`r=${nonce},s=${salt},i=4096`);
+    const last = await exchange.answer(utf8(`c=biws,r=${nonce},p=${proof}`));
+    expect(textOf(last)).toBe(`v=${signature}`);
+    expect(last.identity).toEqual({ name: 'user', shownBy: 'password' });
+  },
+);
 
 describe('a login', () => {
   let users: Users;

@@ -111,160 +111,168 @@ async function checkImages(images: readonly Image[]): Promise<void> {
   }
 }
 
-describe('the log recovers from a crash at any disk operation', { timeout: IS_DEEP ? 3_600_000 : 60_000 }, () => {
-  it('of appends, within and across segments', async () => {
-    await checkAll(async (rig) => {
-      rig.append([rig.maker.termStart(), ...rig.maker.batches(2)]);
-      await rig.recorder.synced();
-      rig.append([rig.maker.configuration(1, 2), ...rig.maker.batches(3, { valueBytes: 250 })]);
-      rig.append(rig.maker.batches(2, { records: 3, valueBytes: 250 }));
-      await rig.recorder.synced();
-      rig.append(rig.maker.batches(3, { valueBytes: 700 }));
-      await rig.recorder.synced();
+describe(
+  'the log recovers from a crash at any disk operation',
+  { timeout: IS_DEEP ? 3_600_000 : 60_000 },
+  () => {
+    it('of appends, within and across segments', async () => {
+      await checkAll(async (rig) => {
+        rig.append([rig.maker.termStart(), ...rig.maker.batches(2)]);
+        await rig.recorder.synced();
+        rig.append([rig.maker.configuration(1, 2), ...rig.maker.batches(3, { valueBytes: 250 })]);
+        rig.append(rig.maker.batches(2, { records: 3, valueBytes: 250 }));
+        await rig.recorder.synced();
+        rig.append(rig.maker.batches(3, { valueBytes: 700 }));
+        await rig.recorder.synced();
+      });
     });
-  });
 
-  it('of a truncation within a group', async () => {
-    await checkAll(async (rig) => {
-      rig.append([rig.maker.termStart(), ...rig.maker.batches(6)]);
-      await rig.recorder.synced();
+    it('of a truncation within a group', async () => {
+      await checkAll(async (rig) => {
+        rig.append([rig.maker.termStart(), ...rig.maker.batches(6)]);
+        await rig.recorder.synced();
+        rig.truncate(position(3, 0));
+        rig.append([rig.maker.termStart(), ...rig.maker.batches(2, { valueBytes: 60 })]);
+        await rig.recorder.synced();
+        rig.truncate(position(3, 1));
+        await rig.recorder.synced();
+        rig.append(rig.maker.batches(2));
+        await rig.recorder.synced();
+      });
+    });
+
+    it('of a truncation at the end of a group, to the start of a segment, and to nothing', async () => {
+      await checkAll(async (rig) => {
+        for (let i = 0; i < 4; i += 1) {
+          rig.append(rig.maker.batches(2, { valueBytes: 300 }));
+          await rig.recorder.synced();
+        }
+        rig.truncate(position(6, 0));
+        rig.append([rig.maker.termStart(), ...rig.maker.batches(1)]);
+        await rig.recorder.synced();
+        rig.truncate(position(2, 0));
+        rig.append(rig.maker.batches(4, { valueBytes: 200 }));
+        await rig.recorder.synced();
+        rig.truncate(position(0, 0));
+        rig.append(rig.maker.batches(2, { valueBytes: 100 }));
+        await rig.recorder.synced();
+      });
+    });
+
+    it('of a truncation over several segments into the middle of an old one', async () => {
+      await checkAll(async (rig) => {
+        rig.append(rig.maker.batches(12, { valueBytes: 250 }));
+        await rig.recorder.synced();
+        rig.truncate(position(1, 0));
+        rig.append([rig.maker.termStart(), ...rig.maker.batches(5, { valueBytes: 250 })]);
+        await rig.recorder.synced();
+      });
+    });
+
+    it('of a truncation that overtakes in-flight appends', async () => {
+      await checkAll(async (rig) => {
+        rig.append(rig.maker.batches(4));
+        await Promise.resolve();
+        await Promise.resolve();
+        rig.append(rig.maker.batches(4));
+        rig.truncate(position(2, 0));
+        rig.append(rig.maker.batches(1));
+        rig.truncate(position(1, 0));
+        rig.append(rig.maker.batches(3));
+        await rig.recorder.synced();
+      });
+    });
+
+    it('of a reset', async () => {
+      await checkAll(async (rig) => {
+        rig.append(rig.maker.batches(6, { valueBytes: 400 }));
+        await rig.recorder.synced();
+        const base = {
+          position: position(40, 2),
+          term: term(3),
+          configuration: configurationOf(9),
+        };
+        rig.reset(base, offset(44), Uint8Array.of(1, 2, 3));
+        await rig.recorder.until(() => rig.recorder.resets.length > 0);
+        rig.append([rig.maker.termStart(), ...rig.maker.batches(2)]);
+        await rig.recorder.synced();
+      });
+    });
+
+    it('of a reset to before the log end, where old segments must not reappear', async () => {
+      await checkAll(async (rig) => {
+        rig.append(rig.maker.batches(12, { valueBytes: 400 }));
+        await rig.recorder.synced();
+        const base = { position: position(5, 1), term: term(3), configuration: configurationOf(9) };
+        rig.reset(base, offset(5), Uint8Array.of(1));
+        await rig.recorder.until(() => rig.recorder.resets.length > 0);
+        rig.append(rig.maker.batches(1));
+        await rig.recorder.synced();
+      });
+    });
+
+    it('of a segment that is written to again, whose old index must not reappear', async () => {
+      const rig = await new LogRig(new SimDisk()).open();
+      const appendOneByOne = async (): Promise<void> => {
+        for (let i = 0; i < 5; i += 1) {
+          rig.append(rig.maker.batches(1, { valueBytes: 400 }));
+          await rig.recorder.synced();
+        }
+      };
+      await appendOneByOne();
+      // The second segment, [2, 4), has an index, which the kernel writes back sooner or later.
+      for (const ending of ['index', 'timeindex']) {
+        const file = await rig.disk.open(`${DIRECTORY}/00000000000000000002.${ending}`, 'write');
+        await file.sync();
+        await file.close();
+      }
+      // The segment gets as many bytes as before, of another term.
       rig.truncate(position(3, 0));
-      rig.append([rig.maker.termStart(), ...rig.maker.batches(2, { valueBytes: 60 })]);
-      await rig.recorder.synced();
-      rig.truncate(position(3, 1));
-      await rig.recorder.synced();
-      rig.append(rig.maker.batches(2));
-      await rig.recorder.synced();
-    });
-  });
-
-  it('of a truncation at the end of a group, to the start of a segment, and to nothing', async () => {
-    await checkAll(async (rig) => {
-      for (let i = 0; i < 4; i += 1) {
-        rig.append(rig.maker.batches(2, { valueBytes: 300 }));
-        await rig.recorder.synced();
+      await appendOneByOne();
+      for (const cut of CUTS) {
+        const disk = rig.disk.clone('power', cut);
+        await checkImage({ disk, expected: rig.expectation(), after: JSON.stringify(cut) });
       }
-      rig.truncate(position(6, 0));
-      rig.append([rig.maker.termStart(), ...rig.maker.batches(1)]);
-      await rig.recorder.synced();
-      rig.truncate(position(2, 0));
-      rig.append(rig.maker.batches(4, { valueBytes: 200 }));
-      await rig.recorder.synced();
-      rig.truncate(position(0, 0));
-      rig.append(rig.maker.batches(2, { valueBytes: 100 }));
-      await rig.recorder.synced();
     });
-  });
 
-  it('of a truncation over several segments into the middle of an old one', async () => {
-    await checkAll(async (rig) => {
-      rig.append(rig.maker.batches(12, { valueBytes: 250 }));
-      await rig.recorder.synced();
-      rig.truncate(position(1, 0));
-      rig.append([rig.maker.termStart(), ...rig.maker.batches(5, { valueBytes: 250 })]);
-      await rig.recorder.synced();
-    });
-  });
-
-  it('of a truncation that overtakes in-flight appends', async () => {
-    await checkAll(async (rig) => {
-      rig.append(rig.maker.batches(4));
-      await Promise.resolve();
-      await Promise.resolve();
-      rig.append(rig.maker.batches(4));
-      rig.truncate(position(2, 0));
-      rig.append(rig.maker.batches(1));
-      rig.truncate(position(1, 0));
-      rig.append(rig.maker.batches(3));
-      await rig.recorder.synced();
-    });
-  });
-
-  it('of a reset', async () => {
-    await checkAll(async (rig) => {
-      rig.append(rig.maker.batches(6, { valueBytes: 400 }));
-      await rig.recorder.synced();
-      const base = { position: position(40, 2), term: term(3), configuration: configurationOf(9) };
-      rig.reset(base, offset(44), Uint8Array.of(1, 2, 3));
-      await rig.recorder.until(() => rig.recorder.resets.length > 0);
-      rig.append([rig.maker.termStart(), ...rig.maker.batches(2)]);
-      await rig.recorder.synced();
-    });
-  });
-
-  it('of a reset to before the log end, where old segments must not reappear', async () => {
-    await checkAll(async (rig) => {
-      rig.append(rig.maker.batches(12, { valueBytes: 400 }));
-      await rig.recorder.synced();
-      const base = { position: position(5, 1), term: term(3), configuration: configurationOf(9) };
-      rig.reset(base, offset(5), Uint8Array.of(1));
-      await rig.recorder.until(() => rig.recorder.resets.length > 0);
-      rig.append(rig.maker.batches(1));
-      await rig.recorder.synced();
-    });
-  });
-
-  it('of a segment that is written to again, whose old index must not reappear', async () => {
-    const rig = await new LogRig(new SimDisk()).open();
-    const appendOneByOne = async (): Promise<void> => {
-      for (let i = 0; i < 5; i += 1) {
-        rig.append(rig.maker.batches(1, { valueBytes: 400 }));
+    it('of retention', async () => {
+      await checkAll(async (rig) => {
+        rig.append(rig.maker.batches(9, { valueBytes: 400 }));
         await rig.recorder.synced();
-      }
-    };
-    await appendOneByOne();
-    // The second segment, [2, 4), has an index, which the kernel writes back sooner or later.
-    for (const ending of ['index', 'timeindex']) {
-      const file = await rig.disk.open(`${DIRECTORY}/00000000000000000002.${ending}`, 'write');
-      await file.sync();
-      await file.close();
-    }
-    // The segment gets as many bytes as before, of another term.
-    rig.truncate(position(3, 0));
-    await appendOneByOne();
-    for (const cut of CUTS) {
-      const disk = rig.disk.clone('power', cut);
-      await checkImage({ disk, expected: rig.expectation(), after: JSON.stringify(cut) });
-    }
-  });
-
-  it('of retention', async () => {
-    await checkAll(async (rig) => {
-      rig.append(rig.maker.batches(9, { valueBytes: 400 }));
-      await rig.recorder.synced();
-      rig.log.configure({ ...SMALL, retentionBytes: 1500 });
-      await rig.log.enforceRetention(0, position(8, 0), () => rig.log.baseState);
-      rig.append(rig.maker.batches(2, { valueBytes: 400 }));
-      await rig.recorder.synced();
-      rig.log.configure({ ...SMALL, retentionMs: 10 });
-      await rig.log.enforceRetention(1e12, rig.log.lastPosition, () => rig.log.baseState);
-      rig.append(rig.maker.batches(2));
-      await rig.recorder.synced();
+        rig.log.configure({ ...SMALL, retentionBytes: 1500 });
+        await rig.log.enforceRetention(0, position(8, 0), () => rig.log.baseState);
+        rig.append(rig.maker.batches(2, { valueBytes: 400 }));
+        await rig.recorder.synced();
+        rig.log.configure({ ...SMALL, retentionMs: 10 });
+        await rig.log.enforceRetention(1e12, rig.log.lastPosition, () => rig.log.baseState);
+        rig.append(rig.maker.batches(2));
+        await rig.recorder.synced();
+      });
     });
-  });
 
-  it('of a compaction to a snapshot', async () => {
-    await checkAll(async (rig) => {
-      rig.append([rig.maker.configuration(1, 2), ...rig.maker.batches(9, { valueBytes: 400 })]);
-      await rig.recorder.synced();
-      await rig.log.compactTo(rig.baseAt(position(5, 0)), Uint8Array.of(5));
-      rig.append(rig.maker.batches(2));
-      await rig.recorder.synced();
-      await rig.log.compactTo(rig.baseAt(rig.log.lastPosition), Uint8Array.of(6));
-      rig.append(rig.maker.batches(1));
-      await rig.recorder.synced();
+    it('of a compaction to a snapshot', async () => {
+      await checkAll(async (rig) => {
+        rig.append([rig.maker.configuration(1, 2), ...rig.maker.batches(9, { valueBytes: 400 })]);
+        await rig.recorder.synced();
+        await rig.log.compactTo(rig.baseAt(position(5, 0)), Uint8Array.of(5));
+        rig.append(rig.maker.batches(2));
+        await rig.recorder.synced();
+        await rig.log.compactTo(rig.baseAt(rig.log.lastPosition), Uint8Array.of(6));
+        rig.append(rig.maker.batches(1));
+        await rig.recorder.synced();
+      });
     });
-  });
 
-  it('of a clean shutdown and the following start', async () => {
-    await checkAll(async (rig) => {
-      rig.append(rig.maker.batches(5, { valueBytes: 400 }));
-      await rig.log.close();
-      await rig.reopen();
-      rig.append(rig.maker.batches(2));
-      await rig.recorder.synced();
-      await rig.log.close();
-      await rig.reopen();
+    it('of a clean shutdown and the following start', async () => {
+      await checkAll(async (rig) => {
+        rig.append(rig.maker.batches(5, { valueBytes: 400 }));
+        await rig.log.close();
+        await rig.reopen();
+        rig.append(rig.maker.batches(2));
+        await rig.recorder.synced();
+        await rig.log.close();
+        await rig.reopen();
+      });
     });
-  });
-});
+  },
+);

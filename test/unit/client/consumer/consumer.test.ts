@@ -201,7 +201,14 @@ describeInBoth('a consumer of a group', (classicOnly) => {
       const old = world.isClassic ? 'ILLEGAL_GENERATION' : 'FENCED_MEMBER_EPOCH';
       const name = fault === 'an old generation' ? old : 'UNKNOWN_MEMBER_ID';
       const seen: string[] = [];
-      const consumer = await world.running({ eachMessage: collecting(seen) });
+      // The third record finishes only after the consumer has learned that it is fenced.
+      const fenced = deferred<void>();
+      const consumer = await world.running({
+        eachMessage: async (payload) => {
+          if (payload.message.offset === '2') await fenced.promise;
+          await collecting(seen)(payload);
+        },
+      });
       await world.until(() => world.broker.committed(GROUP, 't') === 2);
       const joins = eventsOf(consumer, 'consumer.group_join');
       let refused = 0;
@@ -212,6 +219,8 @@ describeInBoth('a consumer of a group', (classicOnly) => {
         world.broker.produce('t', 1);
         throw new BrokerError(name);
       };
+      await world.until(() => refused === 1);
+      fenced.resolve();
       await world.until(() => joins.length === 1);
       const upToJoin = world.broker.requests.findIndex(({ kind }) => kind === world.joinKind);
       const before = world.broker.requests.slice(0, upToJoin).map(({ kind }) => kind);

@@ -53,20 +53,25 @@ test.each([
   ['written at the first attempt', 'written', 0, true],
   ['written at the second attempt', 'written', 1, false],
   ['given up', 'failed', 0, false],
-] as const)('a buffer is reused only after a first-attempt success: batch %s', (_, kind, failures, isReused) => {
-  const { queue, add } = makeQueue();
-  add(60);
-  const first = queue.shift()!;
-  const { buffer } = first.finish();
-  first.failedAttempts = failures;
-  first.settle(kind === 'failed' ? { kind, error: new Error('no') } : { kind, receipt: undefined });
-  add(40);
-  const next = queue.shift()!.finish();
-  expect(next.buffer === buffer).toBe(isReused);
-  const fresh = makeQueue();
-  fresh.add(40);
-  expect(next).toEqual(fresh.queue.shift()!.finish());
-});
+] as const)(
+  'a buffer is reused only after a first-attempt success: batch %s',
+  (_, kind, failures, isReused) => {
+    const { queue, add } = makeQueue();
+    add(60);
+    const first = queue.shift()!;
+    const { buffer } = first.finish();
+    first.failedAttempts = failures;
+    first.settle(
+      kind === 'failed' ? { kind, error: new Error('no') } : { kind, receipt: undefined },
+    );
+    add(40);
+    const next = queue.shift()!.finish();
+    expect(next.buffer === buffer).toBe(isReused);
+    const fresh = makeQueue();
+    fresh.add(40);
+    expect(next).toEqual(fresh.queue.shift()!.finish());
+  },
+);
 
 test('a batch that fills record by record starts with the capacity of the previous one', () => {
   const take = vi.spyOn(SpareBuffers.prototype, 'take');

@@ -86,13 +86,16 @@ describe('a write whose leader has changed', () => {
   it.each([
     ['nobody leads', Array<ErrorName>(1000).fill('LEADER_NOT_AVAILABLE')],
     ['it is refused for good', ['TOPIC_AUTHORIZATION_FAILED'] as const],
-  ])('reports an unknown outcome if one attempt had it, even if afterwards %s', async (_, refusals) => {
-    const world = new World();
-    world.refusals.push('REQUEST_TIMED_OUT', ...refusals);
-    const failed = Promise.allSettled([world.write(producedBatch({ sequence: 0 }))]);
-    await world.pass(6000);
-    expect(await failed).toMatchObject([{ reason: { errorName: 'REQUEST_TIMED_OUT' } }]);
-  });
+  ])(
+    'reports an unknown outcome if one attempt had it, even if afterwards %s',
+    async (_, refusals) => {
+      const world = new World();
+      world.refusals.push('REQUEST_TIMED_OUT', ...refusals);
+      const failed = Promise.allSettled([world.write(producedBatch({ sequence: 0 }))]);
+      await world.pass(6000);
+      expect(await failed).toMatchObject([{ reason: { errorName: 'REQUEST_TIMED_OUT' } }]);
+    },
+  );
 
   it('is not retried after the client has disconnected', async () => {
     const world = new World();

@@ -110,20 +110,23 @@ function framed(name: 'ApiVersions' | 'Metadata'): Buffer {
 test.each([
   ['names this broker', 1],
   ['names none', undefined],
-])('a client that %s is served locally, and gets broker names instead of addresses', async (_, wanted) => {
-  const world = new World();
-  const { connection } = world.accept(wanted);
-  const request = framed('Metadata');
-  connection.deliver(request.subarray(0, 5));
-  connection.deliver(request.subarray(5));
-  await settle();
-  const answer = Buffer.concat(connection.sent);
-  const { body } = decodeResponse('Metadata', 9, answer.subarray(4));
-  expect(body.brokers).toEqual([
-    expect.objectContaining({ nodeId: 1, host: 'broker-1.flotilla.invalid', port: 9092 }),
-  ]);
-  expect(world.opened).toEqual([]);
-});
+])(
+  'a client that %s is served locally, and gets broker names instead of addresses',
+  async (_, wanted) => {
+    const world = new World();
+    const { connection } = world.accept(wanted);
+    const request = framed('Metadata');
+    connection.deliver(request.subarray(0, 5));
+    connection.deliver(request.subarray(5));
+    await settle();
+    const answer = Buffer.concat(connection.sent);
+    const { body } = decodeResponse('Metadata', 9, answer.subarray(4));
+    expect(body.brokers).toEqual([
+      expect.objectContaining({ nodeId: 1, host: 'broker-1.flotilla.invalid', port: 9092 }),
+    ]);
+    expect(world.opened).toEqual([]);
+  },
+);
 
 test('a client that names another broker is relayed unchanged in both directions, with its address', async () => {
   const world = new World();

@@ -176,18 +176,15 @@ describe('sessions', () => {
   test.each([
     ["the group's", {}, 45],
     ['its own', { sessionTimeoutMs: 9 * SECOND }, 9],
-  ])(
-    'a silent member is removed after %s timeout, even after a failover',
-    (_, fields, seconds) => {
-      const rig = new ModernRig();
-      consumers(rig, 1, fields);
-      rig.failOver();
-      rig.advance(seconds * SECOND - 1);
-      expect(rig.state()).toBe('Stable 1');
-      rig.advance(1);
-      expect(rig.state()).toBe('Empty 2');
-    },
-  );
+  ])('a silent member is removed after %s timeout, even after a failover', (_, fields, seconds) => {
+    const rig = new ModernRig();
+    consumers(rig, 1, fields);
+    rig.failOver();
+    rig.advance(seconds * SECOND - 1);
+    expect(rig.state()).toBe('Stable 1');
+    rig.advance(1);
+    expect(rig.state()).toBe('Empty 2');
+  });
 
   test("a broken connection does not remove a member, but shortens the session of Flotilla's client", () => {
     const rig = new ModernRig();

@@ -60,9 +60,14 @@ describe('AllOrNothing', () => {
 });
 
 describe('NoAbortedRead', () => {
-  test.each(['open', 'aborted'] as const)('detects the read of a record whose transaction is %s', (told) => {
-    expect(() => after(told).read(0, 1, [0])).toThrow(new RegExp(`^NoAbortedRead: .* is ${told}`));
-  });
+  test.each(['open', 'aborted'] as const)(
+    'detects the read of a record whose transaction is %s',
+    (told) => {
+      expect(() => after(told).read(0, 1, [0])).toThrow(
+        new RegExp(`^NoAbortedRead: .* is ${told}`),
+      );
+    },
+  );
 
   test('detects the read of a record that has no receipt', () => {
     expect(() => after('committed').read(0, 3, [0, 1, 2])).toThrow(/^NoAbortedRead: .* receipt/);
