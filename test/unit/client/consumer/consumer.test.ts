@@ -220,6 +220,7 @@ describeInBoth('a consumer of a group', (classicOnly) => {
         throw new BrokerError(name);
       };
       await world.until(() => refused === 1);
+      await world.sim.runUntil(() => false, 50);
       fenced.resolve();
       await world.until(() => joins.length === 1);
       const upToJoin = world.broker.requests.findIndex(({ kind }) => kind === world.joinKind);
