@@ -52,7 +52,7 @@ async function main(builds: readonly string[]): Promise<void> {
     for (const build of builds) {
       const cluster = { brokers: options.brokers, commandOf: () => build };
       clusters.push(
-        await ClusterProcesses.start({ ...cluster, clusterContext: () => ({ wrapper }) }),
+        await ClusterProcesses.start({ ...cluster, environmentOf: () => ({ wrapper }) }),
       );
     }
     console.log(`Idle: ${clusters.map(residentMegabytes).join(', ')} MB resident per broker.\n`);

@@ -12,7 +12,7 @@ export async function startFlotilla(
   const compiler = new V8CompilerClock(directory);
   const cluster = await ClusterProcesses.format({
     root: directory,
-    clusterContext: () => ({ wrapper: [...wrapper, ...compiler.wrapper] }),
+    environmentOf: () => ({ wrapper: [...wrapper, ...compiler.wrapper] }),
     ...(main !== undefined && { commandOf: () => main }),
   });
   cluster.startAll();

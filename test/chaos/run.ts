@@ -217,7 +217,7 @@ async function openWorld(directory: string, tools: Tools, seed: number): Promise
     root,
     waitMsMax: WAIT_MS_MAX,
     onEnded: (nodeId, how) => parts.fleet?.ended(nodeId, how),
-    clusterContext: (nodeId) => ({
+    environmentOf: (nodeId) => ({
       ...(disks === undefined ? {} : { dataRoot: disks.rootOf(nodeId) }),
       ...(namespaces === undefined
         ? // Its proxies listen at another loopback address, at the same ports.

@@ -39,7 +39,7 @@ test.each([
   const [program, counts] = [join(directory, 'count.cjs'), join(directory, 'counts')];
   writeFileSync(program, counter(counts, batchBytes));
   const wrapper = ['env', `NODE_OPTIONS=--require ${JSON.stringify(program)}`];
-  await using cluster = await ClusterProcesses.start({ clusterContext: () => ({ wrapper }) });
+  await using cluster = await ClusterProcesses.start({ environmentOf: () => ({ wrapper }) });
   const tp = { topic: 'copied', partition: 0 };
   await cluster.createTopic(tp.topic, 1);
   const connection = await cluster.client(await cluster.leaderOf(tp));

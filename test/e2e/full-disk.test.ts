@@ -66,7 +66,7 @@ describe.skipIf(process.getuid?.() !== 0)('a broker on a full disk', () => {
         'journal.bytes': 4 << 20,
         'log.retention.check.interval.ms': 500,
       },
-      clusterContext: (nodeId) => ({ dataRoot: mounts[nodeId - 1]! }),
+      environmentOf: (nodeId) => ({ dataRoot: mounts[nodeId - 1]! }),
     });
     const produce = (topic: string, bytes: number) =>
       cluster.ask((client) => {

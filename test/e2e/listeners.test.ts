@@ -51,7 +51,7 @@ function addressesAt(setting: 'listeners' | 'http.listeners', at: number): strin
 beforeAll(async () => {
   outside = await Promise.all(BROKERS.map(openOutside));
   cluster = await ClusterProcesses.format({
-    clusterContext: (nodeId) => ({ settings: outside[nodeId - 1]!.settings }),
+    environmentOf: (nodeId) => ({ settings: outside[nodeId - 1]!.settings }),
   });
   cluster.startAll();
   await cluster.until('a topic is made and led', async () => {

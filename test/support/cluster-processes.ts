@@ -46,14 +46,14 @@ export interface ClusterOptions {
   /** The main.js of another release, asked again at each start of a broker. */
   readonly commandOf?: (nodeId: number) => string;
   /** What is different for one broker. */
-  readonly clusterContext?: (nodeId: number) => ClusterContext;
+  readonly environmentOf?: (nodeId: number) => BrokerEnvironment;
   /** Whenever a broker process ends, whoever ended it, with its signal or exit code. */
   readonly onEnded?: (nodeId: number, how: string) => void;
 }
 
 type BrokerSettings = Readonly<Record<string, string | number | boolean | null>>;
 
-export interface ClusterContext {
+export interface BrokerEnvironment {
   readonly dataRoot?: string;
   /** Where it listens; without it, the loopback address. */
   readonly host?: string;
@@ -95,7 +95,7 @@ export class ClusterProcesses implements AsyncDisposable {
     const count = ports.length / PORTS_EACH;
     this.places = ports.slice(0, count).map((httpPort, i) => {
       const nodeId = i + 1;
-      const around = options.clusterContext?.(nodeId) ?? {};
+      const around = options.environmentOf?.(nodeId) ?? {};
       const { host = HOST, advertisedHost = host } = around;
       const dataRoot = around.dataRoot ?? options.dataRoot ?? this.directory;
       return {
@@ -207,7 +207,7 @@ export class ClusterProcesses implements AsyncDisposable {
       'kafka.port': place.kafkaPort,
       'advertised.host': advertisedHost,
       ...this.options.settings,
-      ...this.options.clusterContext?.(nodeId).settings,
+      ...this.options.environmentOf?.(nodeId).settings,
       ...this.options.settingsOf?.(place),
     };
     const lines = Object.entries(settings).map(
@@ -227,7 +227,7 @@ export class ClusterProcesses implements AsyncDisposable {
     options: readonly string[] = [],
   ): void {
     const { configPath, logPath } = this.place(nodeId);
-    const wrapper = this.options.clusterContext?.(nodeId).wrapper;
+    const wrapper = this.options.environmentOf?.(nodeId).wrapper;
     const command = this.options.commandOf?.(nodeId) ?? this.command;
     const args = ['broker', 'start', '--stop-with-stdin', ...options];
     const child = new BrokerChild({ command, configPath, logPath, env, wrapper, args });

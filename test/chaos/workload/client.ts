@@ -5,7 +5,7 @@ import type { History } from '../history.ts';
 import { runsOf } from '../history.ts';
 import { idOf, type Ids } from './records.ts';
 
-export interface ClusterContext {
+export interface WorkloadContext {
   readonly history: History;
   readonly ids: Ids;
   /** Where our client finds the brokers, through their proxies. */

@@ -5,7 +5,7 @@ import { connectAny } from '../../../src/client/connection/connection.ts';
 import { Kafka, logLevel } from '../../../src/client/index.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../../src/model/topic-partition.ts';
-import { insist, recordPolled, showError, type Client, type ClusterContext } from './client.ts';
+import { insist, recordPolled, showError, type Client, type WorkloadContext } from './client.ts';
 
 const SESSION_MS = 6000;
 const HEARTBEAT_MS = 500;
@@ -20,7 +20,7 @@ interface Membership {
 }
 
 /** What both kinds of consumers say of themselves, and how it is recorded. */
-function recordGroup({ history }: ClusterContext, { name, group }: Membership) {
+function recordGroup({ history }: WorkloadContext, { name, group }: Membership) {
   return {
     joined: () => history.record({ kind: 'positioned', process: name }),
     committed: (topics: readonly { topic: string; partitions: readonly Committed[] }[]) => {
@@ -44,7 +44,7 @@ export class OurMember implements Client {
   private readonly running: Promise<void>;
   private isStopping = false;
 
-  constructor(around: ClusterContext, membership: Membership) {
+  constructor(around: WorkloadContext, membership: Membership) {
     const { name, group, topic } = membership;
     const brokers = [...around.urls];
     const kafka = new Kafka({ brokers, clientId: name, logLevel: logLevel.NOTHING });
@@ -73,7 +73,7 @@ export class OurMember implements Client {
     await this.consumer.disconnect();
   }
 
-  private async run({ history }: ClusterContext, { name, group, topic }: Membership) {
+  private async run({ history }: WorkloadContext, { name, group, topic }: Membership) {
     await insist(
       () => this.isStopping,
       async () => {
@@ -94,13 +94,13 @@ export class OurMember implements Client {
  * anywhere. What it crashes of and does not restart by itself is replaced by a new member.
  */
 export class KafkaJSMember implements Client {
-  private readonly around: ClusterContext;
+  private readonly around: WorkloadContext;
   private readonly membership: Membership;
   private running: Promise<void>;
   private isStopping = false;
   private consumer: ReturnType<KafkaJS['consumer']> | undefined;
 
-  constructor(around: ClusterContext, membership: Membership) {
+  constructor(around: WorkloadContext, membership: Membership) {
     this.around = around;
     this.membership = membership;
     this.running = this.run();
@@ -169,7 +169,7 @@ export class CommitWatch implements Client {
   private readonly running: Promise<void>;
   private isStopping = false;
 
-  constructor(around: ClusterContext, name: string, groups: readonly WatchedPartition[]) {
+  constructor(around: WorkloadContext, name: string, groups: readonly WatchedPartition[]) {
     this.running = this.run(around, name, groups);
   }
 
@@ -178,7 +178,7 @@ export class CommitWatch implements Client {
     await this.running;
   }
 
-  private async run(around: ClusterContext, name: string, groups: readonly WatchedPartition[]) {
+  private async run(around: WorkloadContext, name: string, groups: readonly WatchedPartition[]) {
     for (let turn = 0; !this.isStopping; turn += 1) {
       await sleep(ASK_MS);
       const first = turn % around.urls.length;
@@ -189,7 +189,7 @@ export class CommitWatch implements Client {
 }
 
 async function ask(
-  { history, complain }: ClusterContext,
+  { history, complain }: WorkloadContext,
   { name, urls, group, logs }: WatchedPartition & { name: string; urls: readonly string[] },
 ): Promise<void> {
   const options = { clientName: name, signal: AbortSignal.timeout(ASK_MS_MAX) };

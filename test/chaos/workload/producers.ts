@@ -6,7 +6,7 @@ import { Kafka as KafkaJS, logLevel as kafkaLogLevel, Partitioners } from 'kafka
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, logLevel } from '../../../src/client/index.ts';
 import { showTopicPartition, type TopicPartition } from '../../../src/model/topic-partition.ts';
-import { insist, showError, type Client, type ClusterContext } from './client.ts';
+import { insist, showError, type Client, type WorkloadContext } from './client.ts';
 import { messagesOf } from './records.ts';
 
 const RECORDS_MAX = 8;
@@ -18,12 +18,12 @@ const REFUSED: ReadonlySet<string> = new Set(['FlotillaBufferFull', 'KafkaJSNonR
 
 /** What one producer sends to one log, and what becomes of it. */
 class Lane {
-  private readonly around: ClusterContext;
+  private readonly around: WorkloadContext;
   private readonly process: string;
   private readonly log: string;
   private calls = 0;
 
-  constructor(around: ClusterContext, process: string, log: string) {
+  constructor(around: WorkloadContext, process: string, log: string) {
     this.around = around;
     this.process = process;
     this.log = log;
@@ -62,7 +62,7 @@ export class OurProducer implements Client {
   private readonly running: Promise<unknown>;
   private isStopping = false;
 
-  constructor(around: ClusterContext, name: string, logs: readonly TopicPartition[]) {
+  constructor(around: WorkloadContext, name: string, logs: readonly TopicPartition[]) {
     const kafka = new Kafka({
       brokers: [...around.urls],
       clientId: name,
@@ -79,7 +79,7 @@ export class OurProducer implements Client {
   }
 
   private async run(
-    around: ClusterContext,
+    around: WorkloadContext,
     name: string,
     logs: readonly TopicPartition[],
   ): Promise<void> {
@@ -87,20 +87,20 @@ export class OurProducer implements Client {
       () => this.isStopping,
       () => this.producer.connect(),
     );
-    const accumulator = logs.map((log) =>
+    const writers = logs.map((log) =>
       this.keepSending(new Lane(around, name, showTopicPartition(log)), log),
     );
-    await Promise.all(accumulator);
+    await Promise.all(writers);
   }
 
   private async keepSending(
-    partitionQueue: Lane,
+    writer: Lane,
     { topic, partition }: TopicPartition,
   ): Promise<void> {
     const inFlight = new Set<Promise<unknown>>();
     while (!this.isStopping) {
       while (inFlight.size >= IN_FLIGHT_MAX) await Promise.race(inFlight);
-      const sending = partitionQueue.send(async (first, count) => {
+      const sending = writer.send(async (first, count) => {
         const messages = messagesOf(first, count, partition);
         const [receipt] = await this.producer.send({ topic, messages });
         return receipt?.baseOffset;
@@ -121,7 +121,7 @@ export class KafkaJSProducer implements Client {
   private readonly running: Promise<void>;
   private isStopping = false;
 
-  constructor(around: ClusterContext, name: string, log: TopicPartition) {
+  constructor(around: WorkloadContext, name: string, log: TopicPartition) {
     const kafka = new KafkaJS({
       brokers: [...around.kafkaAddresses],
       clientId: name,
@@ -138,7 +138,7 @@ export class KafkaJSProducer implements Client {
 
   private async run(
     kafka: KafkaJS,
-    place: { around: ClusterContext; name: string; log: TopicPartition },
+    place: { around: WorkloadContext; name: string; log: TopicPartition },
   ): Promise<void> {
     const { around, name, log } = place;
     const { topic, partition } = log;
@@ -149,10 +149,10 @@ export class KafkaJSProducer implements Client {
         () => this.isStopping,
         () => producer.connect(),
       );
-      const partitionQueue = new Lane(around, `${name}.${life}`, showTopicPartition(log));
+      const writer = new Lane(around, `${name}.${life}`, showTopicPartition(log));
       let isFine = true;
       while (isFine && !this.isStopping) {
-        isFine = await partitionQueue.send(async (first, count) => {
+        isFine = await writer.send(async (first, count) => {
           const messages = messagesOf(first, count, partition);
           const receipts = await producer.send({ topic, messages, timeout: 5000 });
           // When a partition moves meanwhile, kafkajs can forget its batch and report success without naming it.

@@ -7,7 +7,7 @@ import { showTopicPartition, type TopicPartition } from '../../../src/model/topi
 import { iterateRecords } from '../../../src/record/records.ts';
 import type { SimRandom } from '../../../src/sim/sim-random.ts';
 import { runsOf } from '../history.ts';
-import { insist, recordPolled, showError, type Client, type ClusterContext } from './client.ts';
+import { insist, recordPolled, showError, type Client, type WorkloadContext } from './client.ts';
 import { idOf } from './records.ts';
 
 const LOOK_MS = 400;
@@ -19,7 +19,7 @@ export class Follower implements Client {
   private readonly running: Promise<void>;
   private isStopping = false;
 
-  constructor(around: ClusterContext, name: string, logs: readonly TopicPartition[]) {
+  constructor(around: WorkloadContext, name: string, logs: readonly TopicPartition[]) {
     const { history, urls, complain } = around;
     const kafka = new Kafka({ brokers: [...urls], clientId: name, logLevel: logLevel.NOTHING });
     this.consumer = kafka.consumer({ retry: { retries: 1000 } });
@@ -44,7 +44,7 @@ export class Follower implements Client {
   }
 
   private async run(
-    { history }: ClusterContext,
+    { history }: WorkloadContext,
     name: string,
     logs: readonly TopicPartition[],
   ): Promise<void> {
@@ -64,7 +64,7 @@ export class Follower implements Client {
 
 /** One after the other, at offsets that were read before: a value once seen stays at its offset for ever. */
 export class LookingBack implements Client {
-  private readonly around: ClusterContext;
+  private readonly around: WorkloadContext;
   private readonly name: string;
   private readonly random: SimRandom;
   private readonly logs: readonly TopicPartition[];
@@ -74,7 +74,7 @@ export class LookingBack implements Client {
   private isStopping = false;
 
   constructor(
-    around: ClusterContext,
+    around: WorkloadContext,
     name: string,
     { logs, random }: { logs: readonly TopicPartition[]; random: SimRandom },
   ) {

@@ -5,7 +5,7 @@ import { SimRandom } from '../../../src/sim/sim-random.ts';
 import { readWhole } from '../../e2e/history.ts';
 import type { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { runsOf } from '../history.ts';
-import { type Client, type ClusterContext } from './client.ts';
+import { type Client, type WorkloadContext } from './client.ts';
 import { CommitWatch, KafkaJSMember, OurMember } from './groups.ts';
 import { KafkaJSProducer, OurProducer } from './producers.ts';
 import { Follower, LookingBack } from './readers.ts';
@@ -27,12 +27,12 @@ const LOGS: readonly TopicPartition[] = [...logsOf(OURS), ...logsOf(KAFKA)];
 const GROUPS = [OURS, KAFKA].map((one) => ({ group: one.group, logs: logsOf(one) }));
 
 export class Workload {
-  private readonly around: ClusterContext;
+  private readonly around: WorkloadContext;
   private readonly cluster: ClusterProcesses;
   private readonly producers: readonly Client[];
   private readonly others: readonly Client[];
 
-  private constructor(around: ClusterContext, cluster: ClusterProcesses, seed: number) {
+  private constructor(around: WorkloadContext, cluster: ClusterProcesses, seed: number) {
     this.around = around;
     this.cluster = cluster;
     const { topic, group } = OURS;
@@ -59,7 +59,7 @@ export class Workload {
   }
 
   static async start(
-    around: ClusterContext,
+    around: WorkloadContext,
     cluster: ClusterProcesses,
     seed: number,
   ): Promise<Workload> {

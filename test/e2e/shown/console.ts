@@ -27,10 +27,10 @@ export async function showConsole(tell: (line: string) => void): Promise<string>
   const producer = await cluster.client(1);
   let bytes = 0;
   const end = new AbortController();
-  const produce = async (partitionQueue: number): Promise<void> => {
+  const produce = async (loop: number): Promise<void> => {
     const where = {
       topic: 'busy',
-      partition: partitionQueue % PARTITIONS,
+      partition: loop % PARTITIONS,
       acks: -1,
       timeoutMs: 5000,
     } as const;
@@ -39,8 +39,8 @@ export async function showConsole(tell: (line: string) => void): Promise<string>
       bytes += RECORD_BYTES;
     }
   };
-  const accumulator = Array.from({ length: IN_FLIGHT }, (_, partitionQueue) =>
-    produce(partitionQueue),
+  const loops = Array.from({ length: IN_FLIGHT }, (_, loop) =>
+    produce(loop),
   );
   const rateNow = async (): Promise<number> => {
     const before = bytes;
@@ -61,7 +61,7 @@ export async function showConsole(tell: (line: string) => void): Promise<string>
     tell(`round ${round + 1} of ${ROUNDS}: ${(sums.watched / sums.alone).toFixed(2)} so far`);
   }
   end.abort();
-  await Promise.all(accumulator);
+  await Promise.all(loops);
   await producer.close();
   const [alone, watched] = [sums.alone / ROUNDS, sums.watched / ROUNDS];
   return `${PAGES} open pages (${changes} changes): ${showMegabytes(watched)} a second with them, ${showMegabytes(alone)} without, ratio ${(watched / alone).toFixed(2)}`;

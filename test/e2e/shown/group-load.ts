@@ -93,10 +93,10 @@ export class QueueProducer {
 
   async start(): Promise<void> {
     await this.producer.connect();
-    const accumulator = Array.from({ length: this.load.partitions }, (_, partition) =>
-      this.partitionQueue(partition),
+    const loops = Array.from({ length: this.load.partitions }, (_, partition) =>
+      this.loop(partition),
     );
-    this.running = Promise.all(accumulator);
+    this.running = Promise.all(loops);
     this.running.catch(() => undefined);
   }
 
@@ -108,7 +108,7 @@ export class QueueProducer {
     return this.acknowledged;
   }
 
-  private async partitionQueue(partition: number): Promise<void> {
+  private async loop(partition: number): Promise<void> {
     const { topic, partitions, recordsPerSecond } = this.load;
     const startedAtMs = performance.now();
     for (let number = 0; !this.isStopping;) {

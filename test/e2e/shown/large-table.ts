@@ -68,7 +68,7 @@ async function fill(client: FlotillaConnection, round: number): Promise<void> {
   const encoder = new TextEncoder();
   const value = new Uint8Array(VALUE_BYTES).fill(96 + round);
   let next = 0;
-  const partitionQueue = async (): Promise<void> => {
+  const loop = async (): Promise<void> => {
     while (next < KEYS) {
       const builder = new BatchBuilder();
       for (let i = 0; i < RECORDS_EACH; i += 1, next += 1) {
@@ -78,7 +78,7 @@ async function fill(client: FlotillaConnection, round: number): Promise<void> {
       await client.produce({ ...TO, topic: TABLE, records: builder.finish() });
     }
   };
-  await Promise.all(Array.from({ length: IN_FLIGHT }, partitionQueue));
+  await Promise.all(Array.from({ length: IN_FLIGHT }, loop));
 }
 
 /** Sends at its pace, however long the answers take. */

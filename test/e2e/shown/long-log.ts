@@ -48,13 +48,13 @@ async function fill(client: FlotillaConnection, count: number): Promise<void> {
   }
   const records = builder.finish();
   let left = count / RECORDS_EACH;
-  const partitionQueue = async (): Promise<void> => {
+  const loop = async (): Promise<void> => {
     while (left > 0) {
       left -= 1;
       await client.produce({ ...TO, records });
     }
   };
-  await Promise.all(Array.from({ length: IN_FLIGHT }, partitionQueue));
+  await Promise.all(Array.from({ length: IN_FLIGHT }, loop));
 }
 
 /** From the start of the broker on. */

@@ -209,9 +209,9 @@ describe('a lock between processes', () => {
 describe('a lock on systems where only "ps" reports process start times', () => {
   /** As on macOS, prints the time in the caller's time zone and locale. */
   const psIn =
-    (clusterContext: NodeJS.ProcessEnv): RunPs =>
+    (environment: NodeJS.ProcessEnv): RunPs =>
     (_, env) => {
-      const { TZ = 'Asia/Tokyo', LC_ALL = 'ja_JP' } = { ...clusterContext, ...env };
+      const { TZ = 'Asia/Tokyo', LC_ALL = 'ja_JP' } = { ...environment, ...env };
       const options = { dateStyle: 'full', timeStyle: 'medium', timeZone: TZ } as const;
       const language = LC_ALL === 'C' ? 'en' : LC_ALL.replace('_', '-');
       return Promise.resolve(new Date(1e12).toLocaleString(language, options));
