@@ -16,7 +16,10 @@ export interface UnknownSetting {
   readonly value: unknown;
 }
 
-/** The syntax for settings in the source that had the unknown names. */
+/**
+ * How a configuration source, such as a YAML file, writes settings. Suggestions use the same
+ * syntax.
+ */
 export interface Notation {
   readonly nameOf: (setting: string) => string;
   readonly separator: string;

@@ -229,7 +229,9 @@ export class Replica {
     return this.obstacle === undefined && this.acks.size === 0 && this.raft.isIdle;
   }
 
-  /** Wakes a resting replica. Call this before any event other than a tick. */
+  /**
+   * Resumes the ticks of an idle replica. Call this before handling any event other than a tick.
+   */
   rouse(): void {
     this.endRest?.();
   }

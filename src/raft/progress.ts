@@ -47,7 +47,10 @@ export interface Peer {
   sentSinceHeartbeat: number;
   /** Infinity until the peer responds in this term. */
   ticksSinceHeard: number;
-  /** Ticks since matchIndex last reached what then was the log's end; Infinity before the first time. */
+  /**
+   * The number of ticks since the follower was last caught up with the leader's log end. Infinity
+   * if it has never caught up.
+   */
   ticksSinceCaughtUp: number;
   /** The log end as of some ticks ago, which the peer has yet to reach. */
   readonly target: { position: Position; ticks: number };

@@ -46,7 +46,7 @@ export class Portion {
     return this.limits.takesWholeBatches && this.recordsMax === this.sizeFor(0);
   }
 
-  /** True if this previously delivered record may be added to the portion. */
+  /** True if the current fetch may acquire this record for redelivery. */
   admits(record: Attempts): boolean {
     const { takesLast, attemptsMax } = this.limits;
     if (!takesLast && isLastOfSuspect(record, attemptsMax)) return false;

@@ -60,7 +60,8 @@ export async function readPlaces(option: BrokerOption): Promise<ClusterPlaces> {
 }
 
 export async function placesIn(broker: BrokerApi): Promise<ClusterPlaces> {
-  // The first request brings the broker's metadata up to date for the last one.
+  // Call `listMoves` first. It brings the broker's metadata up to date, so that `describeTopics`
+  // does not return stale assignments.
   const moving = await broker.ask(listMoves, {});
   const { brokers } = await broker.ask(listBrokers, {});
   const topics = await broker.describeTopics();

@@ -40,7 +40,7 @@ export interface WorkerOptions extends RetryRules {
   readonly openFeed: (start: FeedStart, readable: () => void) => PartitionFeed;
   /** The maximum amount of buffered data to deliver as one batch. */
   readonly batchBytesMax: () => number;
-  /** Called when `process` may be called. */
+  /** Notifies the consumer that this worker is ready, so that it can call `process`. */
   readonly ready: (worker: Worker) => void;
   /** Called when the handler failed and the retries are used up or cannot help. */
   readonly failed: (error: Error) => void;

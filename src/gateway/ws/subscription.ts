@@ -54,8 +54,8 @@ export interface SubscriptionOutput {
 }
 
 /**
- * The right to do one read. Until the turn is over, space for the result is reserved on the
- * connection.
+ * Allows a subscription to read once. The connection reserves buffer space for the result until
+ * `isOver`.
  */
 interface Turn {
   readonly isOver: boolean;

@@ -83,7 +83,8 @@ async function join({ world, random }: Context): Promise<MemberChange | undefine
   } catch (error) {
     const wasRemoved = error instanceof BrokerError && error.message.includes('was removed');
     if (!wasRemoved) throw error;
-    // An earlier request got no response, and the broker was removed before it ever started.
+    // An earlier request added this broker, but its response was lost. The broker was then removed
+    // before it started.
     fleet.passOver(id);
     return undefined;
   }

@@ -93,10 +93,7 @@ export class OurProducer implements Client {
     await Promise.all(writers);
   }
 
-  private async keepSending(
-    writer: Lane,
-    { topic, partition }: TopicPartition,
-  ): Promise<void> {
+  private async keepSending(writer: Lane, { topic, partition }: TopicPartition): Promise<void> {
     const inFlight = new Set<Promise<unknown>>();
     while (!this.isStopping) {
       while (inFlight.size >= IN_FLIGHT_MAX) await Promise.race(inFlight);

@@ -39,9 +39,7 @@ export async function showConsole(tell: (line: string) => void): Promise<string>
       bytes += RECORD_BYTES;
     }
   };
-  const loops = Array.from({ length: IN_FLIGHT }, (_, loop) =>
-    produce(loop),
-  );
+  const loops = Array.from({ length: IN_FLIGHT }, (_, loop) => produce(loop));
   const rateNow = async (): Promise<number> => {
     const before = bytes;
     const startedMs = performance.now();

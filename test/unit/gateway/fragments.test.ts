@@ -8,7 +8,7 @@ import { SimRandom } from '../../../src/sim/sim-random.ts';
 const BYTES = 300_000;
 const WHOLE = Uint8Array.from({ length: BYTES }, (_, i) => i % 251);
 
-test('the fragments contain exactly the bytes of the chunks', () => {
+test('combining buffers into WebSocket fragments preserves their bytes', () => {
   for (let seed = 0; seed < 50; seed += 1) {
     const random = new SimRandom(seed, 'fragments');
     const chunks: Uint8Array[] = [];

@@ -169,7 +169,7 @@ describe('creating a topic', () => {
     expect(metadata.image.topic(name)).toBeUndefined();
   });
 
-  it('is allowed under a name of the reserved for the broker to the broker', () => {
+  it('may have a reserved name if the broker itself creates it', () => {
     const metadata = new Metadata(3);
     const topic = { kind: 'create-topic', topicId: idOf(5), name: '__consumer_offsets' } as const;
     expect(metadata.refusal(topic).error).toBe('INVALID_TOPIC_EXCEPTION');

@@ -94,7 +94,7 @@ describe('isolateLeader', () => {
   });
 });
 
-describe('advance', () => {
+describe('advancing the clock', () => {
   it('retention takes what is older than seven days', async () => {
     const configs = { 'retention.ms': String(7 * 24 * HOUR_MS), 'segment.ms': String(HOUR_MS) };
     await using cluster = await startCluster({ topics: { orders: { configs } } });

@@ -421,7 +421,7 @@ describeInBoth('the handler of a consumer', () => {
     ]);
   });
 
-  it('does not have its batch resolved automatically after it was told to stop', async () => {
+  it('commits only the resolved offsets of a batch during which it is stopped', async () => {
     await worldWith(3);
     const gate = deferred<void>();
     let begun = 0;
