@@ -399,7 +399,7 @@ async function openKafkaGateways(
     }
     return gateways;
   } catch (error) {
-    await Promise.all(gateways.map((door) => door.close()));
+    await Promise.all(gateways.map((gateway) => gateway.close()));
     throw error;
   }
 }
@@ -414,7 +414,11 @@ function tlsFor(
 }
 
 export async function closeGateways({ http, kafka, kafkaSessions }: Gateways): Promise<void> {
-  await Promise.all([http.close(), ...kafka.map((door) => door.close()), kafkaSessions.close()]);
+  await Promise.all([
+    http.close(),
+    ...kafka.map((gateway) => gateway.close()),
+    kafkaSessions.close(),
+  ]);
 }
 
 /**

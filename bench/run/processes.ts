@@ -61,7 +61,7 @@ export class CpuSnapshot {
     return pids.flatMap((pid) => treeOf(this.all, pid)).reduce((sum, { cpuMs }) => sum + cpuMs, 0);
   }
 
-  /** Kernel threads do not count as other programs, because they work for whoever writes. */
+  /** Kernel threads do not count as other programs, because they do the I/O of the measured system. */
   ofOthers(): number {
     return this.machine.busyMs - this.of([process.pid, KTHREADD]);
   }

@@ -13,12 +13,12 @@ import type { Replica } from '../../partition/replica.ts';
 import type { Clock } from '../../platform/clock.ts';
 
 /** The active coordinator of one term. */
-interface Office {
+interface ActiveCoordinator {
   readonly term: Term;
   end(): void;
 }
 
-export interface CoordinatorLeadershipModules<Own extends Office> {
+export interface CoordinatorLeadershipModules<Own extends ActiveCoordinator> {
   readonly clock: Clock;
   /** Returns undefined if this broker has no replica, or has not opened it yet. */
   readonly replica: () => Replica | undefined;
@@ -31,7 +31,7 @@ export interface CoordinatorLeadershipModules<Own extends Office> {
   readonly left?: () => void;
 }
 
-export class CoordinatorLeadership<Own extends Office> {
+export class CoordinatorLeadership<Own extends ActiveCoordinator> {
   private readonly modules: CoordinatorLeadershipModules<Own>;
   private own: Own | undefined;
   private loadingTerm: Term | undefined;

@@ -149,7 +149,7 @@ export async function startHttpGateway(options: HttpGatewayOptions): Promise<Htt
   };
   const refusals = new RefusalLog(options);
   const opened = await openListeners(options, limits);
-  const door = createGateway(options, limits, refusals);
+  const gateway = createGateway(options, limits, refusals);
   const addresses = new AddressBounds(new AddressLimits(limits, options.clock), refusals);
   for (const { server, policy, tls } of opened) {
     const entranceOf = (request: IncomingMessage): Entrance => {
@@ -168,7 +168,7 @@ export async function startHttpGateway(options: HttpGatewayOptions): Promise<Htt
         return;
       }
       addresses.leave(request.socket);
-      door.upgrade(request, stream, head, entranceOf(request));
+      gateway.upgrade(request, stream, head, entranceOf(request));
     });
     server.on('request', (request, response) => {
       const entrance = entranceOf(request);
@@ -184,7 +184,7 @@ export async function startHttpGateway(options: HttpGatewayOptions): Promise<Htt
     addresses: opened.map(({ address }) => address),
     close: async () => {
       const closed = opened.map(({ server }) => closedOf(server));
-      await door.drain();
+      await gateway.drain();
       for (const { server } of opened) server.closeAllConnections();
       await Promise.all(closed);
     },
@@ -285,14 +285,14 @@ function createGateway(
     consoleWrites,
     viewSource: viewsOf(options),
   };
-  const door = new WebSocketGateway(modules, limits);
+  const gateway = new WebSocketGateway(modules, limits);
   meter.gauge('flotilla_websocket_connections', 'Open WebSocket connections.', [], () => [
-    { labels: {}, value: door.connections },
+    { labels: {}, value: gateway.connections },
   ]);
   meter.gauge('flotilla_websocket_subscriptions', 'Subscriptions of all clients.', [], () => [
-    { labels: {}, value: door.subscriptions },
+    { labels: {}, value: gateway.subscriptions },
   ]);
-  return door;
+  return gateway;
 }
 
 function listen(server: Server, { host, port }: Address): Promise<Address> {

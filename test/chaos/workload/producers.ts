@@ -17,7 +17,7 @@ const DELIVERY_MS_MAX = 20_000;
 const REFUSED: ReadonlySet<string> = new Set(['FlotillaBufferFull', 'KafkaJSNonRetriableError']);
 
 /** What one producer sends to one log, and what becomes of it. */
-class Lane {
+class LogWriter {
   private readonly around: WorkloadContext;
   private readonly process: string;
   private readonly log: string;
@@ -88,12 +88,15 @@ export class OurProducer implements Client {
       () => this.producer.connect(),
     );
     const writers = logs.map((log) =>
-      this.keepSending(new Lane(around, name, showTopicPartition(log)), log),
+      this.keepSending(new LogWriter(around, name, showTopicPartition(log)), log),
     );
     await Promise.all(writers);
   }
 
-  private async keepSending(writer: Lane, { topic, partition }: TopicPartition): Promise<void> {
+  private async keepSending(
+    writer: LogWriter,
+    { topic, partition }: TopicPartition,
+  ): Promise<void> {
     const inFlight = new Set<Promise<unknown>>();
     while (!this.isStopping) {
       while (inFlight.size >= IN_FLIGHT_MAX) await Promise.race(inFlight);
@@ -146,7 +149,7 @@ export class KafkaJSProducer implements Client {
         () => this.isStopping,
         () => producer.connect(),
       );
-      const writer = new Lane(around, `${name}.${life}`, showTopicPartition(log));
+      const writer = new LogWriter(around, `${name}.${life}`, showTopicPartition(log));
       let isFine = true;
       while (isFine && !this.isStopping) {
         isFine = await writer.send(async (first, count) => {

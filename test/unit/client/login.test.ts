@@ -25,7 +25,7 @@ const TOKENS = {
 };
 
 async function start(options: Partial<HttpGatewayOptions> = {}): Promise<string> {
-  const door = await startHttpGateway({
+  const gateway = await startHttpGateway({
     listeners: [{ host: '127.0.0.1', port: 0, protocol: 'SASL_PLAINTEXT' }],
     broker: brokerWith({ describeTopics: () => Promise.resolve([]) }),
     authentication: authenticationOf({ tokens: TOKENS }, systemClock),
@@ -36,8 +36,8 @@ async function start(options: Partial<HttpGatewayOptions> = {}): Promise<string>
     meter: silentMeter,
     ...options,
   });
-  ends.push(() => door.close());
-  return `ws://127.0.0.1:${door.address.port}`;
+  ends.push(() => gateway.close());
+  return `ws://127.0.0.1:${gateway.address.port}`;
 }
 
 async function failureOf(promise: Promise<unknown>): Promise<Error> {
@@ -104,7 +104,11 @@ it('sends no password if the broker does not offer the mechanism', async () => {
 });
 
 it('does not trust a broker that completes the handshake before proving that it knows the password', async () => {
-  const { host, door, listener } = { host: '127.0.0.1', door: 'http', listener: 'HTTP' } as const;
+  const { host, door, listener } = {
+    host: '127.0.0.1',
+    door: 'http',
+    listener: 'HTTP',
+  } as const;
   const principal = { name: 'alice', shownBy: 'password', host, door, listener } as const;
   const url = await start({
     authentication: {

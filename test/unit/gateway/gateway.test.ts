@@ -41,7 +41,7 @@ interface StartOptions {
 }
 
 async function start({ methods, limits, allowedOrigins }: StartOptions = {}): Promise<HttpGateway> {
-  const door = await startHttpGateway({
+  const gateway = await startHttpGateway({
     listeners: [{ host: '127.0.0.1', port: 0 }],
     broker: brokerWith(methods),
     readiness: () => [],
@@ -52,8 +52,8 @@ async function start({ methods, limits, allowedOrigins }: StartOptions = {}): Pr
     limits: limits ?? {},
     allowedOrigins: allowedOrigins ?? [],
   });
-  ends.push(() => door.close());
-  return door;
+  ends.push(() => gateway.close());
+  return gateway;
 }
 
 interface Attempt {
@@ -64,10 +64,10 @@ interface Attempt {
 
 /** 'open', or the refusal as `status sentence`. */
 function attempt(
-  door: HttpGateway,
+  gateway: HttpGateway,
   { path = '/', protocols = ['flotilla.v1'], options }: Attempt = {},
 ): Promise<string> {
-  const socket = new WebSocket(`ws://127.0.0.1:${door.address.port}${path}`, protocols, options);
+  const socket = new WebSocket(`ws://127.0.0.1:${gateway.address.port}${path}`, protocols, options);
   ends.push(() => socket.terminate());
   return new Promise((resolve) => {
     socket.on('open', () => resolve(`open ${socket.protocol}`));
@@ -80,8 +80,8 @@ function attempt(
   });
 }
 
-async function open(door: HttpGateway, options: ClientOptions = {}): Promise<WebSocket> {
-  const socket = new WebSocket(`ws://127.0.0.1:${door.address.port}/`, 'flotilla.v1', options);
+async function open(gateway: HttpGateway, options: ClientOptions = {}): Promise<WebSocket> {
+  const socket = new WebSocket(`ws://127.0.0.1:${gateway.address.port}/`, 'flotilla.v1', options);
   ends.push(() => socket.terminate());
   socket.on('error', () => {});
   await new Promise((resolve) => socket.once('open', resolve));
@@ -94,8 +94,8 @@ function send(socket: WebSocket, correlationId: number, request: Request): void 
 
 const HELLO = { hello: { protocolVersionMin: 1, protocolVersionMax: 1 } };
 
-async function openGreeted(door: HttpGateway): Promise<WebSocket> {
-  const socket = await open(door);
+async function openGreeted(gateway: HttpGateway): Promise<WebSocket> {
+  const socket = await open(gateway);
   send(socket, 1, HELLO);
   await new Promise((resolve) => socket.once('message', resolve));
   return socket;
@@ -108,40 +108,42 @@ function closing(socket: WebSocket): Promise<[code: number, reason: string]> {
 }
 
 /** Nobody else is disturbed: another client is served as ever. */
-async function expectServes(door: HttpGateway): Promise<void> {
-  const client = await connect(`ws://127.0.0.1:${door.address.port}`);
+async function expectServes(gateway: HttpGateway): Promise<void> {
+  const client = await connect(`ws://127.0.0.1:${gateway.address.port}`);
   expect((await client.describeCluster()).clusterId).toBe(CLUSTER_ID);
   await client.close();
 }
 
 describe('a WebSocket upgrade', () => {
   it('chooses flotilla.v1 among the subprotocols that are offered', async () => {
-    const door = await start();
-    expect(await attempt(door)).toBe('open flotilla.v1');
-    expect(await attempt(door, { protocols: ['other', 'flotilla.v1'] })).toBe('open flotilla.v1');
+    const gateway = await start();
+    expect(await attempt(gateway)).toBe('open flotilla.v1');
+    expect(await attempt(gateway, { protocols: ['other', 'flotilla.v1'] })).toBe(
+      'open flotilla.v1',
+    );
   });
 
   it('without flotilla.v1 is rejected with a message that names it', async () => {
-    const door = await start();
+    const gateway = await start();
     for (const protocols of [[], ['flotilla.v2'], ['Flotilla.v1'], ['flotilla.v1x']]) {
-      expect(await attempt(door, { protocols })).toBe(
+      expect(await attempt(gateway, { protocols })).toBe(
         '400 The WebSocket subprotocol must be flotilla.v1.',
       );
     }
   });
 
   it('at another path is rejected', async () => {
-    const door = await start();
+    const gateway = await start();
     for (const path of ['/v1', '/../../etc/passwd', '/?token=x']) {
-      expect(await attempt(door, { path })).toMatch(/^404 /);
+      expect(await attempt(gateway, { path })).toMatch(/^404 /);
     }
   });
 
   it('from a web page is accepted only from the same address or the allow-list', async () => {
-    const door = await start({ allowedOrigins: ['https://console.example.com'] });
-    const { port } = door.address;
+    const gateway = await start({ allowedOrigins: ['https://console.example.com'] });
+    const { port } = gateway.address;
     const from = (origin: string, host?: string): Promise<string> =>
-      attempt(door, { options: { origin, ...(host ? { headers: { Host: host } } : {}) } });
+      attempt(gateway, { options: { origin, ...(host ? { headers: { Host: host } } : {}) } });
     expect(await from(`http://127.0.0.1:${port}`)).toMatch(/^open/);
     expect(await from(`http://localhost:${port}`, `localhost:${port}`)).toMatch(/^open/);
     expect(await from('https://console.example.com')).toMatch(/^open/);
@@ -158,8 +160,8 @@ describe('a WebSocket upgrade', () => {
   });
 
   it('from a local web page is accepted on any port if the allow-list permits it', async () => {
-    const door = await start({ allowedOrigins: ['http://localhost:*'] });
-    const from = (origin: string): Promise<string> => attempt(door, { options: { origin } });
+    const gateway = await start({ allowedOrigins: ['http://localhost:*'] });
+    const from = (origin: string): Promise<string> => attempt(gateway, { options: { origin } });
     for (const origin of ['http://localhost:5173', 'http://localhost']) {
       expect(await from(origin)).toMatch(/^open/);
     }
@@ -175,13 +177,13 @@ describe('a WebSocket upgrade', () => {
   });
 
   it('over the connection limits is rejected, and succeeds after another client disconnects', async () => {
-    const door = await start({ limits: { connectionsMax: 2 } });
-    const first = await open(door);
-    await open(door);
-    expect(await attempt(door)).toMatch(/^503 /);
+    const gateway = await start({ limits: { connectionsMax: 2 } });
+    const first = await open(gateway);
+    await open(gateway);
+    expect(await attempt(gateway)).toMatch(/^503 /);
     first.close();
     await closing(first);
-    await expect.poll(() => attempt(door)).toMatch(/^open/);
+    await expect.poll(() => attempt(gateway)).toMatch(/^open/);
     const perAddress = await start({ limits: { connectionsPerAddressMax: 1 } });
     await open(perAddress);
     expect(await attempt(perAddress)).toMatch(/^429 /);
@@ -190,45 +192,45 @@ describe('a WebSocket upgrade', () => {
 
 describe('a connection', () => {
   it('that sends a text frame is closed with 1003 and a reason', async () => {
-    const door = await start();
-    const socket = await openGreeted(door);
+    const gateway = await start();
+    const socket = await openGreeted(gateway);
     socket.send('{"produce":{}}');
     expect(await closing(socket)).toEqual([1003, expect.stringContaining('text frames')]);
-    await expectServes(door);
+    await expectServes(gateway);
   });
 
   it('that sends an oversized message is closed with 1009', async () => {
-    const door = await start();
-    const socket = await openGreeted(door);
+    const gateway = await start();
+    const socket = await openGreeted(gateway);
     socket.send(Buffer.alloc(8 * 1024 * 1024 + 1));
     expect((await closing(socket))[0]).toBe(1009);
-    await expectServes(door);
+    await expectServes(gateway);
   });
 
   it('that sends garbage is closed with 1002', async () => {
-    const door = await start();
-    const socket = await openGreeted(door);
+    const gateway = await start();
+    const socket = await openGreeted(gateway);
     socket.send(Buffer.from('garbage'));
     expect((await closing(socket))[0]).toBe(1002);
-    await expectServes(door);
+    await expectServes(gateway);
   });
 
   it('that sends nothing is closed with 1008', async () => {
-    const door = await start({ limits: { helloMsMax: 50 } });
-    expect(await closing(await open(door))).toEqual([1008, 'no hello within 50 ms']);
+    const gateway = await start({ limits: { helloMsMax: 50 } });
+    expect(await closing(await open(gateway))).toEqual([1008, 'no hello within 50 ms']);
   });
 
   it('that splits a message into thousands of fragments is closed', async () => {
-    const door = await start();
-    const socket = await openGreeted(door);
+    const gateway = await start();
+    const socket = await openGreeted(gateway);
     const closed = closing(socket);
     for (let i = 0; i < 2000; i += 1) socket.send(Buffer.of(0), { fin: false });
     expect((await closed)[0]).not.toBe(1000);
-    await expectServes(door);
+    await expectServes(gateway);
   });
 
   it('that violates the WebSocket protocol is closed without affecting others', async () => {
-    const door = await start();
+    const gateway = await start();
     const frames = {
       'not masked': [0x82, 0x01, 0x00],
       'reserved bits': [0xf2, 0x80, 0, 0, 0, 0],
@@ -238,17 +240,17 @@ describe('a connection', () => {
       'a length of 2^63': [0x82, 0xff, 0x80, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0],
     };
     for (const frame of Object.values(frames)) {
-      const socket = await openRaw(door);
+      const socket = await openRaw(gateway);
       const ended = new Promise((resolve) => socket.once('close', resolve));
       socket.write(Buffer.from(frame));
       await ended;
     }
-    await expectServes(door);
+    await expectServes(gateway);
   });
 
   it('that floods the broker with pings is closed with 1008, even if they arrive all at once', async () => {
-    const door = await start();
-    const steady = await openGreeted(door);
+    const gateway = await start();
+    const steady = await openGreeted(gateway);
     const closed = closing(steady);
     for (let i = 0; i < 200 && steady.readyState === WebSocket.OPEN; i += 1) {
       steady.ping();
@@ -256,17 +258,17 @@ describe('a connection', () => {
     }
     expect(await closed).toEqual([1008, 'too many pings']);
 
-    const burst = await openGreeted(door);
+    const burst = await openGreeted(gateway);
     const ended = closing(burst);
     for (let i = 0; i < 500; i += 1) burst.ping();
     expect(await ended).toEqual([1008, 'too many pings']);
-    await expectServes(door);
+    await expectServes(gateway);
   });
 
   it('is closed after two unanswered pings, and stays open if it answers them', async () => {
-    const door = await start({ limits: { pingMs: 100 } });
-    const silent = await openRaw(door);
-    const alive = await openGreeted(door);
+    const gateway = await start({ limits: { pingMs: 100 } });
+    const silent = await openRaw(gateway);
+    const alive = await openGreeted(gateway);
     const started = performance.now();
     await new Promise((resolve) => silent.once('close', resolve));
     expect(performance.now() - started).toBeGreaterThan(150);
@@ -275,7 +277,7 @@ describe('a connection', () => {
 
   it('that reads nothing is no longer read from, and is eventually closed', async () => {
     let fetches = 0;
-    const door = await start({
+    const gateway = await start({
       methods: {
         fetch: () => {
           fetches += 1;
@@ -284,7 +286,7 @@ describe('a connection', () => {
       },
       limits: { stallMsMax: 300, closeMsMax: 100 },
     });
-    const socket = await openGreeted(door);
+    const socket = await openGreeted(gateway);
     const closed = closing(socket);
     socket.pause();
     for (let id = 10; id < 110; id += 1) {
@@ -293,16 +295,16 @@ describe('a connection', () => {
     }
     await new Promise((resolve) => setTimeout(resolve, 1000));
     expect(fetches).toBeLessThan(100);
-    await expectServes(door);
+    await expectServes(gateway);
     socket.resume();
     expect([1006, 1013]).toContain((await closed)[0]);
   });
 
   it('gets every response in full when it reads slowly', async () => {
-    const door = await start({
+    const gateway = await start({
       methods: { fetch: () => Promise.resolve(fetchResult([batchOf(1024 * 1024, 5)])) },
     });
-    const socket = await openGreeted(door);
+    const socket = await openGreeted(gateway);
     let received = 0;
     socket.on('message', (data: Buffer) => {
       received += 1;
@@ -320,43 +322,43 @@ describe('a connection', () => {
 describe('closing the listener', () => {
   // Waiting for a ten-minute limit would make the test time out.
   it('notifies the clients, closes with 1001, and does not wait for dead clients', async () => {
-    const door = await start({ limits: { closeMsMax: 200, drainMs: 600_000 } });
-    const polite = await openGreeted(door);
-    await openRaw(door);
+    const gateway = await start({ limits: { closeMsMax: 200, drainMs: 600_000 } });
+    const polite = await openGreeted(gateway);
+    await openRaw(gateway);
     const closed = closing(polite);
     const notice = nextFrame(polite);
-    await door.close();
+    await gateway.close();
     expect(await notice).toMatchObject({ correlationId: 0, draining: { withinMs: 600_000 } });
     expect(await closed).toEqual([1001, 'the broker is stopping']);
   });
 
   it('is immediate if only subscriptions and long polls are pending', async () => {
-    const door = await start({
+    const gateway = await start({
       methods: { fetch: () => new Promise(() => {}) },
       limits: { drainMs: 600_000 },
     });
-    const socket = await openGreeted(door);
+    const socket = await openGreeted(gateway);
     send(socket, 2, { fetch: { topic: 'demo', bytesMin: 1, bytesMax: 1000, waitMsMax: 60_000 } });
-    await expectServes(door);
-    await door.close();
+    await expectServes(gateway);
+    await gateway.close();
   });
 
   it('waits for requests in flight and accepts no new clients meanwhile', async () => {
     let answer = (): void => {};
     const produced = new Promise<ProduceReceipt>((resolve) => (answer = () => resolve(RECEIPT)));
-    const door = await start({
+    const gateway = await start({
       methods: { produce: () => produced },
       limits: { drainMs: 60_000 },
     });
-    const socket = await openGreeted(door);
+    const socket = await openGreeted(gateway);
     const closed = closing(socket);
     const records = batchOf(100);
     send(socket, 2, { produce: { topic: 'demo', timeoutMs: 60_000, records } });
-    await expectServes(door);
+    await expectServes(gateway);
     const notice = nextFrame(socket);
-    const closingGateway = door.close();
+    const closingGateway = gateway.close();
     expect(await notice).toMatchObject({ draining: { withinMs: 60_000 } });
-    expect(await attempt(door)).toMatch(/^error/);
+    expect(await attempt(gateway)).toMatch(/^error/);
     const receipt = nextFrame(socket);
     answer();
     expect(await receipt).toMatchObject({ correlationId: 2, produce: { baseOffset: 7 } });
@@ -365,16 +367,16 @@ describe('closing the listener', () => {
   });
 
   it('waits for requests in flight no longer than the drain timeout', async () => {
-    const door = await start({
+    const gateway = await start({
       methods: { produce: () => new Promise(() => {}) },
       limits: { drainMs: 300 },
     });
-    const socket = await openGreeted(door);
+    const socket = await openGreeted(gateway);
     const closed = closing(socket);
     send(socket, 2, { produce: { topic: 'demo', timeoutMs: 60_000, records: batchOf(100) } });
-    await expectServes(door);
+    await expectServes(gateway);
     const started = performance.now();
-    await door.close();
+    await gateway.close();
     expect(performance.now() - started).toBeGreaterThan(250);
     expect((await closed)[0]).toBe(1001);
   });
@@ -386,15 +388,15 @@ describe('a subscriber', () => {
   async function openSubscribed(limits: Partial<HttpGatewayLimits> = {}) {
     const log = new LogBroker(systemClock);
     log.appendCopies(100, 200_000);
-    const door = await start({ methods: log.api, limits });
-    const socket = await openGreeted(door);
+    const gateway = await start({ methods: log.api, limits });
+    const socket = await openGreeted(gateway);
     const closed = closing(socket);
     send(socket, 5, { subscribe: WANTED });
-    return { log, door, socket, closed };
+    return { log, gateway, socket, closed };
   }
 
   it('that does not read its socket gets at most one window of data, and is then closed with 1013', async () => {
-    const { log, door, socket, closed } = await openSubscribed({
+    const { log, gateway, socket, closed } = await openSubscribed({
       stallMsMax: 100,
       closeMsMax: 100,
     });
@@ -403,13 +405,13 @@ describe('a subscriber', () => {
     const { length } = log.fetched;
     // What the kernel takes is more than what the broker keeps.
     expect(length).toBeLessThan(90);
-    await expectServes(door);
+    await expectServes(gateway);
     // In the first 400 ms the kernel has taken something.
     await new Promise((resolve) => setTimeout(resolve, 1200));
     expect(log.fetched.length).toBeLessThan(90);
     socket.resume();
     expect([1006, 1013]).toContain((await closed)[0]);
-    await expectServes(door);
+    await expectServes(gateway);
   });
 
   it('that reads slowly gets everything, in order', async () => {
@@ -433,8 +435,8 @@ function nextFrame(socket: WebSocket): Promise<ServerFrame> {
 }
 
 /** A client that completes the handshake and then only does what the test writes. */
-async function openRaw(door: HttpGateway): Promise<Socket> {
-  const socket = connectTcp(door.address.port, '127.0.0.1');
+async function openRaw(gateway: HttpGateway): Promise<Socket> {
+  const socket = connectTcp(gateway.address.port, '127.0.0.1');
   ends.push(() => socket.destroy());
   socket.on('error', () => {});
   socket.write(

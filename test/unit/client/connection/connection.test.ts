@@ -32,7 +32,7 @@ afterEach(async () => {
 });
 
 async function startGateway({ broker }: { broker: BrokerApi }): Promise<HttpGateway> {
-  const door = await startHttpGateway({
+  const gateway = await startHttpGateway({
     listeners: [{ host: '127.0.0.1', port: 0 }],
     broker,
     readiness: () => [],
@@ -42,18 +42,18 @@ async function startGateway({ broker }: { broker: BrokerApi }): Promise<HttpGate
     meter: silentMeter,
     serverVersion: '9.9.9',
   });
-  ends.push(() => door.close());
-  return door;
+  ends.push(() => gateway.close());
+  return gateway;
 }
 
 async function open(
   methods: Partial<BrokerApi>,
-): Promise<{ client: FlotillaConnection; door: HttpGateway; url: string }> {
-  const door = await startGateway({ broker: brokerWith(methods) });
-  const url = `ws://127.0.0.1:${door.address.port}`;
+): Promise<{ client: FlotillaConnection; gateway: HttpGateway; url: string }> {
+  const gateway = await startGateway({ broker: brokerWith(methods) });
+  const url = `ws://127.0.0.1:${gateway.address.port}`;
   const client = await connect(url);
   ends.push(() => client.close());
-  return { client, door, url };
+  return { client, gateway, url };
 }
 
 /** At which nobody listens. */
@@ -326,11 +326,11 @@ describe('a connection', () => {
   });
 
   it('fails in-flight and later requests with NETWORK_EXCEPTION when the broker goes away', async () => {
-    const { client, door } = await open({ produce: () => new Promise(() => {}) });
+    const { client, gateway } = await open({ produce: () => new Promise(() => {}) });
     const inFlight = client.produce(produceDemo);
     inFlight.catch(() => {});
     await client.describeCluster();
-    await door.close();
+    await gateway.close();
     await expect(inFlight).rejects.toMatchObject({ errorName: 'NETWORK_EXCEPTION' });
     expect(await client.closed).toBe('the broker is stopping (1001)');
     await expect(client.describeCluster()).rejects.toMatchObject({
@@ -375,8 +375,11 @@ describe('connecting', () => {
   });
 
   it('also accepts http URLs and bare addresses', async () => {
-    const { door } = await open({});
-    for (const url of [`http://127.0.0.1:${door.address.port}`, `127.0.0.1:${door.address.port}`]) {
+    const { gateway } = await open({});
+    for (const url of [
+      `http://127.0.0.1:${gateway.address.port}`,
+      `127.0.0.1:${gateway.address.port}`,
+    ]) {
       const client = await connect(url);
       expect(client.hello.clusterId).toBe(CLUSTER_ID);
       await client.close();
@@ -397,8 +400,8 @@ describe('connecting', () => {
   });
 
   it('can be aborted before the connection opens and before the handshake completes', async () => {
-    const { door } = await open({});
-    const url = `ws://127.0.0.1:${door.address.port}`;
+    const { gateway } = await open({});
+    const url = `ws://127.0.0.1:${gateway.address.port}`;
     await expect(connect(url, { signal: AbortSignal.abort() })).rejects.toMatchObject({
       errorName: 'NETWORK_EXCEPTION',
     });

@@ -96,19 +96,19 @@ test("an unknown peer's vote cannot elect a broker without a majority, and a lea
   const work = async (): Promise<void> => {
     const lonely = await startHost(simulation, 1, {}, GUIDE);
     const leading = await startHost(simulation, 2, {}, GUIDE);
-    const stranger = await startHost(simulation, 9, {}, GUIDE);
+    const outsider = await startHost(simulation, 9, {}, GUIDE);
     await lonely.addReplica(specOf('metadata', 0, [1, 3, 4]));
     await leading.addReplica(specOf('metadata', 0, [2]));
-    await stranger.addReplica(specOf('metadata', 0, [1, 9]));
-    introduce(stranger, [1, 2]);
+    await outsider.addReplica(specOf('metadata', 0, [1, 9]));
+    introduce(outsider, [1, 2]);
     await sleep(clock, 8000);
-    expect(stranger.peers.isConnected(nodeId(1))).toBe(true);
-    expect(stranger.peers.isConnected(nodeId(2))).toBe(false);
-    expect(stranger.peers.refusal).toBe('broker 9 is not a member of this cluster');
+    expect(outsider.peers.isConnected(nodeId(1))).toBe(true);
+    expect(outsider.peers.isConnected(nodeId(2))).toBe(false);
+    expect(outsider.peers.refusal).toBe('broker 9 is not a member of this cluster');
     const [key] = [...lonely.allReplicas()].map((replica) => replica.key);
     expect(lonely.replica(key!)!.isLeader).toBe(false);
     expect(leading.replica(key!)!.isLeader).toBe(true);
-    for (const host of [lonely, leading, stranger]) await host.stop();
+    for (const host of [lonely, leading, outsider]) await host.stop();
   };
   await simulation.run(work());
 });
