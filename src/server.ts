@@ -141,8 +141,8 @@ async function open(
   const tls = await openTls(config, { clock, logger, meter });
   const peerNetwork = new TcpNetwork({
     frameBytesMax,
-    // Allow extra connections, so that brokers can still connect even if other brokers tunnel the
-    // maximum number of client connections to this one.
+    // Other brokers can tunnel up to `config.connectionsMax` client connections to this port. Add
+    // that number to the limit, so that there is always room for the brokers' own connections.
     connectionsMax: BROKER_CONNECTIONS_MAX + config.connectionsMax,
     logger,
   });

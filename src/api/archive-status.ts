@@ -12,7 +12,9 @@ export interface ArchiveStatus {
    * the records. Only the controller reports it.
    */
   readonly catalogAgeMs?: number | undefined;
-  /** The most important problem, as the rest of a sentence that starts with "Broker N". */
+  /**
+   * The most important archiving problem. Its text is worded to follow "Broker N" in a sentence.
+   */
   readonly problem?: ArchiveProblem | undefined;
 }
 

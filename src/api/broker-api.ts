@@ -55,7 +55,10 @@ export interface BrokerApi {
   describeTopicConfig(name: string): Promise<ConfigEntry[]>;
   /** `null` resets a key to its default. */
   alterTopicConfig(name: string, changes: Readonly<Record<string, string | null>>): Promise<void>;
-  /** Every replica of a partition, as described by its own broker. METADATA_TOPIC is allowed. */
+  /**
+   * Returns the state of every replica of a partition, as reported by the broker that hosts the
+   * replica. This also works for the metadata partition (METADATA_TOPIC).
+   */
   describePartition(tp: TopicPartition): Promise<PartitionDescription>;
   /** Resolves when the new leader has taken over. */
   transferLeadership(tp: TopicPartition, to: NodeId): Promise<void>;
@@ -125,9 +128,11 @@ export interface GroupCallOptions {
    */
   readonly returnsSoon?: boolean;
   /**
-   * Limits the topics that a member's subscription regex may match. By default it may match all
-   * topics. A function cannot be forwarded to another broker, so this option works only with the
-   * broker's local API (`own.group`), which never forwards a request.
+   * A member's subscription regex matches only the topics for which this function returns true. By
+   * default, no topic is excluded.
+   *
+   * This option works only with the broker's local API (`own.group`), because a function cannot be
+   * forwarded to another broker.
    */
   readonly mayDescribe?: (topic: string) => boolean;
 }
@@ -250,10 +255,14 @@ export interface FetchResult {
 
 export interface ListOffsetsRequest extends TopicPartition {
   /**
-   * The offset to look up. The kind `timestamp` finds the first record at or after `timestampMs`.
-   * The kind `record` finds the first record at or after the offset `from`, and returns it with the
-   * timestamp of its batch. That lookup reads only one batch. If it finds no record there, for
-   * example because of compaction, it returns the offset that it reached, without a timestamp.
+   * Which offset to look up:
+   *
+   * - `timestamp` finds the first record at or after `timestampMs`.
+   * - `record` finds the first record at or after offset `from`, and also returns its batch's
+   * timestamp.
+   *
+   * A `record` lookup reads only one batch. If compaction has left no matching record in that
+   * batch, the result is the offset that the lookup reached, with no timestamp.
    */
   readonly at:
     | { readonly kind: 'earliest' }

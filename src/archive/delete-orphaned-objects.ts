@@ -6,17 +6,17 @@ export interface SweepResult {
   /** True if the cleanup stopped early because it reached its limit on deletions (`deletesMax`). */
   readonly isIncomplete: boolean;
   /**
-   * True if some objects have a later version than the head (the partition's manifest). An update
-   * in progress may still add them to the head, so they can be deleted only after the head has been
-   * written again.
+   * True if the cleanup kept some unreferenced objects because they are newer than the partition's
+   * manifest. An update in progress might be about to add those objects to the manifest. They can
+   * be deleted only after the manifest has been written again.
    */
   readonly hasNewerObjects: boolean;
 }
 
 /**
- * Deletes the archived objects that `head`, the partition's manifest, does not reference. Objects
- * with a later version than `head` are kept. That makes it safe to pass an outdated manifest,
- * because a later manifest can only add objects with a later version.
+ * Deletes the archived objects that `head`, the partition's manifest, does not reference. Each
+ * object is tagged with a manifest version, and objects that are newer than `head` are kept. It is
+ * therefore safe to pass an outdated manifest: any object that has been added since then is newer.
  */
 export async function sweep(
   stored: StoredPartition,

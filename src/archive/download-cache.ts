@@ -80,8 +80,8 @@ export class DownloadCache<Value> {
   }
 
   /**
-   * Starts a download only if no cache miss is waiting for space, and no pinned entry would have to
-   * be evicted.
+   * Starts a download ahead of need. Does nothing if other downloads are queued for cache space, or
+   * if making space would evict a pinned entry.
    */
   prefetch(download: Download<Value>): void {
     if (this.entries.has(download.key) || this.queued.size > 0) return;

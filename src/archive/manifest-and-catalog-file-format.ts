@@ -1,6 +1,10 @@
 /**
- * The common file format of the archive's metadata documents (partition heads, pages and catalogs):
- * a line with the format version, a line of JSON, and a checksum.
+ * The file format of the archive's metadata: a line with the format version, a line of JSON, and a
+ * checksum. Three kinds of file use it:
+ *
+ * - `head`: a partition's manifest, which lists its archived objects.
+ * - `page`: a list of older objects, moved out of the manifest to keep it small.
+ * - `catalog`: a snapshot of the cluster metadata and group offsets.
  */
 import type { z } from 'zod';
 import { MalformedBytes } from '../base/byte-reader.ts';

@@ -27,8 +27,8 @@ export interface Block {
 const MAGIC = 0x464c_4152;
 const FORMAT = 1;
 /**
- * If the average batch is smaller than this, the batches are copied into one buffer. That costs
- * less than hashing and uploading each batch as a separate chunk.
+ * If the average batch is smaller than this, the batches are concatenated into one buffer. For
+ * small batches, copying is cheaper than hashing and uploading each one as a separate chunk.
  */
 const UNCOPIED_BATCH_BYTES_MIN = 8 * 1024;
 

@@ -6,9 +6,9 @@ import type { Random } from '../platform/random.ts';
 export const OWNER = 'owner';
 export const HEAD = 'head';
 /**
- * Matches the name of an archived object, or of a page (an object that lists older archived
- * objects). The name is a version number followed by a random part. The number is the version of
- * the partition's archive manifest (its head) that added the object.
+ * Matches the name of an object in a partition's archive: VERSION-RANDOM. VERSION is the version of
+ * the partition's manifest that first listed the object. Objects that hold older parts of the
+ * manifest (pages) are named the same way.
  */
 export const OBJECT_NAME = /^(\d{1,15})-[\w-]{22}$/;
 
@@ -35,8 +35,8 @@ export function catalogPrefix(clusterId: string): string {
 }
 
 /**
- * The object key of a catalog. The keys sort by time, and have no colons because Windows does not
- * allow them in file names.
+ * The object key of a catalog, which is a snapshot of the metadata and group offsets. The keys sort
+ * by time. They contain no colons, because Windows does not allow colons in file names.
  */
 export function catalogKey(clusterId: string, timeMs: number): string {
   return catalogPrefix(clusterId) + new Date(timeMs).toISOString().replaceAll(':', '-');
@@ -65,8 +65,8 @@ export function newObjectName(version: number, random: Pick<Random, 'bytes'>): s
 }
 
 /**
- * Returns the manifest (head) version that an `OBJECT_NAME` starts with, or undefined if the name
- * does not match that pattern.
+ * Returns the manifest version at the start of an object name that `newObjectName` generated.
+ * Returns undefined for any other name.
  */
 export function versionOfObject(name: string): number | undefined {
   const [, version] = OBJECT_NAME.exec(name) ?? [];

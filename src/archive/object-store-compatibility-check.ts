@@ -4,15 +4,19 @@ import { OWNER, probeKey } from './object-key-layout.ts';
 
 const PROBE = new TextEncoder().encode('probe\n');
 
-/** Each broker has its own probe object, because several may run the tests at once. */
+/**
+ * Checks that the store supports the operations that the archive needs, using a temporary object.
+ * The object's key includes the node id, because several brokers can run this check at the same
+ * time.
+ */
 export async function probeStore(
   store: ObjectStore,
   clusterId: string,
   nodeId: number,
 ): Promise<void> {
-  // The `OWNER` object belongs in a cluster's own folder within the archive. If it is at the top
-  // level of the store, the configured URL points at such a folder instead of at the root of the
-  // archive.
+  // Each cluster has its own folder in the archive, with an `OWNER` object in it. An `OWNER` object
+  // at the top level means that the configured URL wrongly points at a cluster's folder, not at the
+  // root of the archive.
   if ((await store.get(OWNER)) !== undefined) throw ownedByAnother();
   const key = probeKey(clusterId, nodeId);
   await store.put(key, [PROBE]);

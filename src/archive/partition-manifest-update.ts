@@ -1,14 +1,14 @@
 /**
- * Prepares and commits the next version of a partition's head, which is the document that lists the
- * partition's objects in the archive. Several brokers may do this at once, and their requests may
- * arrive late. Three rules keep that safe without a clock:
+ * Updates a partition's manifest (its head), which lists the partition's objects in the archive.
+ * Several brokers might update it at once, and their requests might arrive late. Three rules make
+ * that safe without a clock:
  *
- * 1. The head is replaced only if it has not changed since it was read.
- * 2. A new object carries the version that is being prepared, and only that version may add it.
- * 3. An object is deleted only after a head without it is known to be stored.
+ * 1. The manifest is replaced only if it has not changed since it was read.
+ * 2. An object is uploaded for one manifest version, and only that version may add it.
+ * 3. An object is deleted only after a manifest that omits it is known to be stored.
  *
- * Each update is therefore used only once. If its commit fails, its objects are left for the
- * periodic cleanup of orphaned objects (delete-orphaned-objects.ts), because the write may have succeeded after all.
+ * Because of rule 2, a failed update is never reused. Its write might still have succeeded, so its
+ * objects are left for the periodic cleanup (delete-orphaned-objects.ts).
  */
 import type { Random } from '../platform/random.ts';
 import {
@@ -70,8 +70,9 @@ export class HeadUpdate {
 
   /** Removes all objects, so that the log can be uploaded again from `start`. */
   clear(start: number): void {
-    // Do not read the pages (separately stored parts of the object list), because a page may be
-    // unreadable. The cleanup of orphaned objects (delete-orphaned-objects.ts) deletes the objects that they list.
+    // An entry can be a page, which is a file that lists further objects. Pages are not read here,
+    // because one might be damaged. The objects that they list are left for
+    // delete-orphaned-objects.ts to remove.
     for (const { name } of this.entries) this.obsolete.push(name);
     this.entries = [];
     Object.assign(this.next, { start, end: start, term: 0 });
@@ -115,9 +116,11 @@ export class HeadUpdate {
   }
 
   /**
-   * Moves parts of a long object list out of the head (the archive's index document) into separate
-   * objects called pages. The oldest objects stay listed in the head, so that retention rarely has
-   * to read a page.
+   * Keeps the partition's manifest (the head) small. When its list of archived objects grows long,
+   * part of the list is written to a separate object, called a page, and the manifest refers to
+   * that page.
+   *
+   * The oldest objects stay in the manifest itself, so that retention rarely has to read a page.
    */
   private async writePages(): Promise<void> {
     const { stored, random, pageObjects } = this.modules;

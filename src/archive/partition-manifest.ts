@@ -30,16 +30,17 @@ const OBJECT = z.object({
   kind: z.literal('object'),
   bytes: count.max(OBJECT_BYTES_MAX),
   /**
-   * An object contains its batches followed by an index. The partition's manifest (head) stores the
-   * checksum of that index, which ties the object's content to the manifest.
+   * The size and checksum of the index at the end of the object. The checksum lets a reader verify
+   * that it has downloaded the object that this manifest refers to.
    */
   indexBytes: count.min(1).max(OBJECT_BYTES_MAX),
   indexCrc: count,
 });
 
 /**
- * A page is a separate object that lists a sequence of older objects. One reference to it replaces
- * their entries, so that the partition's manifest (head) stays small.
+ * A page is a separate object in the archive that holds a list of older objects. The partition's
+ * manifest refers to the page instead of listing each of those objects, which keeps the manifest
+ * small.
  */
 const PAGE = z.object({ ...RANGE, kind: z.literal('page') });
 

@@ -50,8 +50,8 @@ export class StoredPartition {
       if (!hasObjects && (await this.store.get(this.markerKey)) === undefined) {
         return { head: EMPTY_HEAD, etag: undefined };
       }
-      // Objects exist, but the head (the partition's manifest) was not found. Read it again,
-      // because another broker may have written the head and then the objects since the first read.
+      // The partition has objects but no manifest (head), which looks like corruption. However,
+      // another broker may have written both just after our first read, so read the manifest again.
       found = await this.store.get(this.prefix + HEAD);
     }
     if (found === undefined) throw this.damage(HEAD, 'is missing');
@@ -79,9 +79,11 @@ export class StoredPartition {
   }
 
   /**
-   * Replaces the head (the partition's manifest) with an empty one, even if it is missing or
-   * corrupt. The new head has a higher version than every object, so the next cleanup of
-   * unreferenced objects deletes them all.
+   * Replaces the partition's manifest (the "head") with an empty one. This works even if the
+   * current manifest is missing or corrupt.
+   *
+   * Each archived object carries a manifest version. The new manifest's version is higher than all
+   * of those, so the next cleanup deletes every object as unreferenced.
    */
   async resetHead(versionMin: number): Promise<StoredHead | undefined> {
     const found = await this.store.get(this.prefix + HEAD);
@@ -144,8 +146,8 @@ export class StoredPartition {
   }
 
   /**
-   * Lists the data objects and pages (lists of older objects) that exist in the bucket, whether or
-   * not the partition's manifest (head) references them.
+   * Lists all of this partition's data objects and manifest pages in the bucket, including those
+   * that the manifest does not reference.
    */
   async *listObjects(): AsyncGenerator<{ readonly name: string; readonly version: number }> {
     for await (const key of listAll(this.store, this.prefix)) {

@@ -64,8 +64,9 @@ export class ByteReader {
   /** Zigzag varint of at most 10 bytes that holds a safe integer. */
   varint(): number {
     const first = this.uint8();
-    // Keep the sign bit (the lowest bit) separate: including it would make large values lose
-    // precision.
+    // Zigzag encoding doubles the magnitude and stores the sign in the lowest bit. The doubled
+    // value could exceed 2^53 and lose precision, so accumulate it without the sign bit, and apply
+    // the sign at the end.
     let half = (first & 0x7f) >>> 1;
     let scale = 0x40;
     let byte = first;

@@ -30,8 +30,8 @@ export function crc32cPure(bytes: Uint8Array, seed = 0): number {
 }
 
 /**
- * The checksum of the bytes in `[from, to)`. For something as short as a header, creating a view
- * and making a native call would cost more than the checksum itself.
+ * Computes the checksum of the bytes in `[from, to)` in JavaScript. For short ranges such as
+ * headers, this is faster than creating a subarray and calling the native version.
  */
 export function crc32cOfFew(bytes: Uint8Array, from: number, to: number, seed = 0): number {
   const t = TABLES;

@@ -17,14 +17,14 @@ const POOL_BYTES = 64 * 1024;
 /** Frames of at least this size get their own buffer. */
 const LARGE_FRAME_BYTES = 128 * 1024;
 /**
- * The initial buffer size for the first large frame of a stream. After that, the buffer grows to
- * twice the bytes received.
+ * The minimum size of the buffer for a large frame. When the buffer is full, it grows to twice the
+ * number of bytes received so far.
  */
 const FRAME_BUFFER_BYTES_MIN = 64 * 1024;
 /**
- * The buffer for a large frame starts out as large as the peer's previous frame, up to this limit.
- * The frame's declared length is not enough to get a large buffer: the peer must first have sent a
- * frame of that size.
+ * The maximum initial size of the buffer for a large frame. The buffer starts at the size of the
+ * peer's previous frame. We do not trust the declared length, because a peer could then make us
+ * allocate a lot of memory by sending only a header.
  */
 const TRUSTED_BYTES_MAX = 4 * 1024 * 1024;
 
@@ -81,7 +81,9 @@ export class FrameAssembler {
   frameBytesMax: number;
   private readonly allocate: (bytes: number) => Uint8Array;
 
-  /** `allocate` may return uninitialized memory, because every byte is overwritten. */
+  /**
+   * `allocate` does not need to zero the memory that it returns, because every byte is overwritten.
+   */
   constructor(
     frameBytesMax: number,
     allocate: (bytes: number) => Uint8Array = (bytes) => new Uint8Array(bytes),

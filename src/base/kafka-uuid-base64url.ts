@@ -1,6 +1,9 @@
 import { invariant } from './invariant.ts';
 
-/** 16 bytes as 22 characters of base64url, as Kafka writes topic, cluster and directory ids. */
+/**
+ * The base64url alphabet. Kafka writes a 16-byte topic, cluster or directory id as 22 of these
+ * characters.
+ */
 const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
 const TEXT = /^[A-Za-z0-9_-]{21}[AQgw]$/;
 

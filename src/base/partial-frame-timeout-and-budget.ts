@@ -49,8 +49,11 @@ export class FrameWatch implements BudgetHolder {
   }
 
   /**
-   * Call this after every received chunk, and when reading pauses or resumes. If it returns false,
-   * do not read until `goOn` is called.
+   * Updates the timeout and the memory reservation of the partly received frame. Call this after
+   * every received chunk, and when reading pauses or resumes.
+   *
+   * Returns false if there is not enough memory for the frame. The caller must then stop reading
+   * until the `goOn` callback is called.
    */
   update(isReading: boolean): boolean {
     const { assembler } = this.modules;

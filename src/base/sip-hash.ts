@@ -6,7 +6,10 @@ import { invariant } from './invariant.ts';
 
 export const SIP_KEY_BYTES = 16;
 
-/** Hashes `bytes` from `start` to `end` into the four numbers of `hash`. */
+/**
+ * A 128-bit keyed hash function. `of` hashes a range of bytes and stores the result in `hash`, as
+ * four 32-bit words.
+ */
 export interface KeyedHash {
   readonly hash: Uint32Array;
   of(bytes: Uint8Array, start: number, end: number): void;
@@ -22,8 +25,11 @@ export class SipHash implements KeyedHash {
   }
 
   /**
-   * Each 64-bit word is held as a low and a high 32-bit half. One loop handles the input blocks and
-   * both finalization steps, so that these halves stay in registers.
+   * Hashes `bytes` from `start` to `end`, and stores the result in `hash`.
+   *
+   * Each 64-bit word of SipHash's state is split into two 32-bit variables, such as `v0l` (low) and
+   * `v0h` (high). To keep these variables in CPU registers, a single loop runs both the input
+   * blocks and the two finalization steps.
    */
   of(bytes: Uint8Array, start: number, end: number): void {
     const { key, hash } = this;

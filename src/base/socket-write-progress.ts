@@ -1,6 +1,6 @@
 /**
- * A socket's internal handle, which Node also inspects for its own socket timeouts. With TLS, only
- * the parent handle shows the progress of a large write.
+ * The internal handle of a Node socket. Node's own socket timeout also reads this handle to see
+ * whether a write is progressing. For a TLS socket, that progress is visible only on `_parent`.
  */
 interface Handle {
   readonly bytesWritten?: number;

@@ -12,9 +12,9 @@ export function installCheckedCrc32c(candidate: Crc32c): void {
 }
 
 /**
- * Whether the candidate computes the same checksums as the JavaScript implementation. The test
- * feeds it uneven chunks, chaining the result from one to the next, and uses a view that has a
- * nonzero offset into its ArrayBuffer.
+ * Returns true if `candidate` computes the same checksums as the JavaScript implementation. The
+ * check also covers computing a checksum incrementally over chunks of different sizes, and input
+ * that starts partway into its ArrayBuffer.
  */
 function agreesWithPure(candidate: Crc32c): boolean {
   const bytes = Uint8Array.from({ length: 1021 }, (_, i) => (i * 167 + 13) & 0xff).subarray(7);

@@ -34,8 +34,8 @@ export function voterHostOf(config: BrokerConfig, meta: MetaProperties): string 
 }
 
 /**
- * `voterHost` is this broker's host in the voter list, which the other brokers first used to reach
- * it.
+ * Returns the addresses that this broker advertises. `voterHost` is this broker's host in the voter
+ * list. The other brokers used that host when they first connected to this broker.
  */
 export function endpointOf(config: BrokerConfig, ports: BoundPorts, voterHost: string): Endpoint {
   const advertised = config.advertisedHost?.replaceAll(/[[\]]/g, '');

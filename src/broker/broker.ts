@@ -444,8 +444,9 @@ export class Broker implements LocalBroker {
     try {
       const metadata = { topic: METADATA_TOPIC, partition: 0 };
       const { role, fault } = await this.stateOfReplica(nodeId, metadata);
-      // If the log was already corrupt at startup, a restart does not help. That fault message
-      // already includes the repair command, so return it unchanged.
+      // The message below advises a restart. Leave that advice out if the fault already names its
+      // own repair command (`npx flotilla ...`). That is the case for a log that was corrupt at
+      // startup, which a restart would not fix.
       if (role !== 'failed' || fault?.includes('npx flotilla') !== false) return fault;
       return `it no longer receives metadata updates, so it hands its partitions to other brokers: ${fault}; start it again`;
     } catch (error) {

@@ -47,7 +47,10 @@ export function describeBrokerConfig(config: BrokerConfig, facts: BrokerFacts): 
   return [...entries, named('broker.id', 'node.id'), named('log.dirs', 'data.dir')];
 }
 
-/** Returns the effective values of the settings that are optional or can also be set indirectly. */
+/**
+ * Returns the values in use for settings that can differ from the broker's configuration. For
+ * example, the replication throttle can be changed at run time.
+ */
 function valuesInForce(
   config: BrokerConfig,
   { nodeId, registered, copyRate }: BrokerFacts,

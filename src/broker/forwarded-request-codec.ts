@@ -84,8 +84,8 @@ export interface ForwardedOperations {
    */
   deleteRecords(tp: TopicPartition & TopicIdentity, before: Offset): Promise<Offset>;
   /**
-   * A query that an admin operation sends to each broker (admin-operations/). Returns undefined if this
-   * version does not support it.
+   * Runs a query that an admin operation sends to every broker (admin-operations/). Returns
+   * undefined if the receiving broker's version does not support the query.
    */
   question(request: WireRequest): Promise<WireResponse | undefined>;
   /** Reads entries from the receiver's replica, whether it leads or not. */

@@ -63,7 +63,10 @@ export interface LocalBroker extends BrokerApi, ShareApi {
    * has never closed.
    */
   lostMsAgo(nodeId: NodeId): number | undefined;
-  /** Creates `__transaction_state` if it does not exist yet. */
+  /**
+   * Returns the broker that coordinates the transactional id. Creates the `__transaction_state`
+   * topic first if it does not exist yet.
+   */
   findTransactionCoordinator(transactionalId: string): Promise<BrokerDescription>;
   /** True if the whole cluster supports transactions, according to this broker's metadata. */
   hasTransactions(): boolean;
@@ -162,7 +165,10 @@ export interface KnownSequence {
 /** A long-poll read request that covers several partitions. */
 export interface ReadRequest extends ReadLimits {
   readonly partitions: readonly PartitionRead[];
-  /** Index of the partition to read first. Frequent readers rotate it, so that no partition is starved. */
+  /**
+   * The index in `partitions` to read first. A caller that reads repeatedly should rotate this
+   * index, so that no partition is starved.
+   */
   readonly first: number;
 }
 
@@ -211,9 +217,9 @@ export interface PersistentReader {
   move(partition: FollowedPartition, read: PartitionRead): void;
   leave(partition: FollowedPartition): void;
   /**
-   * Waits until there is enough to read. Returns the partitions that may have changed since the
-   * last call; all others are unchanged. A partition with records or an error is returned again
-   * until `move` is called for it.
+   * Waits until there is enough data, and returns the partitions that might have changed since the
+   * last call. A partition that has records or an error is returned by every call, until the caller
+   * updates its position with `move`.
    */
   read(limits: ReadLimits): Promise<readonly FoundPartition[]>;
   /** Stops the reader and ends any read in progress. */
@@ -228,7 +234,7 @@ export interface FoundPartition extends FollowedPartition {
   readonly outcome: ReadOutcome;
 }
 
-/** The read permissions of a persistent reader's client. */
+/** The read permissions of the client for which `openReader` opens a reader. */
 export interface ReaderRights {
   /** Throws a BrokerError if the read is not allowed. */
   check(read: PartitionRead): void;

@@ -185,9 +185,11 @@ function observeCompaction(meter: Meter, host: Host): void {
 }
 
 /**
- * Returns the labels for a partition name such as `orders/0`. The `partition` label holds the full
- * name here but only the number in flotilla_group_lag, so queries join the two on `topic` and
- * `partition_index`.
+ * Returns the metric labels for a partition. For `orders/0`, `partition` is "orders/0", `topic` is
+ * "orders" and `partition_index` is "0".
+ *
+ * The last two labels let queries join these metrics with flotilla_group_lag, whose `partition`
+ * label is only the number.
  */
 function labelsOf(name: string): Readonly<Record<string, string>> {
   const at = name.lastIndexOf('/');

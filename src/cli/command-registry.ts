@@ -91,7 +91,10 @@ export async function buildProgram(first?: string): Promise<Command> {
   return program;
 }
 
-/** Returns the `--help` command line for the subcommand that `words` start with. */
+/**
+ * Returns the command that shows help for the subcommand in the CLI arguments (`words`), such as
+ * `npx flotilla doctor --help`.
+ */
 export function helpCommandFor(program: Command, words: readonly string[]): string {
   const path = ['npx flotilla'];
   let command = program;

@@ -1,6 +1,7 @@
 /**
- * The `retry` and `delete` subcommands of `parked` and of `group dead-letters`. Both select records
- * by id or with `--all`, show a preview, and ask for confirmation.
+ * Shared code for the commands that retry or delete dead letters, under both `flotilla parked` and
+ * `flotilla group dead-letters`. Each command selects records by id or with `--all`, shows a
+ * preview, and asks for confirmation.
  */
 import type { Command } from 'commander';
 import { CliError } from './cli-error.ts';

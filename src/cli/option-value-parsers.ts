@@ -7,7 +7,10 @@ import { isUuidText } from '../base/kafka-uuid-base64url.ts';
 import { NODE_ID_MAX } from '../model/branded-id-and-offset-types.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
 
-/** An upper bound this large is only a technical limit, so error messages omit it. */
+/**
+ * A maximum of this value or higher is effectively unlimited, so the error message mentions only
+ * the minimum.
+ */
 const NO_LIMIT = 0x7fff_ffff;
 
 export function parseInteger(low: number, high: number): (text: string) => number {

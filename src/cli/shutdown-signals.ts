@@ -3,8 +3,9 @@ import { endBySignal } from '../nodejs/exit-by-signal.ts';
 
 /**
  * The first Ctrl-C, SIGTERM or SIGHUP requests a graceful stop, and the second exits immediately.
- * To support `nohup`, SIGHUP is ignored if no output goes to a terminal. `nohup` alone is not
- * enough, because Node restores the default handling of SIGHUP at startup.
+ *
+ * SIGHUP is ignored if neither stdout nor stderr is a terminal, as under `nohup`. Node undoes the
+ * effect of `nohup` at startup, so this code has to ignore the signal itself.
  */
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const STDOUT = 1;

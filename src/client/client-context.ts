@@ -26,7 +26,10 @@ export interface ClientContext {
   readonly connectionTimeoutMs: number;
   readonly requestTimeoutMs: number;
   readonly retry: RetryOptions;
-  /** The consumers of this Kafka object that run in a group. */
+  /**
+   * The consumer group members that were created from this `Kafka` instance. Transactions use them
+   * to detect rebalances.
+   */
   readonly members: LocalMembers;
 }
 

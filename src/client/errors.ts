@@ -36,7 +36,10 @@ export class KafkaJSNonRetriableError extends KafkaJSError {
   }
 }
 
-/** The fields that protocol error constructors read from their reason. */
+/**
+ * The description of a Kafka protocol error, which is passed to the constructor of
+ * `KafkaJSProtocolError` and its subclasses.
+ */
 export interface ProtocolReason {
   readonly message: string;
   readonly type: string;

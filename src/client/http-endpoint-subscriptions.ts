@@ -15,13 +15,16 @@ export interface WatchOptions {
   /** How often the broker checks the view for changes. Default: 1000 ms. */
   readonly intervalMs?: number;
   /**
-   * Called with the whole view, initially and after every change. Unchanged parts are the same
-   * objects as before.
+   * Called with the endpoint's complete JSON response, once at the start and again after every
+   * change. Nested objects that did not change keep their identity between calls.
    */
   readonly onView: (view: Json) => void;
   /** Called when the view is temporarily unavailable. The next `onView` signals recovery. */
   readonly onStalled?: (error: BrokerError) => void;
-  /** Called when the view or its connection ends, but not after `close`. */
+  /**
+   * Called when the subscription fails permanently or the connection is lost. It is not called
+   * after `close`.
+   */
   readonly onEnded: (error: BrokerError) => void;
 }
 
@@ -31,7 +34,10 @@ export interface Watch {
 
 /** The connection's methods for subscribing to a JSON view and for unsubscribing from it. */
 export interface WatchRequests {
-  /** Sends the request synchronously, or throws. */
+  /**
+   * Sends the request before it returns. Throws if the request cannot be sent, for example because
+   * the connection is closed.
+   */
   watch(request: flotilla.v1.WatchRequest.$Properties): {
     readonly id: number;
     readonly answer: Promise<unknown>;
@@ -46,7 +52,8 @@ interface Active {
 
 function nextView(last: Json | undefined, { watch, viewChanged }: ServerFrame): Json {
   if (watch) return JSON.parse(watch.json ?? '') as Json;
-  // An empty change means that the view has recovered from an error and is unchanged.
+  // After an error, the broker sends a frame without `change` to signal that the endpoint works
+  // again and that its JSON is the same as before.
   if (!viewChanged?.change) return last!;
   return applyChange(last, JSON.parse(viewChanged.change) as JsonChange);
 }

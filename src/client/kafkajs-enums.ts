@@ -1,5 +1,6 @@
 /**
- * The enums of kafkajs. They are plain objects here, so a member is only a value and not a type.
+ * The enums of kafkajs, defined as plain objects instead of TypeScript enums. As a result, a member
+ * such as `logLevel.INFO` can be used as a value but not as a type.
  */
 
 export const logLevel = { NOTHING: 0, ERROR: 1, WARN: 2, INFO: 4, DEBUG: 5 } as const;
@@ -15,7 +16,10 @@ export const ConfigResourceTypes = {
   BROKER_LOGGER: 8,
   GROUP: 32,
 } as const;
-/** Excludes GROUP, which kafkajs lacks, because responses must match the types of kafkajs. */
+/**
+ * This type omits GROUP. kafkajs has no such resource type, and the response types must stay
+ * compatible with kafkajs.
+ */
 export type ConfigResourceTypes = (typeof ConfigResourceTypes)[Exclude<
   keyof typeof ConfigResourceTypes,
   'GROUP'

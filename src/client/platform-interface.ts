@@ -10,6 +10,9 @@ export interface ClientPlatform {
   readonly random: Random;
   readonly createSocket: CreateSocket;
   readonly logCreator: logCreator;
-  /** A view on the same memory, in the type that the application gets: a Buffer in Node. */
+  /**
+   * Converts bytes to the type that the application receives (a Buffer in Node), without copying
+   * them.
+   */
   readonly toBytes: (bytes: Uint8Array) => Bytes;
 }

@@ -14,7 +14,8 @@ export const INITIAL_RETRY_MS = 300;
 const NUMBERS = ['maxRetryTime', 'initialRetryTime', 'factor', 'multiplier', 'retries'] as const;
 
 /**
- * Merges retry options, ordered from general to specific. A later value replaces an earlier one.
+ * Merges several sets of retry options. Pass the most general set first, because values in later
+ * sets override those in earlier ones.
  */
 export function retryOptions(
   ...levels: readonly (RetryOptions | null | undefined)[]

@@ -1,6 +1,6 @@
 /**
- * What a transaction knows about the group consumers that were created by the same Kafka object as
- * its producer.
+ * The interfaces through which a transactional producer tracks the group consumers in the same
+ * client (the same `Kafka` object).
  */
 import type { MemberIdentity } from '../api/group/requests.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
@@ -10,9 +10,9 @@ import type { Positions } from './consumer/processed-and-committed-offsets.ts';
 export interface LocalMembers {
   readonly running: Set<LocalMember>;
   /**
-   * One map for each open transaction. Each map holds the consumer sessions whose records the
-   * transaction may have processed, so that it can detect a rebalance that revoked a partition.
-   * Every new session is added to all of the maps.
+   * For each open transaction, the consumer group sessions that have been active since the
+   * transaction began. A transaction uses its map to detect that a rebalance revoked a partition
+   * whose records it may have processed.
    */
   readonly histories: Set<Map<MemberSession, LocalMember>>;
   /** Whether the Kafka object has created a transactional producer. */
@@ -21,7 +21,10 @@ export interface LocalMembers {
 
 export interface LocalMember {
   readonly groupId: string;
-  /** The consumer's current group session. Undefined between two generations. */
+  /**
+   * The consumer's current session in the group. Undefined from the end of one session until the
+   * consumer has rejoined.
+   */
   readonly session: MemberSession | undefined;
   /**
    * True if the consumer finishes records in any order, so that no single offset describes its
@@ -39,32 +42,37 @@ export interface LocalMember {
 }
 
 /**
- * One generation of a group member. With the new consumer protocol, a session lasts from the join
- * until the member leaves or is fenced.
+ * One period of a consumer's membership in its group. With the classic protocol, it lasts for one
+ * generation. With the new consumer protocol, it lasts from the join until the member leaves or is
+ * fenced.
  */
 export interface MemberSession {
   readonly identity: MemberIdentity;
   readonly positions: Pick<Positions, 'lend' | 'takeBack'>;
   readonly committer: Pick<Committer, 'settled' | 'soon'>;
   /**
-   * True if this session object represents only the partitions that were revoked from the member.
-   * Processing of the member's other partitions is not affected.
+   * True if the member lost only some partitions, and had committed everything that it processed
+   * from them. An open transaction can then still send offsets for the member's other partitions.
+   * `owns` is true only for the lost partitions.
    */
   readonly isPartialRevocation?: boolean;
   owns(tp: TopicPartition): boolean;
   /**
-   * Called when the coordinator rejects offsets that were sent for this group generation. If the
-   * error means that the generation has ended, the member rejoins. Resolves after the member has
-   * updated its state, so that the member already knows about the ended generation when a message
-   * handler rethrows the error.
+   * Called when the coordinator rejects an offset commit from this group generation. If the error
+   * means that the generation has ended, the member rejoins the group.
+   *
+   * The promise resolves once the member has updated its state. So if a message handler then
+   * rethrows the error, the member already knows that the generation has ended.
    */
   rejected(error: unknown): Promise<void> | void;
 }
 
 /**
- * Returns the message handlers that this client's consumers in the group are still running on the
- * partition. Until these handlers have finished, a transaction rejects offsets even from the
- * partition's new owner, because it cannot tell which handler called `sendOffsets`.
+ * Returns the message handlers that are still running on the partition, in any of this client's
+ * consumers in the group.
+ *
+ * The partition's new owner waits for these handlers before it starts. Otherwise its `sendOffsets`
+ * calls would be rejected, because a transaction cannot tell them from the calls of an old handler.
  */
 export function handlersInGroup(
   { running, hasTransactions }: LocalMembers,

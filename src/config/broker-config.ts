@@ -135,9 +135,9 @@ function refuseUnknownPeers({ peerHost, peerSsl, allowUnauthenticated, origins }
 }
 
 /**
- * Returns the setting that limits the size of a batch, which must fit in one frame from the client
- * and in one frame to each replica. The limit for WebSocket clients may be lower than the one for
- * Kafka clients.
+ * Returns the name of the frame size setting that limits the size of a batch. A batch must fit in a
+ * client frame and in a broker-to-broker frame, so the smaller of those two limits applies.
+ * WebSocket and Kafka clients have separate limits, and the larger one counts as the client limit.
  */
 export function batchFrameSetting(config: BrokerConfig): SettingName {
   const { frameMaxBytes, socketRequestMaxBytes, peerFrameMaxBytes } = config;
@@ -148,8 +148,9 @@ export function batchFrameSetting(config: BrokerConfig): SettingName {
 }
 
 /**
- * A single lost heartbeat must not trigger an election. The comparison is in ticks, which is how
- * the Raft core measures time.
+ * Throws if the heartbeat interval is more than half of the minimum election timeout, because one
+ * lost heartbeat could then trigger an election. Both values are first rounded to ticks, as the
+ * Raft core counts them.
  */
 function checkHeartbeatInterval(config: BrokerConfig): void {
   const { raftTickMs, raftHeartbeatMs, raftElectionTimeoutMinMs, origins } = config;

@@ -56,9 +56,9 @@ export function refuseOpenByMistake(config: BrokerConfig, listeners: readonly Li
     );
   }
   for (const [name, protocol] of protocols) {
-    // Brokers may share one listener-to-protocol map, so the map can name listeners that this
-    // broker does not have. Reject such an entry only if its name looks like a misspelling of an
-    // unprotected listener's name.
+    // An entry for a listener that this broker does not have is normally fine, because brokers can
+    // share one map. But it could be a typo, such as EXTERNL:SSL for EXTERNAL, which would leave
+    // the real listener on PLAINTEXT. Reject the entry in that case.
     if (!isProtected(protocol) || MEANINGS.get(name) === protocol) continue;
     if (listeners.some((one) => one.name === name)) continue;
     const meant = open.find((one) => isMisspelt(name, one.name));

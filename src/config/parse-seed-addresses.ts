@@ -5,7 +5,10 @@ export const SEEDS_MAX = 256;
 
 const SEED = /^(?:([\w.-]{1,253})|\[([\da-f:.]{2,45})\]):(\d{1,5})$/i;
 
-/** Returns undefined unless the text is HOST:PORT, with an IPv6 address in brackets. */
+/**
+ * Parses HOST:PORT, or returns undefined if the text is invalid. If the host is an IPv6 address, it
+ * must be in brackets.
+ */
 export function parseSeed(text: string): Address | undefined {
   const [, name, ipv6, digits] = SEED.exec(text) ?? [];
   const port = Number(digits);

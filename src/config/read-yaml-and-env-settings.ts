@@ -78,7 +78,8 @@ export function yamlLayer(yamlText: string, file: string): ConfigLayer {
   if (yamlText.length > FILE_CHARACTERS_MAX) {
     throw new ConfigError(`${file} has more than ${FILE_CHARACTERS_MAX} characters.`);
   }
-  // YAML ends a line at a lone carriage return too, but the parser does not.
+  // Normalize line endings. The YAML specification treats a lone carriage return as a line break,
+  // but the parser library does not.
   const text = yamlText.replaceAll(/\r\n?/g, '\n');
   rejectProperties(text, file);
   const lines = new LineCounter();

@@ -7,7 +7,7 @@ import { nearestName } from './suggest-similar-name.ts';
 import { SETTING_NAMES } from './settings.ts';
 
 export interface UnknownSetting {
-  /** The dotted name. */
+  /** The setting's name in dotted form, such as `broker.rack`. */
   readonly name: string;
   /**
    * How the message refers to the setting: by name with file and line, or by environment variable.

@@ -7,7 +7,10 @@ export interface Replacement {
    * file".
    */
   readonly note?: string;
-  /** The length in milliseconds of the time unit that Kafka's setting uses. */
+  /**
+   * The factor that converts the value of Kafka's setting to milliseconds, such as 60,000 for
+   * `log.retention.minutes`.
+   */
   readonly unitMs?: number;
 }
 

@@ -41,7 +41,10 @@ export function Shell() {
   );
 }
 
-/** The URL hash is used for routing, so the skip link moves the focus without changing it. */
+/**
+ * Handles the "Skip to content" link by moving the focus directly. Following the link would change
+ * the URL hash, which the console uses for routing.
+ */
 function skip(event: Event): void {
   event.preventDefault();
   document.getElementById('content')!.focus();

@@ -48,8 +48,8 @@ function* everything(wanted: string, { topics, groups, brokers, pages }: Names):
 }
 
 /**
- * Ranks how well a name matches the search text. Returns undefined if the name does not contain the
- * text.
+ * Returns 0 if the name equals the search text, 1 if it starts with the text, and 2 if it contains
+ * the text elsewhere. Returns undefined if there is no match.
  */
 function rankOf(name: string, wanted: string): number | undefined {
   if (name === wanted) return 0;

@@ -45,9 +45,12 @@ function covers(allowed: string, origin: string): boolean {
 }
 
 /**
- * Checks the Host header of plain HTTP requests, for which a browser sends no Origin. If the
- * listener is not on loopback, non-browser clients may use any host name. That is safe because only
- * a browser sends requests on behalf of a third party.
+ * Guards against DNS rebinding by checking the Host header of a plain HTTP request, for which a
+ * browser sends no Origin.
+ *
+ * A loopback listener checks every client. A listener without TLS or authentication checks browsers
+ * only, because only a browser sends requests on behalf of another site. Other listeners accept any
+ * host name.
  */
 export function isHostAllowed(
   policy: HostPolicy,

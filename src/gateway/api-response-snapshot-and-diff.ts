@@ -1,9 +1,9 @@
 import { changeBetween, type Json } from '../base/json-diff.ts';
 
 /**
- * A snapshot of a view (a JSON document of the HTTP API that clients can watch). A snapshot may be
- * retained for a long time and for many clients, so it is stored as text. The parsed objects take
- * several times as much memory, so they are kept only for computing the diff to the next snapshot.
+ * A snapshot of the JSON response of an HTTP endpoint that clients can subscribe to. It is stored
+ * as text, because parsed objects take several times as much memory and a snapshot can be kept for
+ * a long time. The text is parsed only to compute a diff.
  */
 export class View {
   readonly json: string;
@@ -16,8 +16,9 @@ export class View {
   }
 
   /**
-   * The change as JSON (base/json-diff.ts), or the whole view if that is shorter. The diff is
-   * computed once for all viewers of the same version.
+   * Returns the JSON diff (base/json-diff.ts) from the snapshot `before` to this one. If the diff
+   * would be longer than this snapshot, the whole snapshot is returned. The result is cached, so
+   * clients that have the same `before` share one computation.
    */
   changeSince(before: View): string {
     const known = this.changes.get(before);

@@ -23,8 +23,8 @@ export interface LoginPolicy extends HostPolicy {
 }
 
 /**
- * The `__Host-` prefix makes browsers reject a cookie of this name from another host in the same
- * domain.
+ * The name of the login cookie. Because of the `__Host-` prefix, browsers do not let other hosts in
+ * the same domain set this cookie.
  */
 export const COOKIE = '__Host-flotilla';
 
@@ -43,8 +43,8 @@ export async function principalOf(
   const header = headerOf(headers);
   if (header !== undefined) return ask(header);
   const cookie = cookieOf(headers, policy);
-  // Ignore an invalid cookie. The page may be unable to remove a stale one, and can still log in
-  // another way.
+  // Treat an invalid cookie as no credentials rather than as an error. A web page cannot always
+  // delete a stale cookie, and must still be able to log in another way.
   return cookie && ask(cookie).catch(undefinedIfRejected);
 }
 
@@ -88,9 +88,10 @@ export function challengesOf(request: IncomingMessage, policy: LoginPolicy): str
 
 /**
  * True if the request comes from a browser. Every browser sends Accept-Language, and pages cannot
- * suppress that header. Node's `fetch` sends it too, but can be recognized because it sends only
- * one of the `Sec-Fetch-*` headers. Browsers send either all of the `Sec-Fetch-*` headers or none,
- * and pages cannot set them.
+ * suppress that header.
+ *
+ * Node's `fetch` sends Accept-Language too, so it has to be excluded. Node sends Sec-Fetch-Mode
+ * without Sec-Fetch-Site. A browser sends both or neither, and pages cannot set them.
  */
 export function isBrowser(headers: IncomingHttpHeaders): boolean {
   const isNode = headers['sec-fetch-mode'] !== undefined && headers['sec-fetch-site'] === undefined;

@@ -1,6 +1,7 @@
 /**
- * Logins that take a single message, carried in an `Authorization` header, a cookie or the
- * WebSocket protocol's handshake request.
+ * Authenticates clients whose credentials fit in a single message, such as a bearer token or a user
+ * name and password. The credentials arrive in an `Authorization` header, a cookie, or the
+ * handshake request of the WebSocket protocol.
  */
 import { BrokerError } from '../model/errors.ts';
 import type { Authentication, ClientOrigin } from '../model/sasl-authentication-interfaces.ts';
@@ -12,8 +13,8 @@ export interface Credentials {
 }
 
 /**
- * The token syntax of RFC 6750. Other characters could terminate the field of the SASL message that
- * carries the token.
+ * The characters that RFC 6750 allows in a bearer token. The token is embedded in a SASL message,
+ * so it must not contain that message's field separator (0x01).
  */
 const TOKEN = /^[\w.~+/-]+=*$/;
 const encoder = new TextEncoder();

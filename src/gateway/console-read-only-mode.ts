@@ -15,7 +15,10 @@ export const CONSOLE_WRITES = 'console-writes';
 
 const GROUP_READS: readonly GroupRequestKind[] = ['list', 'describe', 'fetch-offsets', 'inspect'];
 
-/** Returns `broker` itself, or a read-only view of it for a console that may only read. */
+/**
+ * Returns a read-only wrapper around `broker` if the client is the console and console writes are
+ * disabled. Otherwise returns `broker` unchanged.
+ */
 export function brokerFor(clientName: string, broker: BrokerApi, consoleWrites = false): BrokerApi {
   return clientName === CONSOLE && !consoleWrites ? readOnly(broker) : broker;
 }

@@ -9,8 +9,8 @@ import { showTopicPartition } from '../model/topic-partition.ts';
 import type { Clock } from '../platform/clock.ts';
 
 /**
- * The grace period beyond a fetch's wait time. Finding and reaching the leader takes less time than
- * this, so a response that is even later indicates a stalled disk.
+ * A fetch times out this long after its maximum wait time. This is more than enough to find and
+ * reach the leader, so a longer delay indicates a stalled disk.
  */
 const LATE_MS = 5000;
 

@@ -4,8 +4,8 @@ export class ByteBudget {
   private used = 0;
   private waiting = new Set<() => void>();
   /**
-   * One callback for each session that holds bytes. They are called when other sessions start
-   * waiting for bytes.
+   * One callback for each session that is using part of the budget. When the budget runs out and a
+   * session has to wait, all of these callbacks are called.
    */
   private readonly holders = new Set<() => void>();
 

@@ -1,6 +1,7 @@
 /**
- * Lets the clients of a gateway share the views that they watch. A view is computed once for all
- * clients with the same permissions and listener, and stored once as text.
+ * Caches the JSON responses (views) of the HTTP API paths that clients subscribe to. Clients with
+ * the same permissions and listener share one cached response, so it is computed and stored only
+ * once.
  */
 import type { Access } from '../broker/access-control/authorizer-types.ts';
 import type { BrokerApi } from '../api/broker-api.ts';
@@ -36,7 +37,10 @@ interface Latest {
   readonly view: Promise<View>;
   /** The timer that evicts the view from the cache. Undefined while the view is being computed. */
   forget: Timer | undefined;
-  /** The computed view. Undefined while it is being computed, or if the computation failed. */
+  /**
+   * The JSON response, once the `view` promise has resolved. Undefined while that promise is
+   * pending, or if it was rejected.
+   */
   kept: View | undefined;
 }
 
@@ -62,7 +66,10 @@ export class SharedViews {
     this.clock = clock;
   }
 
-  /** Returns a cached view if it is at most `ageMsMax` old, and otherwise computes a new one. */
+  /**
+   * Returns the JSON response (the view) for an HTTP API path. Uses the cached response if it is at
+   * most `ageMsMax` old, and otherwise computes a new one.
+   */
   getView(path: string, viewer: Viewer, ageMsMax: number): Promise<View> {
     const { name: user, host, shownBy, grants } = viewer.principal;
     const { listener, pathPrefix } = viewer.way;
@@ -84,8 +91,11 @@ export class SharedViews {
   }
 
   /**
-   * Pins a view in memory until `letGo` is called. The view must have just been returned by
-   * `getView`. Throws a BrokerError if the cache is full and no other client holds the view.
+   * Keeps a cached API response (`view`) in memory for one client, until `letGo` is called. Call
+   * this right after `getView` has returned the response.
+   *
+   * If the cache is full, this throws a BrokerError, unless another client is already keeping the
+   * same response.
    */
   keep(view: View): void {
     const isOnlyLatest = (this.holders.get(view) ?? 0) <= 1;
@@ -98,7 +108,10 @@ export class SharedViews {
     this.hold(view);
   }
 
-  /** Retains the view `after` and releases the view `before`. */
+  /**
+   * Moves one reference from the cached response `before` to `after`. A response is dropped when
+   * its reference count reaches zero.
+   */
   replace(before: View, after: View): void {
     if (before === after) return;
     this.hold(after);
@@ -118,7 +131,10 @@ export class SharedViews {
     this.holders.set(view, count + 1);
   }
 
-  /** A view has age 0 until its computation has finished. */
+  /**
+   * Returns the age of a cached view in milliseconds. A view that is still being computed has age
+   * 0, so that callers wait for that computation and do not start another.
+   */
   private ageOf({ sinceMs, forget }: Latest): number {
     return forget === undefined ? 0 : this.clock.monotonic() - sinceMs;
   }

@@ -42,8 +42,8 @@ const FIELDS: ReadonlySet<string> = new Set([
 ]);
 const HEADER_FIELDS: ReadonlySet<string> = new Set(['key', 'value', 'valueBase64']);
 /**
- * The caller checks that the length is a multiple of four. A regex that matched groups of four
- * characters would overflow the stack on a value of several megabytes.
+ * This regex does not check that the length is a multiple of four, so the caller does. Matching
+ * groups of four characters here would overflow the stack on a value of several megabytes.
  */
 const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
 /**
@@ -52,7 +52,10 @@ const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
  */
 const TIMESTAMP_MS_MAX = 2 ** 52 - 2;
 
-/** `nowMs` is the default timestamp. Throws NoRecord. */
+/**
+ * Parses one line of JSON into a record. If the line has no timestamp, the record gets `nowMs`.
+ * Throws a `NoRecord` error if the line is invalid.
+ */
 export function parseJsonRecord(line: Uint8Array, nowMs: number): JsonRecord {
   const fields = fieldsOf(line);
   checkNames(fields, FIELDS);

@@ -66,7 +66,8 @@ export class Throttle {
   }
 
   /**
-   * Returns the maximum amount of the quota `limit` that a single response to this client may use.
+   * Returns the most that a single response to this client is allowed to count against the quota
+   * `limit`. For `consumer_byte_rate`, for example, this is the maximum response size in bytes.
    */
   atOnce(clientId: string, limit: QuotaLimit): number {
     const { quotas } = this.modules;

@@ -25,8 +25,8 @@ export interface OutboxLimits {
 interface OutboxOwner {
   giveUp(reason: string): void;
   /**
-   * Called when everything has been written to the network, with the time that the oldest frame
-   * waited.
+   * Called when all pending frames have been written to the network. `seconds` is how long the
+   * oldest of them waited.
    */
   tookToSend(seconds: number): void;
 }
@@ -58,7 +58,10 @@ export class Outbox {
   private passedBytes = 0;
   private congested = false;
   private readonly stall: SlowReaderWatch;
-  /** When the oldest frame that is not yet written to the network was passed to the connection. */
+  /**
+   * The time at which the current backlog of unsent data began. Undefined once everything has been
+   * written to the network.
+   */
   private sendingSinceMs: number | undefined;
 
   constructor(
@@ -85,15 +88,18 @@ export class Outbox {
     return this.heldBytes + this.connection.bufferedBytes;
   }
 
-  /** Whether there is space for pushed records, in addition to `bytes` that are expected soon. */
+  /**
+   * True if more records can be pushed to the client. `bytes` is the amount already reserved for
+   * reads that are still in progress.
+   */
   hasCapacityWith(bytes: number): boolean {
     if (this.congested || this.connection.isBackedUp === true) return false;
     return this.unsentBytes + bytes < this.limits.pushBytesMax;
   }
 
   /**
-   * Called when a subscription is waiting for space to push records. From then on, a client that
-   * does not read counts as stalled.
+   * Called when a subscription has records to push but the queue is full. Starts the timeout that
+   * disconnects the client if it reads nothing.
    */
   awaitCapacity(): void {
     this.watchStall();

@@ -5,8 +5,8 @@
 import type { Clock, Timer } from '../platform/clock.ts';
 
 /**
- * A client must read at least this many bytes in every period of `stallMsMax`, or it is
- * disconnected. Reading this much takes ten seconds on the slowest links.
+ * A client must read at least this many bytes every `stallMsMax` milliseconds, or it is
+ * disconnected. Even a very slow network connection can transfer this much in ten seconds.
  */
 const PROGRESS_BYTES_MIN = 64 * 1024;
 

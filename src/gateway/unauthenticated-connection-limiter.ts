@@ -17,9 +17,9 @@ export class PendingLogins {
   }
 
   /**
-   * Registers a connection that has not logged in yet. `takeOffline` closes it if there are too many,
-   * and is called at most once. Call the returned function when the client has logged in or
-   * disconnected.
+   * Registers a connection that has not logged in yet. If this connection is later evicted to make
+   * room for a newer one, `takeOffline` is called once to close it. Call the returned function when
+   * the client has logged in or disconnected.
    */
   enter(takeOffline: () => void): () => void {
     const [oldest] = this.waiting;

@@ -13,7 +13,10 @@ interface MemberOptions {
   readonly sessionDeadlineMs: number;
 }
 
-/** The memory that a member uses in addition to its protocols. */
+/**
+ * The estimated fixed memory cost of one member. It is added to the size of the member's protocol
+ * metadata.
+ */
 const OVERHEAD_BYTES = 64;
 const NO_BYTES = new Uint8Array();
 
@@ -47,8 +50,8 @@ export class Member {
   /** True if the member joined the current generation but has not fetched its assignment. */
   awaitsSync = false;
   /**
-   * When the member's session times out. See `deadlineMs` for the exception while the member is
-   * waiting for a response.
+   * When the member's session times out. While the member is waiting for a response from the
+   * coordinator, this deadline normally does not apply (see `deadlineMs`).
    */
   sessionDeadlineMs: number;
   /** When the member joined. Undefined if that was before this coordinator became active. */
@@ -134,9 +137,11 @@ export class Member {
   }
 
   /**
-   * A member does not expire while it waits for a response from the coordinator. The exception is
-   * its first join, because a client that disconnects before it learns its member id can never come
-   * back.
+   * When the member's session expires. A member that is waiting for a response from the coordinator
+   * normally does not expire.
+   *
+   * A new member does expire during its first JoinGroup. It does not know its member id yet, so if
+   * it has disconnected, it can never return under that id.
    */
   get deadlineMs(): number {
     return this.waiting !== undefined && !this.isNew
@@ -169,10 +174,12 @@ export class Member {
 }
 
 /**
- * Omits the subscription from a member's record to save space, except for static members. A static
- * member can be part of the next generation without rejoining, even under a new coordinator, and
- * the group leader then needs its recorded subscription. All other members send theirs when they
- * rejoin.
+ * Removes the subscription from a dynamic member's record to save space. A dynamic member sends its
+ * subscription again whenever it rejoins.
+ *
+ * A static member keeps its subscription, because it can stay in the group through a rebalance
+ * without rejoining. The group leader still needs that subscription, even after a coordinator
+ * failover.
  */
 export function withoutSubscription(recorded: RecordedMember): RecordedMember {
   return recorded.groupInstanceId === undefined

@@ -32,9 +32,9 @@ function expirePending(step: CoordinatorStep, group: Group): void {
 function expireSessions(step: CoordinatorStep, group: Group): void {
   const expired = group.members.filter((member) => member.deadlineMs <= step.nowMs);
   for (const member of expired) {
-    // Report the actual time without a heartbeat, which can be less than the session timeout. The
-    // coordinator shortens the session of a disconnected client if it expects that client to
-    // reconnect immediately.
+    // Report how long the member was actually silent. That can be less than the session timeout,
+    // because the coordinator sometimes shortens the session of a member whose connection has
+    // closed.
     const silentMs = Math.min(step.nowMs - member.heardAtMs, member.sessionTimeoutMs);
     const why = `its session timed out: no heartbeat came for ${silentMs} ms${afterEnd(member)}`;
     removeMember(step, group, member, member.hasLostJoin ? LOST_IN_JOIN : { loss: 'session', why });

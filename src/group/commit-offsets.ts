@@ -26,16 +26,18 @@ const INT32_MAX = 0x7fff_ffff;
  */
 const GROWTH_MAX = 2;
 /**
- * Java consumers commit all their partitions every few seconds, including idle ones. An unchanged
- * offset is rewritten only after this time, or after a hundredth of the retention time if that is
- * shorter. It must be rewritten eventually so that an offset in use does not expire, and so that a
- * client that only commits still shows up as a reader.
+ * How long the coordinator skips writing an offset that has not changed. If 1% of the retention
+ * time is shorter, that applies instead. Skipping matters because Java consumers commit even their
+ * idle partitions every few seconds.
+ *
+ * The offset must still be rewritten occasionally. Otherwise it could expire while in use, and a
+ * client that only commits would no longer show up as a reader.
  */
 const SAME_FOR_MS = 30_000;
 
 /**
- * A commit whose transaction already includes this partition of __consumer_offsets, according to
- * the transaction coordinator.
+ * A transactional offset commit that has passed verification. The transaction coordinator has
+ * confirmed that this partition of __consumer_offsets was added to the transaction.
  */
 export interface AdmittedCommit extends Omit<CommitOffsetsRequest, 'kind' | 'transaction'> {
   readonly kind: 'commit-in-transaction';
@@ -56,8 +58,9 @@ export function commitInTransaction(
 ): void {
   const { producer, transactionNumber, generationId, memberId, groupInstanceId } = request;
   if (step.state.ahead.pending.hasEnded(producer.producerId, transactionNumber)) {
-    // The transaction ended while the transaction coordinator was verifying this commit. Its marker
-    // is already in the log, so offsets written now would stay pending forever.
+    // The transaction ended while the transaction coordinator was verifying this offset commit. Its
+    // commit or abort marker is already in the log. If the offsets were written after that marker,
+    // they would stay pending forever.
     throw new BrokerError('COORDINATOR_NOT_AVAILABLE', 'The transaction has changed; try again.');
   }
   const group = groupOf(step, request);
@@ -146,8 +149,9 @@ function recordsToWrite({ all, changed, offsets }: Committed): readonly GroupRec
   // acknowledge offsets that the new coordinator has since changed.
   if (changed.length === 0) return all.slice(0, 1);
   if (changed.length === all.length) return all;
-  // If the request lists a partition twice, write all offsets. The last offset for that partition
-  // must win, but it would be missing from `changed` if it equals the stored offset.
+  // If the request lists a partition twice, write all offsets, so that the last one wins. Suppose
+  // that the stored offset is 5 and the request commits 7 and then 5. `changed` contains only the
+  // 7, so writing just `changed` would store the wrong offset.
   const names = new Set(offsets.map(showTopicPartition));
   return names.size === offsets.length ? changed : all;
 }
@@ -161,9 +165,8 @@ function groupOf(step: CoordinatorStep, { groupId, generationId }: Commit): Grou
 
 function checkMayCommit(step: CoordinatorStep, group: Group, request: CommitOffsetsRequest): void {
   const { generationId, memberId, groupInstanceId } = request;
-  // A client that is not a member may commit only while the group is empty. A classic group that is
-  // waiting for a new member to join does not count as empty, so `isEmpty` checks the group's phase
-  // instead of its member count.
+  // A client that is not a member may commit only while the group is empty. A classic group with no
+  // members still does not count as empty while it is waiting for a member to join.
   if (generationId < 0 && group.isEmpty) return;
   if (generationId < 0 && memberId === '' && groupInstanceId === undefined) {
     throw new BrokerError(
@@ -215,8 +218,8 @@ function isSame(step: CoordinatorStep, before: RecordedOffset, committed: Offset
 }
 
 /**
- * A negative offset means that nothing is committed: kafkajs commits its sentinel values for
- * "earliest" and "latest".
+ * Builds the record for an offset commit. A negative offset becomes a tombstone, which deletes the
+ * committed offset. kafkajs commits negative offsets to mean "earliest" or "latest".
  */
 function recordOf(step: CoordinatorStep, group: Group, committed: OffsetToCommit): GroupRecord {
   const { topic, partition, offset, leaderEpoch, metadata } = committed;

@@ -1,10 +1,10 @@
 /**
  * The records of __consumer_offsets: committed offsets and group generations. They use Kafka's
- * formats, so that Kafka's tools can read them; docs/internals/formats/consumer-offsets.md has the byte
- * layouts. A null value is a tombstone.
+ * formats, so that Kafka's tools can read them. The byte layouts are in
+ * docs/internals/formats/consumer-offsets.md. A null value is a tombstone.
  *
- * A broker that encounters an unknown record must halt, or its image would silently diverge from
- * those of the other brokers.
+ * A broker must halt if it finds an unknown record. If it skipped the record, its group state would
+ * silently diverge from that of the other brokers.
  */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import { ByteWriter } from '../base/byte-writer.ts';
@@ -42,12 +42,16 @@ export interface RecordedMember {
   readonly clientHost: string;
   readonly rebalanceTimeoutMs: number;
   readonly sessionTimeoutMs: number;
-  /** The member's metadata for the chosen protocol. */
+  /**
+   * The member's encoded assignment. If all members have an empty one, this normally means that the
+   * group leader has not sent the assignments yet. If the leader did send an empty assignment for
+   * every member, the generation is stored without its `leader` field to show that.
+   */
   readonly subscription: Uint8Array;
   /**
-   * The member's encoded assignment. If it is empty for every member, the group leader has not sent
-   * the assignments yet. The exception is a record without a `leader`, in which the assignments
-   * really are empty.
+   * The member's encoded assignment. If the record has a `leader` and this field is empty for every
+   * member, the leader has not sent the assignments yet. If the record has no `leader`, the leader
+   * did send them, and all of them were empty.
    */
   readonly assignment: Uint8Array;
 }
@@ -58,8 +62,10 @@ export interface RecordedGeneration {
   readonly generationId: number;
   readonly protocolName?: string;
   /**
-   * The member id of the group leader. In a group that has members, an absent leader means that the
-   * leader gave every member an empty assignment.
+   * The member id of the group leader.
+   *
+   * It is left out on purpose if the group is stable and every assignment is empty. Otherwise that
+   * state would look the same as a group that is still waiting for the leader's assignments.
    */
   readonly leader?: string;
   /** When the group entered this state. For an empty group, when its last member left. */
@@ -68,8 +74,8 @@ export interface RecordedGeneration {
 }
 
 /**
- * The log was written by a newer version of Flotilla, or by Kafka. The broker cannot continue with
- * it.
+ * Thrown when __consumer_offsets has data in a format version that this broker does not support,
+ * because a newer Flotilla or Kafka wrote it. The broker must halt.
  */
 export class GroupLogTooNew extends Error {
   override readonly name = 'GroupLogTooNew';
@@ -142,7 +148,10 @@ export function memberRecordBytes(member: RecordedMember): number {
   return names + MEMBER_FIELDS_BYTES + member.subscription.length + member.assignment.length;
 }
 
-/** Throws GroupLogTooNew or MalformedBytes, as do the next two functions. */
+/**
+ * This function and the two value decoders below throw GroupLogTooNew for an unsupported version,
+ * and MalformedBytes for invalid data.
+ */
 export function decodeKey(bytes: Uint8Array): OffsetKey | GenerationKey {
   const reader = new ByteReader(bytes);
   const version = reader.int16();

@@ -21,7 +21,10 @@ interface MemberEvent {
  */
 export type Loss = 'left' | 'session' | 'rejoin' | 'sync' | 'disconnected';
 
-/** For logs, metrics and the history of the group. */
+/**
+ * Something that happened in a group. These events are used for logs, metrics and the group's
+ * history.
+ */
 export type GroupEvent =
   | { readonly kind: 'rebalance-began'; readonly groupId: string; readonly reason: string }
   | {

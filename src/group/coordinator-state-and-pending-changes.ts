@@ -42,8 +42,8 @@ export interface CoordinatorState {
   /** The groups' state as it will be once all pending writes are committed. */
   readonly ahead: GroupImage;
   /**
-   * The time of the last commit that repeated an offset's current value, for each committed offset
-   * in `ahead`. The coordinator writes no record for such a commit, so it keeps the time here.
+   * The time at which each offset in `ahead` was last committed again with an unchanged value. The
+   * coordinator writes no record for such a commit, so the time is kept only here.
    */
   readonly repeatedAtMs: WeakMap<RecordedOffset, number>;
   readonly groups: Map<string, Group>;
@@ -121,19 +121,22 @@ export class CoordinatorStep implements Outcome {
   }
 
   /**
-   * The timestamp to write into records and to compare with other wall-clock times. The monotonic
-   * clock stops while a machine sleeps, so `nowMs` may be days behind. If offsets were committed
-   * with that outdated time, the next coordinator would expire them although they were just
-   * committed.
+   * The current wall-clock time, for timestamps that are stored in records or compared with stored
+   * ones.
+   *
+   * `nowMs` is unsuitable for that, because it follows the monotonic clock, which stops while the
+   * machine is asleep. After a long sleep, a new offset commit would look days old, and the next
+   * coordinator would expire it.
    */
   get dateMs(): number {
     return this.nowMs + Math.max(0, this.state.clockAheadMs());
   }
 
   /**
-   * The time used for age-based deletion, which is the earlier of `nowMs` and the wall clock.
-   * `nowMs` alone is not safe: the wall clock may have been weeks ahead when the coordinator became
-   * active, and `nowMs` stays ahead after the clock is corrected.
+   * The current time for deciding what has expired: the earlier of `nowMs` and the wall-clock time.
+   *
+   * Suppose that the wall clock was weeks ahead when the coordinator became active, and was
+   * corrected later. `nowMs` then stays weeks ahead, so using it alone would delete data too early.
    */
   get provenDateMs(): number {
     return this.nowMs + Math.min(0, this.state.clockAheadMs());
@@ -199,7 +202,10 @@ export class CoordinatorStep implements Outcome {
     );
   }
 
-  /** The limit on the total size of one group's members, which leaves space for other groups. */
+  /**
+   * The maximum total size of one group's member data. It is only part of the coordinator's state
+   * limit, so that one group cannot use all of it.
+   */
   get membersBytesMax(): number {
     return this.settings.stateBytesMax * MEMBERS_SHARE;
   }
@@ -259,8 +265,7 @@ export class CoordinatorStep implements Outcome {
   }
 
   /**
-   * How many bytes are left in the batch that holds the records of this step (one call to the
-   * coordinator).
+   * How many more bytes of records this call to the coordinator can write before its batch is full.
    */
   get bytesLeft(): number {
     return this.settings.batchBytesMax - this.bytes;

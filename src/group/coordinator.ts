@@ -2,15 +2,14 @@
  * Coordinates the groups whose records are in one partition of __consumer_offsets. It runs on the
  * leader of that partition.
  *
- * Everything that the coordinator acknowledges is backed by committed records, and a coordinator
- * that loses leadership forgets all its decisions. So when it becomes active, it is built from the
- * state that was replayed from the log (the image). Its in-memory state then runs ahead of the log,
- * and is discarded when an append fails or leadership is lost. The broker then fails all waiting
- * requests with NOT_COORDINATOR.
+ * A new coordinator starts from the state that was replayed from the log (the image). It applies
+ * each decision in memory immediately, but acknowledges the decision only once its records are
+ * committed. If an append fails or leadership is lost, the in-memory state is discarded, and the
+ * broker fails all waiting requests with NOT_COORDINATOR.
  *
- * `nowMs` never goes backward and never jumps: it is the wall-clock time at which the coordinator
- * became active, plus the monotonic time since then. Records are timestamped with `dateMs`
- * (coordinator-state-and-pending-changes.ts), which is the later of `nowMs` and the wall-clock time.
+ * The coordinator uses two clocks. `nowMs` starts at the wall-clock time and then advances
+ * monotonically, so it never jumps. Record timestamps use `dateMs`, which is the later of `nowMs`
+ * and the wall-clock time (coordinator-state-and-pending-changes.ts).
  */
 import { invariant, unreachable } from '../base/invariant.ts';
 import { BrokerError } from '../model/errors.ts';
@@ -119,8 +118,8 @@ const KAFKA_METADATA_BYTES_MAX = 32_767;
  */
 const TASKS_AT_ONCE = 200;
 /**
- * How long the coordinator waits before it reacts to a topic change. Reacting makes every group
- * recheck all its topics, so the delay lets one check cover a burst of topic creations.
+ * After a topic changes, the coordinator waits this long and then has every group recheck its
+ * topics. The delay lets one check cover a burst of topic creations.
  */
 const TOPICS_SETTLE_MS = 50;
 
@@ -202,14 +201,16 @@ export class GroupCoordinator {
         this.alarms.set(group);
       }
     }
-    // Groups that this loop does not reach stay due, so the broker calls `tick` again immediately.
+    // Handle the groups whose timers have expired, up to a limit. If any are left over, the next
+    // deadline is already in the past, so the broker calls `tick` again immediately.
     for (let woken = 0; woken < TASKS_AT_ONCE && !step.isLong && step.hasCapacityForGeneration;) {
       const groupId = this.alarms.take(nowMs);
       if (groupId === undefined) break;
       const group = step.group(groupId);
       if (group?.consumers) {
-        // Count this group toward `TASKS_AT_ONCE`. Handling its timers may scan all its partitions
-        // without writing a record, so the limit on written records would not end the loop.
+        // Limit the number of these groups per tick. The loop normally stops once enough records
+        // have been written, but such a group can scan all its partitions without writing any
+        // record.
         woken += 1;
         wakeConsumers(step, group.consumers);
       }
@@ -308,9 +309,9 @@ export class GroupCoordinator {
   }
 
   /**
-   * Returns when a client last committed the partition's current offset again, unchanged. The
-   * coordinator accepts such a commit without writing a new record. This method has no side
-   * effects.
+   * Returns the time at which a client last repeated its commit of the partition's current offset.
+   * The coordinator accepts a repeated commit without writing a record, so this time is not in the
+   * log. This method has no side effects.
    */
   repeatedAtMs(groupId: string, { topic, partition }: TopicPartition): number | undefined {
     const { ahead, repeatedAtMs } = this.state;
@@ -318,7 +319,10 @@ export class GroupCoordinator {
     return recorded && repeatedAtMs.get(recorded);
   }
 
-  /** The member count of each non-empty group. */
+  /**
+   * The number of members in each group, by group id. An empty group either has a count of 0 or is
+   * missing from the map.
+   */
   memberCounts(): ReadonlyMap<string, number> {
     const counts = new Map(this.state.shares.memberCounts());
     for (const { id, size, consumers } of this.state.groups.values())
@@ -327,8 +331,9 @@ export class GroupCoordinator {
   }
 
   /**
-   * Finishes the group's pending topic deletions first. A topic may have been recreated under the
-   * same name, and its new offsets must not be deleted with the old ones.
+   * Runs the group's queued tasks that remove the offsets of deleted topics. Call this before
+   * storing new offsets. Suppose that a topic was deleted and then recreated with the same name. If
+   * the task ran after an offset commit, it would remove the new topic's offsets too.
    */
   private dropFirst(step: CoordinatorStep, groupId: string): void {
     this.tasks = this.tasks.filter((task) => {
@@ -396,9 +401,11 @@ function dispatchClassic(step: CoordinatorStep, request: ClassicRequest, token: 
 }
 
 /**
- * Handles the case of a classic request for a group that uses the new consumer protocol, by
- * returning that group. Returns undefined if the group is classic. If the request is a JoinGroup
- * and the group is empty, this downgrades the group to classic and also returns undefined.
+ * Decides which protocol handles a request from a classic client. Returns the group if it uses the
+ * new consumer protocol (KIP-848), and undefined if it is a classic group.
+ *
+ * A JoinGroup request for an empty KIP-848 group first downgrades the group to classic, so the
+ * result is undefined.
  */
 function consumersFor(step: CoordinatorStep, request: ClassicRequest): ConsumerGroup | undefined {
   const group = step.group(request.groupId);

@@ -31,16 +31,16 @@ export class Alarms {
   }
 
   /**
-   * The time of the earliest entry in the queue. It is never later than the earliest deadline of
-   * any group.
+   * When the coordinator should next check for expired deadlines. This time can be earlier than
+   * necessary, but never later than any group's deadline.
    */
   get nextMs(): number {
     return this.first()?.at ?? Number.POSITIVE_INFINITY;
   }
 
   /**
-   * Removes one expired entry from the queue and returns the id of its group, which may have work
-   * that is due.
+   * Removes one expired entry from the queue and returns its group id, or undefined if no entry has
+   * expired. The caller must check whether that group actually has work to do.
    */
   take(nowMs: number): string | undefined {
     const first = this.first();

@@ -49,8 +49,8 @@ function tombstonesOf(step: CoordinatorStep, group: Group): readonly GroupRecord
 }
 
 /**
- * The caller must have checked that the group has no members and that its tombstones fit in the
- * batch.
+ * Deletes a group and writes tombstones for its records. The caller must first check that the group
+ * has no members and that the tombstones fit in the current batch.
  */
 export function removeGroup(step: CoordinatorStep, group: Group): void {
   for (const tombstone of tombstonesOf(step, group)) step.write(tombstone);

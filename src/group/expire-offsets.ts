@@ -37,10 +37,12 @@ export function expireOffsets(step: CoordinatorStep, group: Group): boolean {
 }
 
 /**
- * Warns that an empty group's committed offsets are about to expire. The warning is due one day
- * before the earliest expiration, or half the retention time before it if that is less than a day.
- * No offset expires without a warning: one that is already overdue is kept until the next retention
- * check.
+ * Warns that an empty group's committed offsets are about to expire. The warning comes one day
+ * before the first offset expires. If the retention time is less than two days, it comes halfway
+ * through the retention time.
+ *
+ * An offset is never deleted before the warning. If it has already expired by then, it is kept
+ * until the next retention check.
  */
 function announce(
   step: CoordinatorStep,

@@ -33,8 +33,9 @@ function shown(committed: CommittedOffset): CommittedOffset {
 }
 
 /**
- * Rejects a request from an unknown or stale member. Checking the committed group state (`image`)
- * is enough, because a new generation is committed before any member learns of it.
+ * Rejects a request from an unknown or stale member. `image` contains only the committed group
+ * state. That is enough for this check, because members learn of a new generation only after it is
+ * committed.
  */
 function checkMember(image: GroupImage, request: GroupRequestOf<'fetch-offsets'>): void {
   const { groupId, memberId, generationId } = request;

@@ -35,7 +35,9 @@ export type Phase =
   /** Members that have not fetched their assignment by `syncDeadlineMs` are removed. */
   | { readonly kind: 'Stable'; readonly syncDeadlineMs: number };
 
-/** The total size of the members of all groups on a coordinator. */
+/**
+ * The number of bytes that group members take up on one coordinator, summed over all of its groups.
+ */
 export interface MemberTally {
   bytes: number;
 }
@@ -50,8 +52,8 @@ export interface PastAssignment {
    */
   readonly madeAtMs?: ReadonlyMap<string, number>;
   /**
-   * When the assignment was made or, if the group has since become empty (`isOver`), when its last
-   * member left.
+   * When the assignment was made. If the group has become empty since then, `isOver` is true and
+   * this is the time when the last member left.
    */
   readonly atMs: number;
   readonly isOver: boolean;
@@ -127,8 +129,8 @@ export class Group {
   }
 
   /**
-   * False while the group has members that use either the classic or the new consumer protocol, or
-   * is waiting for a member to join.
+   * True if the group has no members under either protocol (classic or KIP-848), and no rebalance
+   * is in progress.
    */
   get isEmpty(): boolean {
     return this.phase.kind === 'Empty' && (this.consumers?.members.size ?? 0) === 0;
@@ -144,8 +146,9 @@ export class Group {
   }
 
   /**
-   * The size of the members in the group's log record, excluding their assignments and the
-   * subscriptions of dynamic members, which can be omitted from that record.
+   * The minimum space that the members need in the group metadata record. It does not count
+   * assignments. Nor does it count the subscriptions of dynamic members, because the record can be
+   * written without them.
    */
   get neededBytes(): number {
     return this.neededMemberBytes;
@@ -187,7 +190,7 @@ export class Group {
     return selectProtocol(this.members, this.supporters);
   }
 
-  /** True if all current members support at least one of these protocols. */
+  /** True if at least one of these protocols is supported by every current member. */
   supportsAny(protocols: readonly GroupProtocol[]): boolean {
     if (this.size === 0) return protocols.length > 0;
     return protocols.some(({ name }) => this.supporters.haveInCommon(name));
@@ -287,10 +290,9 @@ export class Group {
   }
 
   /**
-   * Shortens the session timeout of a member whose connection has closed. The shortened timeout
-   * still leaves a live client time for its next heartbeat. It grows with the heartbeat interval,
-   * because clients do not send an extra heartbeat when they reconnect. A static member keeps its
-   * full session timeout, so that it can restart.
+   * Shortens the session timeout of a member whose connection has closed. A client that reconnects
+   * does not heartbeat right away, so the new timeout allows for at least two heartbeat intervals.
+   * A static member keeps its full session timeout, so that it has time to restart.
    */
   expectReturn(member: Member, nowMs: number): void {
     const { groupInstanceId, heartbeatMs, sessionTimeoutMs } = member;

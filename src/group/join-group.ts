@@ -201,7 +201,8 @@ function requireSharedProtocol(
  * all members support that protocol too.
  */
 function requestProtocols(step: CoordinatorStep, group: Group): void {
-  // A static member may be offline, so do not wait for it.
+  // Only dynamic members are asked for their protocols. A static member might be offline, and the
+  // rebalance would then have to wait for it.
   const isAnswering = (one: Member) => one.hasUnknownProtocols && one.groupInstanceId === undefined;
   if (!group.members.some(isAnswering)) return;
   if (group.phase.kind !== 'PreparingRebalance') {

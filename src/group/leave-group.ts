@@ -36,12 +36,15 @@ function isRebalancing({ phase }: Group): boolean {
 }
 
 /**
- * Sets the stored session timeout of the departed members to 1 ms. The next generation is stored
- * only after the remaining members have rejoined. If the coordinator failed over before then, the
- * new coordinator would otherwise wait a full session timeout for the departed members.
+ * Rewrites the group's stored metadata so that the members that left have a session timeout of 1
+ * ms.
  *
- * Departures during a rebalance that is already in progress are not recorded, because each one
- * would rewrite all members.
+ * Suppose that the coordinator fails over before the rebalance completes. The new coordinator loads
+ * the old member list, which still includes those members. Without this write, it would wait a full
+ * session timeout for them.
+ *
+ * This is skipped for members that leave during a rebalance, because each departure would rewrite
+ * the whole member list.
  */
 function recordDeparture(step: CoordinatorStep, group: Group): void {
   const recorded = step.state.ahead.generation(group.id);

@@ -17,9 +17,11 @@ import { recordBytes, type CoordinatorStep } from './coordinator-state-and-pendi
 const NOTICE_MS_MAX = 600_000;
 
 /**
- * Commits a starting offset for assigned partitions that are new to the group. Call this before the
- * group adopts the assignment. If the coordinator's batch fills up, the remaining partitions get no
- * offset, and the clients' `auto.offset.reset` applies to them.
+ * Commits offset 0 for each assigned partition that is new to the group. Call this before storing
+ * the assignment in the group.
+ *
+ * All of the commits must fit in one record batch. Partitions that do not fit get no offset, so the
+ * clients fall back to `auto.offset.reset` for them.
  */
 export function beginNewPartitions(
   step: CoordinatorStep,
@@ -61,21 +63,21 @@ export function datesOfTopics(
   return new Map(Array.from(topics, (topic) => [topic, step.state.addedAtMs(topic, 0)]));
 }
 
-/** The time after which an added partition counts as new to the group. */
+/** Returns a cutoff time. A partition that was added after this time counts as new to the group. */
 function beganMs({ assignments, atMs, isOver }: PastAssignment, isRead: boolean, dateMs: number) {
-  // The previous assignment is unknown, for example because an earlier coordinator removed the
-  // members. The group may have read any partition that existed at `atMs`, so only partitions added
-  // later count as new.
+  // The previous assignment can be unknown, for example after a coordinator failover of an empty
+  // group. In that case, assume that the group knew about every partition that existed at `atMs`.
   if (assignments === undefined) return atMs;
-  // Subtract the time that a consumer may need to discover a partition. A partition that was added
-  // before the resulting time already existed when the consumers subscribed to its topic, so it
-  // does not count as new.
+  // Move the cutoff back by the time that a consumer may need to discover a new partition. The
+  // consumers may have missed a partition that was added during that time, so it still counts as
+  // new.
   return (isOver || isRead ? atMs : dateMs) - NOTICE_MS_MAX;
 }
 
 /**
- * Builds a substitute for the previous assignment of a group that never had members, but whose
- * offsets were set manually.
+ * Handles a group that has manually set offsets but has never had members, and so has no previous
+ * assignment. Its latest offset commit is used as the time of the previous assignment. Returns
+ * undefined if the group has no offsets.
  */
 function pastAssignmentFromOffsets(
   step: CoordinatorStep,

@@ -85,10 +85,12 @@ export function joinTimedOut(step: CoordinatorStep, group: Group): void {
 }
 
 /**
- * Starts the next generation with the members that joined, plus static members, which may be
- * restarting. The generation is written to the log before any member learns of it, whereas Kafka
- * writes it only with the assignment. As a result, no generation id is used twice, and a new
- * coordinator knows the members of a rebalance that the old one began.
+ * Starts the next generation with the members that have rejoined. Static members are kept even if
+ * they have not rejoined, because they might be restarting.
+ *
+ * The generation is written to the log before any member learns of it. (Kafka writes it later, with
+ * the assignment.) As a result, no generation id is used twice, and a new coordinator knows the
+ * members of an unfinished rebalance.
  */
 function completeJoin(step: CoordinatorStep, group: Group): void {
   const { rebalanceTimeoutMs } = group;

@@ -68,9 +68,11 @@ function pastAssignmentOf(
     return { assignments: members.map(({ assignment }) => assignment), atMs, isOver: false };
   }
   if (members.length === 0) return { atMs, isOver: true };
-  // The coordinator compares each assignment with the previous one to detect new partitions, for
-  // which it commits a starting offset. This group is between JoinGroup and SyncGroup, so its
-  // previous assignment is not stored. The first generation never had one. For a later generation,
-  // assume an empty one, so that new partitions that triggered this rebalance are still detected.
+  // The group is between JoinGroup and SyncGroup, so the log does not contain its previous
+  // assignment. The coordinator needs one to detect newly added partitions
+  // (new-partition-start-offsets.ts).
+  //
+  // In the first generation, there is no previous assignment. In a later generation, use an empty
+  // one, so that the partitions that triggered this rebalance still count as new.
   return generationId === 1 ? undefined : { assignments: [], atMs, isOver: true };
 }

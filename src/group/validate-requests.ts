@@ -12,8 +12,8 @@ import type { GroupSettings } from './coordinator-settings.ts';
 const GROUP_ID_LENGTH_MAX = 249;
 
 /**
- * As in Kafka, old consumers may commit and fetch offsets without a group id. Every other request
- * needs one.
+ * Throws if the group id is invalid. An empty id is allowed unless `isNeeded` is set, because old
+ * Kafka consumers commit and fetch offsets without a group id.
  */
 export function checkGroupId(groupId: string, isNeeded = false): void {
   if (groupId === '' && isNeeded) {

@@ -1,16 +1,16 @@
 /**
- * Determines the offset up to which all replicas of a compacted partition have been compacted. A
- * replica's "clean end" is the offset below which it holds at most one record per key. Tombstones
- * and transaction markers may only be removed below the clean end of every replica
+ * Determines the offset up to which all replicas of a partition have been compacted. Tombstones and
+ * transaction markers can be removed only below that offset
  * (partition/compaction-progress-across-replicas.ts).
  *
- * The leader polls the members in rounds and trusts the results of a round once the next round
- * confirms them. That proves that all replicas were clean at the same moment, so none of them has
- * an older value that it could have replicated to another since. docs/internals/storage.md has the
- * full argument.
+ * The leader polls each replica for its "clean end", the offset below which its log has at most one
+ * record per key. One round of polling is not enough, because the replicas respond at different
+ * times. A replica could respond, and then receive an old value from a replica that has not been
+ * compacted yet. So the leader accepts the results of a round only after the next round confirms
+ * them. docs/internals/storage.md has the full argument.
  *
- * A partition is polled only while its leader's clean end is beyond the offset that all replicas
- * are known to have reached.
+ * The leader polls only while its own clean end is ahead of the offset that all replicas are known
+ * to have reached.
  */
 import type { CleanEverywhere } from '../model/compaction-status.ts';
 import {
@@ -36,9 +36,9 @@ export interface CleanEndRequest {
   /** The offset up to which all replicas have been compacted, as far as the leader knows. */
   readonly everywhere: Offset;
   /**
-   * Each replica stores a snapshot of its producer state at its log start. This field lists the
-   * transactions that are still open in any of those snapshots. Their commit or abort markers must
-   * be kept, even below the offset `everywhere`.
+   * The transactions whose commit or abort markers must be kept, even below the offset
+   * `everywhere`. They are still open in the producer state snapshot that some replica stores at
+   * its log start.
    */
   readonly openInBases: readonly OpenInBase[];
 }
@@ -62,9 +62,9 @@ interface Report {
 }
 
 /**
- * Provides the replicas that the metadata assigns to each partition. They are polled in addition to
- * the Raft members, because a deposed leader may have started copying to a replica that the new
- * leader does not know about.
+ * Looks up a partition's assigned replicas in the cluster metadata. The leader asks these replicas
+ * for their compaction progress even if they are not in its Raft configuration, because a previous
+ * leader might already have copied records to them.
  */
 export interface Placement {
   readonly replicasOf: (id: PartitionId) => readonly ReplicaId[];
@@ -90,8 +90,8 @@ export interface CleanEndsModules {
  */
 const BACKOFF_INTERVALS_MAX = 12;
 /**
- * A connected replica that does not respond for this many polling intervals is reported as the
- * replica that the partition is waiting for.
+ * If a connected replica has not responded for this many polling intervals, the leader reports that
+ * it is waiting for that replica.
  */
 const SILENT = 3;
 
@@ -185,8 +185,8 @@ export class CleanEnds {
   }
 
   /**
-   * Returns the polling state (ledger) for a partition, or undefined if the replica is no longer
-   * the leader in the term in which polling began.
+   * Returns the state of this leader's polling of the partition's other replicas. Returns undefined
+   * if polling has not started in the current term, or if this replica is not the leader.
    */
   private ledgerOf(replica: Replica): Ledger | undefined {
     const ledger = this.ledgers.get(replica.key);
@@ -216,8 +216,8 @@ export class CleanEnds {
 
   private close(replica: Replica): void {
     this.ledgers.delete(replica.key);
-    // Keep the offset up to which all replicas are compacted. Forget which replica compaction was
-    // waiting for, because only the leader tracks that.
+    // Keep the compacted offset, but clear `waitsFor` (the replica that is holding up compaction),
+    // because only the leader tracks that.
     const { offset: everywhere } = replica.compaction.cleanEverywhere;
     replica.compaction.cleanEverywhere = { offset: everywhere };
   }
@@ -272,10 +272,10 @@ export class CleanEnds {
   }
 
   /**
-   * Returns an offset up to which all replicas were compacted at the same moment. Each replica
-   * reported its compacted offset in the previous and in the current polling round. The lower of
-   * the two offsets was valid for the whole time between the rounds, so the result is the minimum
-   * over all reports.
+   * Returns the lowest compacted offset (`cleanEnd`) that any replica reported in the last two
+   * polling rounds. Replicas respond at different times, so one round does not show that all of
+   * them were at that offset at the same moment. Two rounds do, because a replica's offset never
+   * decreases while its `life` id stays the same.
    */
   private confirmed({ replica, before, answers }: Ledger): number {
     const ends = this.membersOf(replica).map((member) => {
@@ -301,8 +301,8 @@ export class CleanEnds {
     if (reached <= replica.compaction.cleanEverywhere.offset) return;
     learn(replica, reached, openBelow(reached, ledger));
     ledger.backoff.reset();
-    // Start the next round of polling the replicas now, because the poll requests also tell them
-    // the new offset up to which all replicas are compacted.
+    // All replicas have been compacted up to a new offset. They learn that offset from the leader's
+    // poll requests, so start the next polling round right away.
     this.beginRound(ledger);
   }
 
@@ -354,13 +354,15 @@ function learn({ compaction }: Replica, reached: Offset, openInBases: readonly O
 }
 
 /**
- * Returns the transactions whose commit or abort markers must be kept even if they are below
- * `reached`. Each replica stores a snapshot of its producer state at its log start. A transaction
- * is returned if it is open in one of those snapshots and that snapshot's end offset, `tableEnd`,
- * is below `reached`.
+ * Returns the transactions whose commit or abort markers must survive compaction, even though all
+ * replicas are compacted up to `reached`.
  *
- * Snapshots that are created later can be ignored: each is either a copy of a reported one, or
- * covers the log up to `reached`.
+ * Each replica stores a producer state snapshot at its log start. If a transaction is open in that
+ * snapshot, the replica needs a marker in the log to end the transaction. Only snapshots that end
+ * before `reached` matter here (`tableEnd` is where a snapshot ends).
+ *
+ * Future snapshots can be ignored. Each will either be a copy of one that a replica has already
+ * reported, or cover the log up to `reached`.
  */
 function openBelow(reached: Offset, { before, answers }: Ledger): OpenInBase[] {
   const open = [...before.values(), ...answers.values()]

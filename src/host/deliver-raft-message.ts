@@ -1,6 +1,6 @@
 /**
- * Delivers a Raft message to a replica. A response is dropped if the Raft configuration lists a
- * different replica on the sender's broker than the replica that sent the response.
+ * Delivers a Raft message to a replica. If the sender's replica was re-created, a response counts
+ * only if it comes from the replica that the Raft configuration lists.
  */
 import type { NodeId } from '../model/branded-id-and-offset-types.ts';
 import type { Configuration, ReplicaId } from '../model/log-entry.ts';
@@ -9,9 +9,10 @@ import type { Replica } from '../partition/replica.ts';
 import type { RaftItem } from './wire/inter-broker-message-types.ts';
 
 /**
- * The Raft core identifies peers by node id, but a broker can host a new replica of a partition
- * after its old replica was removed or lost its log (model/recreated-replica-directory-id.ts). Votes
- * and acknowledgments from the old replica must not count for the new replica, or vice versa.
+ * Suppose that a broker's replica is removed or loses its log, and the broker then gets a new
+ * replica of the same partition (model/recreated-replica-directory-id.ts). The Raft core identifies
+ * peers by node id, so it cannot tell the two apart. This function keeps the votes and
+ * acknowledgments of one replica from counting for the other.
  */
 export function deliver(replica: Replica, from: NodeId, item: RaftItem): void {
   const { message, generation = 0 } = item;

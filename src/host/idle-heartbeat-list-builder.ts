@@ -19,8 +19,9 @@ interface Sender {
 export interface HeartbeatList {
   readonly bytes: Uint8Array;
   /**
-   * The replicas that were not quiesced (idle) when the list was built, by their slot in the list.
-   * Each of them waits for the response to its own heartbeat.
+   * The replicas that added a heartbeat to this list, keyed by slot. They are still active, so each
+   * must be told whether the follower accepted its heartbeat. The other slots repeat earlier
+   * heartbeats of replicas that have gone idle.
    */
   readonly awake: ReadonlyMap<number, Sender>;
 }
@@ -32,8 +33,8 @@ export class HeartbeatSender {
   private readonly free: number[] = [];
   private added = new Map<number, Sender>();
   /**
-   * The list slots of the replicas that were not quiesced (idle) at the last heartbeat, or have
-   * woken up since.
+   * The slots that `list` must check for a missing heartbeat. They belong to replicas that added a
+   * heartbeat to the previous list, or that have stopped being quiesced (idle) since then.
    */
   private unsettled = new Set<number>();
 

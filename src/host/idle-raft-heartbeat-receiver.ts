@@ -1,7 +1,7 @@
 /**
- * Processes the lists of idle heartbeats received from one broker. Nearly all heartbeats are the
- * same as in the previous list and go to replicas that have not changed since. Those replicas are
- * quiesced (see idle-replica-quiescence.ts), and their heartbeats count as accepted without being decoded.
+ * Receives the heartbeats of idle Raft groups from one other broker, which sends them together in
+ * one list. Nearly every heartbeat is identical to the one in the previous list. If its replica is
+ * also still idle (idle-replica-quiescence.ts), the heartbeat is accepted without being decoded.
  */
 import type { PartitionKey } from '../model/topic-partition.ts';
 import {
@@ -13,8 +13,8 @@ import {
 import type { IdleHeartbeat } from './wire/inter-broker-message-types.ts';
 
 /**
- * A replica's response to an idle heartbeat. `quiesced` means that it accepted the heartbeat and is
- * now quiesced.
+ * A replica's response to an idle heartbeat. `quiesced` means that the replica accepted the
+ * heartbeat and needs no more Raft ticks until it is woken.
  */
 export type HeartbeatOutcome = 'refused' | 'accepted' | { readonly quiesced: PartitionKey };
 
@@ -72,9 +72,8 @@ export class HeartbeatReceiver {
   }
 
   /**
-   * Called when a replica is no longer quiesced (idle). Heartbeats for quiesced replicas are
-   * skipped, so remove this replica from `quiesced` to make sure that it receives its next
-   * heartbeat.
+   * Called when an idle replica becomes active again. Removes the replica from `quiesced`, because
+   * heartbeats are not delivered to the replicas in that list.
    */
   woken(key: PartitionKey): void {
     const place = this.slots.get(key);

@@ -1,14 +1,15 @@
 /**
- * Sends Raft ticks to the active replicas, and quiesces the idle ones. Once per heartbeat interval,
- * this broker sends each other broker one list with the heartbeats of all idle partitions. Each
- * heartbeat tells a follower "I am still your leader, and you are caught up". A single response
- * lists the followers that disagree.
+ * Sends Raft ticks to the active replicas, and quiesces (stops ticking) the idle ones.
  *
- * A quiesced replica gets no ticks. Its heartbeat stays in the list, and any list or response from
- * the other broker counts as contact with the replica's peer on that broker. Any event wakes the
- * replica first, and its timers are then advanced as if it had been ticked all along. When a broker
- * goes silent, all quiesced replicas that depend on it are woken long before any of their timers
- * could expire.
+ * Idle partitions still need heartbeats, so these are batched. Once per heartbeat interval, this
+ * broker sends each peer broker one list of heartbeats. Each heartbeat tells a follower "I am still
+ * your leader, and you are caught up". The peer sends one response, which names the followers that
+ * disagree. Each list or response counts as contact for all quiesced replicas that the two brokers
+ * share.
+ *
+ * When an event arrives for a quiesced replica, the replica is woken first, and its timers are
+ * advanced by the ticks that it missed. If a peer broker goes silent, the replicas that depend on
+ * it are woken long before their timers could expire.
  */
 import type { NodeId, Term } from '../model/branded-id-and-offset-types.ts';
 import { partitionKey, type PartitionKey } from '../model/topic-partition.ts';
@@ -67,10 +68,12 @@ export class Heartbeats {
   private readonly followers = new Map<NodeId, Follower>();
   private readonly leaders = new Map<NodeId, HeartbeatReceiver>();
   /**
-   * For each leader, the sequence number of the heartbeat list that this broker has yet to
-   * acknowledge. A heartbeat list holds the heartbeats of all of a leader's idle partitions. An
-   * acknowledgment that rejects no heartbeat is not urgent, so it waits until this broker sends its
-   * own lists.
+   * The acknowledgments that this broker has postponed. Each leader sends the heartbeats of its
+   * idle partitions as one numbered list, and this map holds the number to acknowledge for each
+   * leader.
+   *
+   * If this broker accepts every heartbeat in a list, the acknowledgment is not urgent, so it goes
+   * out with this broker's own next heartbeats.
    */
   private readonly deferredAcks = new Map<NodeId, number>();
   private sequence = 0;
@@ -108,9 +111,9 @@ export class Heartbeats {
       if (isHeartbeatDue && replica.isLeader) this.quiesceIfIdle(replica);
     }
     this.wakeReplicasOfSilentBrokers();
-    // The replicas emit this tick's heartbeats for idle partitions as Raft effects. Executing those
-    // effects collects the heartbeats in one list per destination broker. The effects are executed
-    // before this microtask runs, so the lists are complete when they are sent.
+    // Send the heartbeat lists in a microtask, so that they are complete. The ticks above only
+    // queued the heartbeats as Raft effects. Those effects run before the microtask, and add each
+    // heartbeat to the list for its destination broker.
     if (isHeartbeatDue) void Promise.resolve().then(() => this.sendLists());
   }
 
@@ -139,10 +142,10 @@ export class Heartbeats {
     }
     const { sequence, beats } = item;
     const refused = leader.received(beats, this.modules.ticks());
-    // A response that rejects no heartbeat is normally deferred until this broker sends its own
-    // heartbeats. But respond immediately if a response to this leader is already deferred. The
-    // leader's heartbeat interval may be shorter than this broker's, and deferring every response
-    // would then make this broker look unresponsive.
+    // If all heartbeats were accepted, the response can wait until this broker sends its own
+    // heartbeats. But if the previous response to this leader is still waiting, respond now. That
+    // happens when the leader has a shorter heartbeat interval than this broker, and waiting any
+    // longer could make this broker look unresponsive.
     const mayWait = refused === undefined && !this.deferredAcks.has(from);
     if (mayWait) this.deferredAcks.set(from, sequence);
     else this.answer(from, sequence, refused);

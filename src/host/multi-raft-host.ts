@@ -91,7 +91,10 @@ export class Host {
   readonly peers: Peers;
   /** Captures the Raft messages that this broker sends, for users who are watching a partition. */
   readonly messages: MessageTap;
-  /** Fetches from other brokers the entries that a local replica can no longer read. */
+  /**
+   * Fetches log entries from the replicas on other brokers, to repair a damaged range of a local
+   * log.
+   */
   fetchFromOtherReplicas: (replica: Replica, gathered: GatheredEntries) => Promise<void> = () =>
     Promise.reject(new Error('no request handler is set yet'));
   /**
@@ -250,8 +253,8 @@ export class Host {
   }
 
   /**
-   * True if the logs may contain offset gaps from compaction, so that a version without support for
-   * such gaps can no longer read them.
+   * True if the data directory's format allows the offset gaps that compaction leaves in a log.
+   * Versions that cannot read such gaps refuse to open this format.
    */
   get hasGaps(): boolean {
     return this.files.hasGaps;
@@ -282,7 +285,7 @@ export class Host {
   }
 
   /**
-   * The reason why no partition on this broker accepts records while the disk is full. Undefined if
+   * If the disk is full, a message that explains why this broker accepts no records. Undefined if
    * the disk has space.
    */
   get diskBlocker(): string | undefined {
@@ -313,8 +316,9 @@ export class Host {
       (this.hasMetadataReplicaFailed ? ELECTION_TIMEOUT_FACTOR : 1);
     const replica = new Replica(replicaOptions(this.options, { spec, name, draw }), {
       log,
-      // The metadata partition is exempt from the limit on unsynced bytes. On a full disk, all
-      // other partitions may be waiting for a metadata record that deletes data and frees space.
+      // The metadata partition is exempt from the limit on unsynced bytes. When the disk is full,
+      // the other partitions can use up that limit. A metadata record that frees space, such as a
+      // topic deletion, must still get through.
       ...(this.isMetadataPartition(key) ? {} : { backlog: this.backlog }),
       logger,
       turn: this.turn,

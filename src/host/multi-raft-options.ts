@@ -84,13 +84,14 @@ export interface PartitionSpec {
   readonly id: PartitionId;
   readonly topic: string;
   /**
-   * The replica's own id. It is set for a replica that was moved to this broker. Other replicas use
-   * the broker's id.
+   * The id of this replica. By default, it consists of the broker's node id and directory id. A
+   * replica that was moved to this broker or re-created here has its own directory id, so that Raft
+   * cannot mistake it for an earlier replica on the same broker.
    */
   readonly self?: ReplicaId;
   /**
-   * The initial configuration of a new log. Empty for a replica that joins a partition, which
-   * learns the members from the leader.
+   * The Raft membership that a new log starts with. It is empty if the replica is joining an
+   * existing partition, because the replica then learns the membership from the leader.
    */
   readonly configuration: Configuration;
   readonly settings: LogSettings;

@@ -71,8 +71,8 @@ export class Ticker {
   }
 
   /**
-   * Advances the tick count by the number of ticks that the timer was set for, even if the timer
-   * fires late. That way a stalled process or a busy event loop does not trigger an election.
+   * Counts only the ticks that the timer was set for, even if it fires late. If the extra time were
+   * counted, a stalled process or a busy event loop could trigger an election.
    */
   private fire(): void {
     const { heartbeatTicks } = this.options;

@@ -113,8 +113,9 @@ export class Reopening {
     };
     try {
       // Write the term and vote again, because the reopened replica assumes that they are durable.
-      // On a full disk this write blocks until there is space. It therefore runs outside
-      // `withFiles`, so that `giveUp` can cancel the reopening without waiting for it.
+      //
+      // On a full disk, this write blocks until there is space. `giveUp` waits for anything that
+      // runs inside `withFiles`, so the write stays outside it.
       const last = wanted() && hardState.read(key);
       if (last !== undefined) await hardState.write(key, last);
       const spec = wanted();

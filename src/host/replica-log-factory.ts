@@ -28,9 +28,9 @@ export interface ReplicaLogsModules {
 export interface JournalLocation {
   readonly directory: string;
   /**
-   * True if the file `journal-files` is used. That file records which journal writes must exist, so
-   * that a restart can detect missing journal files (expected-journal-bounds-file.ts). It is used
-   * only if no older Flotilla version can use this data directory.
+   * True if the journal keeps the file `journal-files` up to date, which lets a restart detect
+   * missing journal files (expected-journal-bounds-file.ts). False as long as an older Flotilla
+   * version could still open this data directory, because that version would not update the file.
    */
   readonly hasBounds: boolean;
 }
@@ -127,9 +127,10 @@ export class ReplicaLogs {
   }
 
   /**
-   * Opens a partition's log. Rejects with LogDamage if the log is damaged. If the replica replaces
-   * an earlier one on this broker, `mark` is called to record on disk that the new replica now has
-   * a log.
+   * Opens a partition's log. Rejects with LogDamage if the log is damaged.
+   *
+   * The `mark` callback is called only if this broker had an earlier replica of the same partition.
+   * It records on disk that the new replica's log has been created.
    */
   async open(
     spec: PartitionSpec,
@@ -140,8 +141,9 @@ export class ReplicaLogs {
     const { directory, generation } = place;
     const log = await this.openLog(spec, place, logger);
     try {
-      // Drop the journal entries beyond the end of the log. If an earlier log of this partition
-      // failed in this process, its last write may still have reached the journal.
+      // Remove this partition's journal entries that lie beyond the end of the log. Suppose that
+      // the log failed during a write and is being reopened without a broker restart. The failed
+      // write might have reached the journal even though the reopened log does not contain it.
       await this.journal.member(encodePartitionIdentity(spec.id), generation).cut(log.lastPosition);
       if (place.isSuccessor) await mark();
       if (spec.stateMachine !== undefined) return { log, producers: undefined };
@@ -165,10 +167,11 @@ export class ReplicaLogs {
   }
 
   /**
-   * Moves a partition's entries from this journal to the partition's own files. Call this before
-   * the partition's log is opened with another journal. The entries are removed from this journal
-   * permanently, because a later restart would otherwise restore entries that have been truncated
-   * in the meantime.
+   * Moves a partition's entries from this journal (a shared write-ahead log) to the partition's own
+   * files. Call this before the partition switches to another journal.
+   *
+   * This journal must not keep a copy. Otherwise, if the log were truncated later, a restart would
+   * bring the truncated entries back.
    */
   async handOver(spec: PartitionSpec, place: LogLocation, logger: Logger): Promise<void> {
     const identity = encodePartitionIdentity(spec.id);
@@ -189,8 +192,9 @@ export class ReplicaLogs {
     logger: Logger,
   ): Promise<SegmentedLog> {
     const { clock, disk, reserve } = this.modules;
-    // Close the cached read handles first. A late read on a deleted log may have reopened a file
-    // that has the same name as one of the new log's files.
+    // Close any cached file handles for this directory first. A read that was still in flight when
+    // an earlier log was deleted might have cached a handle. The new log can have a file with the
+    // same name, and must not read it through that handle.
     await this.readHandles.forgetDirectory(directory);
     return SegmentedLog.open({
       disk: isMetadataPartition ? reserve.priorityDisk : disk,

@@ -20,10 +20,12 @@ export function targetsOf(topic: Topic): readonly PartitionReplicas[] {
 }
 
 /**
- * Sets the target replicas of the given partitions, which starts a move unless the target only
- * reorders the current replicas. All existing replicas are kept until the move completes. This
- * includes the replicas of an earlier target, because the Raft group may already have switched to
- * them. A move in progress keeps its copy rate unless a new rate is given.
+ * Sets the target replicas of the given partitions. This starts a reassignment, unless the target
+ * only reorders the current replicas.
+ *
+ * No replica is removed until the reassignment completes. Suppose that the target changes from A to
+ * B midway. The replicas of A are kept too, because the Raft group might already have switched to
+ * them. The throttle rate also stays the same unless a new one is given.
  */
 export function withTargets(
   topic: Topic,

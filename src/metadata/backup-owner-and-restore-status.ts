@@ -1,7 +1,7 @@
 /**
- * The key-value entries in the cluster metadata that track the archive in object storage, and
- * restores from that archive. The list of archived objects is not stored in the metadata (see
- * archive/partition-manifest.ts).
+ * Metadata entries about the cluster's archive in object storage. They record who owns the bucket,
+ * which deleted topics still have archived data, and which topics have been or are being restored.
+ * The archived objects themselves are listed elsewhere (see archive/partition-manifest.ts).
  */
 import type { Uuid } from '../model/branded-id-and-offset-types.ts';
 import { isOwnTopic, SCHEDULE_TOPIC } from '../model/topic-partition.ts';
@@ -54,7 +54,10 @@ export interface Ownership {
 
 export interface DeletedTopic {
   readonly partitionCount: number;
-  /** When the controller first saw this entry for the deleted topic. */
+  /**
+   * When the controller first noticed that the topic was deleted. The topic's archived objects are
+   * kept for a grace period from this time.
+   */
   readonly sinceMs?: number;
   /** When the controller found that the bucket had no objects left under the topic's key prefix. */
   readonly emptyAtMs?: number;

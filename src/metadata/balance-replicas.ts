@@ -1,7 +1,7 @@
 /**
- * Balances the load of brokers by moving one replica at a time. If rack constraints forbid a direct
- * move from the busiest broker to an idle one, intermediate brokers each take one replica and pass
- * another on.
+ * Balances the load of brokers by moving one replica at a time. Rack constraints can forbid a
+ * direct move from a busy broker A to an idle broker C. In that case, A gives a replica to broker
+ * B, and B gives a different replica to C.
  */
 export interface EvenOutOptions<Broker> {
   /** The brokers between which replicas may be moved. */
@@ -39,9 +39,11 @@ class Search<Broker> {
   private readonly options: EvenOutOptions<Broker>;
   private readonly held = new Map<Broker, Set<Broker[]>>();
   /**
-   * `stuck` has the brokers from which no replica could be moved on the last attempt. `barred` has,
-   * for each broker, the target brokers to which none of its replicas could be moved. Both may be
-   * outdated, but rechecking them for every move would be too slow.
+   * `stuck` and `barred` remember failed attempts, because repeating them for every move would be
+   * too slow. They can therefore be outdated.
+   *
+   * `stuck` holds the brokers that could not give up any replica. `barred` maps each broker to the
+   * brokers that could not take any of its replicas.
    */
   private readonly stuck = new Set<Broker>();
   private readonly barred = new Map<Broker, Set<Broker>>();
@@ -110,9 +112,9 @@ class Search<Broker> {
   }
 
   /**
-   * Searches breadth-first for a chain of moves that starts at `giver` and in which each broker
-   * passes a replica to the next. If no chain is found, all visited brokers are marked as `stuck`,
-   * so that they need no search of their own.
+   * Searches breadth-first for a chain of moves, such as `giver` moving a replica to B and B moving
+   * another replica to C. The chain must end at a broker with less load than `giver`. If there is
+   * none, every visited broker is added to `stuck`, so that later searches do not start from it.
    */
   private detour(giver: Broker, byLoad: readonly Broker[]): readonly Step<Broker>[] | undefined {
     const reached = new Map<Broker, readonly Step<Broker>[]>([[giver, []]]);

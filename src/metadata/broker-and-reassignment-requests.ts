@@ -62,15 +62,12 @@ export type WantedMove = TopicPartition &
     | { readonly replicas: PlacedByHand }
     /** Moves the partition back to its original replicas. */
     | { readonly cancel: true }
-    /** The replica on the broker `renew` has lost its log and is rebuilt from scratch. */
+    /** Rebuilds the replica on this broker from scratch, because that replica has lost its log. */
     | { readonly renew: NodeId }
   );
 
 export interface ReachedTarget extends PartitionId {
-  /**
-   * Identifies which of the partition's successive target replica sets was reached (see
-   * `PartitionMove.round`).
-   */
+  /** The sequence number of the reassignment that has completed (`PartitionMove.round`). */
   readonly round: number;
   /** The voters, in any order. */
   readonly replicas: readonly NodeId[];

@@ -59,7 +59,9 @@ export interface Topic {
    * comes first, followed by the brokers that are leaving.
    */
   readonly partitions: readonly PartitionReplicas[];
-  /** The partitions that have ever moved, by partition number. */
+  /**
+   * The reassignment history of each partition that has ever been reassigned, by partition number.
+   */
   readonly moved?: ReadonlyMap<number, MovedPartition>;
   /** Only the explicitly set configs. The defaults are in topic-configs.ts. */
   readonly configs: ReadonlyMap<string, string>;
@@ -69,10 +71,11 @@ export interface Topic {
    */
   readonly addedAtMs?: readonly number[];
   /**
-   * Set if a deleted topic had the same name. The value is the next unassigned producer id at the
-   * time this topic was created, so a producer with a lower id may have written to the deleted
-   * topic. The partition leader takes this into account when it checks the sequence numbers of such
-   * a producer.
+   * Set only if this topic reuses the name of a deleted topic. It is the lowest producer id that
+   * was still unassigned when this topic was created.
+   *
+   * A producer with a lower id might have written to the deleted topic. The partition leader allows
+   * for that when it checks the producer's sequence numbers.
    */
   readonly producersBefore?: number;
 }

@@ -45,9 +45,9 @@ export class BrokerLoads {
   }
 
   /**
-   * Picks an eligible broker that is not in `replicas` or `except`. It prefers the broker whose
-   * rack holds the fewest of `replicas`. On a tie, it picks the broker that hosts the fewest
-   * replicas overall.
+   * Picks the broker for a partition's next replica, excluding the brokers in `replicas` and
+   * `except`. It prefers the rack that has the fewest replicas of this partition. On a tie, it
+   * picks the broker with the fewest replicas overall.
    */
   nextFor(replicas: readonly NodeId[], except: readonly NodeId[] = []): NodeId | undefined {
     const { ids, rackOf } = this.eligibleBrokers;

@@ -1,6 +1,7 @@
 /**
- * Handles changes to metadata entries. The caller has validated their content, so only their number
- * and size are checked here.
+ * Handles changes to the key-value entries in the metadata, such as ACLs, users and quotas. It
+ * enforces limits on the number and size of the entries. The caller is responsible for validating
+ * their content.
  */
 import { BrokerError } from '../model/errors.ts';
 import type { MetadataDecision } from './controller-handler-types.ts';
@@ -17,7 +18,8 @@ const ENTRIES_MAX = 100_000;
 export const KEY_LENGTH_MAX = 2048;
 const VALUE_BYTES_MAX = 64 * 1024;
 /**
- * The size limit for a whole request, because each request is written as a single metadata record.
+ * The size limit for a whole request. A limit is needed because each request is written as a single
+ * metadata record.
  */
 const CHANGE_BYTES_MAX = 512 * 1024;
 

@@ -6,9 +6,8 @@ import { BrokerError } from '../model/errors.ts';
 import type { Topic } from './broker-and-topic-types.ts';
 
 /**
- * The topic config that identifies the two topics of durable streams. On the topic that stores the
- * streams, its value is `STREAMS_LOG`. On the checkpoint topic, its value is the id of the topic
- * that stores the streams.
+ * The topic config that marks the two internal topics used by durable streams. The data topic has
+ * the value `STREAMS_LOG`. The checkpoint topic has the data topic's id as its value.
  */
 export const STREAMS_CONFIG = 'flotilla.streams';
 export const STREAMS_LOG = 'log';

@@ -22,7 +22,7 @@ export interface GroupSetting extends Setting {
   readonly bounds?: readonly [SettingName, SettingName];
   /** False for a config that is accepted only because Kafka has it. */
   readonly hasEffect?: boolean;
-  /** If true, the config is described only for groups that set it. */
+  /** If true, DescribeConfigs returns this config only for groups that set it. */
   readonly isUnlisted?: boolean;
 }
 
@@ -221,8 +221,9 @@ export function compute(own: ReadonlyMap<string, string>, broker: BrokerConfig):
 }
 
 /**
- * The value was validated when it was set. If a later Flotilla version has stricter rules and no
- * longer accepts the value, the default applies.
+ * Returns the value that the group has set for this config, or undefined if the default applies.
+ * The default also applies if the stored value is invalid, which can happen if a later Flotilla
+ * version has stricter validation.
  */
 function ownValue(name: string, own: ReadonlyMap<string, string>): unknown {
   const text = own.get(name);

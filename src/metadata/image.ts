@@ -30,8 +30,8 @@ import { decodeSnapshot, encodeSnapshot } from './metadata-snapshot-codec.ts';
 
 const NO_ENTRIES: ReadonlyMap<string, Uint8Array> = new Map();
 /**
- * How many names of deleted topics are remembered. A topic that reuses a forgotten name is treated
- * as the first topic with that name.
+ * The maximum number of deleted topic names to remember. Beyond this limit, the oldest name is
+ * dropped, and `hadTopic` returns false for it.
  */
 const FORMER_TOPICS_MAX = 1000;
 
@@ -78,7 +78,9 @@ export class MetadataImage {
    * The new replica's id is derived from it (see `newReplica`).
    */
   private generation = 0;
-  /** The states of the brokers that are not active. */
+  /**
+   * The state of each broker that is draining or has been removed. Active brokers are not listed.
+   */
   private readonly brokerStates = new Map<NodeId, BrokerState>();
   /**
    * The names of deleted topics, oldest first. A name is listed only while no existing topic uses

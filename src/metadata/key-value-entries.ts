@@ -22,7 +22,10 @@ export interface EntriesChange {
   readonly removed: readonly EntryId[];
 }
 
-/** An entry as a caller last saw it. The value is undefined if the entry did not exist. */
+/**
+ * The value that an entry had when the caller read it, used to check that it has not changed since.
+ * The value is undefined if the entry did not exist.
+ */
 export interface EntryBefore extends EntryId {
   readonly value: Uint8Array | undefined;
 }
@@ -57,8 +60,9 @@ export function applyEntries(
   }
   for (const { kind, key } of removed) {
     entries.get(kind)?.delete(key);
-    // Remove kinds that have no entries left. Otherwise the order of the kinds in the map, and
-    // therefore the snapshot bytes, would depend on when a broker started.
+    // Remove a kind when its last entry is gone. A broker that starts from a snapshot has no empty
+    // kinds. If other brokers kept them, the map order could differ, and the same metadata would
+    // produce different snapshot bytes.
     if (entries.get(kind)?.size === 0) entries.delete(kind);
   }
 }

@@ -21,8 +21,9 @@ import { BrokerError, type ErrorName } from '../model/errors.ts';
 export const METADATA_LEVEL = 9;
 
 /**
- * From this metadata level (the cluster's feature version) on, no broker can be downgraded to a
- * release that cannot read the journal, the write-ahead log that a broker's partitions share.
+ * From this metadata level (the cluster's feature version) on, brokers can use the journal, the
+ * write-ahead log that a broker's partitions share. They can then no longer be downgraded to a
+ * release that cannot read it.
  */
 export const JOURNAL_LEVEL = 2;
 
@@ -68,8 +69,9 @@ export const CONDITIONAL_APPEND_LEVEL = 8;
 export const ARCHIVE_LEVEL = 9;
 
 /**
- * The data directory format that a given metadata level uses. No broker can be downgraded to a
- * release that cannot read that format.
+ * Returns the version of the data directory format that brokers use at this metadata level. Once
+ * the cluster has reached the level, a broker can be downgraded only to a release that can read
+ * this format.
  */
 export function formatOfLevel(level: number): number {
   if (level >= GROUPS_LEVEL) return 5;

@@ -19,10 +19,14 @@ import {
 const { MetadataSnapshot } = flotilla.metadata.v1;
 
 /**
- * Version 2 added the allocated producer ids, which an older broker would hand out again. Version 3
- * added the metadata level (similar to Kafka's `metadata.version`), broker states and partition
- * moves. A cluster that has never raised its metadata level has none of those, and writes version 2
- * so that its older brokers can read the snapshot.
+ * The version of the snapshot format. A broker refuses to load a version that is newer than its
+ * own.
+ *
+ * Version 2 added the next producer id. A broker that ignored it would hand out the same ids again.
+ *
+ * Version 3 added the metadata level (like Kafka's `metadata.version`), broker states and
+ * reassignments. A cluster that is still at level 0 uses none of these, so it keeps writing version
+ * 2 for its older brokers.
  */
 const SNAPSHOT_VERSION = 3;
 const VERSION_OF_LEVEL_0 = 2;

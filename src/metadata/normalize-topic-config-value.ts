@@ -14,7 +14,10 @@ const INT32_MAX = 2n ** 31n - 1n;
 const PLAIN_INTEGER = /^[+-]?\d{1,19}$/;
 const PLAIN_DECIMAL = /^[+-]?\d+(\.\d+)?$/;
 
-/** The ranges that Kafka 3 or 4 accepts, where they are wider than Flotilla's own. */
+/**
+ * The configs for which Kafka 3 or 4 accepts values outside Flotilla's range, each with the range
+ * that Kafka accepts.
+ */
 const KAFKA_RANGES: ReadonlyMap<string, readonly [min: bigint, max: bigint]> = new Map([
   ['max.message.bytes', [0n, INT32_MAX]],
   ['min.insync.replicas', [1n, INT32_MAX]],

@@ -66,8 +66,9 @@ export function planWithout(
 }
 
 /**
- * Yields the planned moves that add a new replica on broker `to`. Moves that only keep an existing
- * replica on that broker are skipped.
+ * Yields the partition moves in progress that add a new replica on broker `to`. Only moves whose
+ * target brokers were chosen by the cluster are included, because an operator's choice must not be
+ * changed.
  */
 function* movesTo({ moved }: Topic, to: NodeId) {
   for (const [partition, { move }] of moved ?? []) {

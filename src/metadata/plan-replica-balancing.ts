@@ -54,10 +54,7 @@ export function planBalance(
   });
 }
 
-/**
- * Returns the partitions that have several replicas in the same rack, although moving a replica to
- * another broker would spread them better.
- */
+/** Returns the partitions that could be spread over racks better by moving one replica. */
 export function crowdedPlacements(
   places: readonly ReplicaPlacement[],
   eligibleBrokers: EligibleBrokers,
@@ -88,7 +85,10 @@ function findRackSpreadMove(
   return { from, to };
 }
 
-/** Evens out leaders by reordering replicas; no data moves. */
+/**
+ * Spreads the preferred leaders evenly across the brokers. It only reorders each partition's
+ * replica list, so no data is copied.
+ */
 function balanceLeaders(replicas: readonly NodeId[][], { ids }: EligibleBrokers): void {
   const led = new Map(ids.map((id) => [id, new Set<NodeId[]>()]));
   for (const partition of replicas) led.get(partition[0]!)?.add(partition);
@@ -108,9 +108,12 @@ function balanceLeaders(replicas: readonly NodeId[][], { ids }: EligibleBrokers)
 }
 
 /**
- * Picks one of the partitions in `led` and a new leader for it. Among all replicas of these
- * partitions, it chooses the broker that leads the fewest partitions. The search stops early at
- * `fewest`, the lowest leader count of any broker.
+ * Chooses a partition whose leadership the busiest broker should give up, and the new leader. `led`
+ * holds the replica lists of the partitions that the busiest broker leads. The new leader is the
+ * broker in those lists that leads the fewest partitions.
+ *
+ * `fewest` is the lowest leader count in the cluster, so the search stops when it finds a broker
+ * with that count.
  */
 function leaderSwap(
   led: Iterable<NodeId[]>,

@@ -71,7 +71,10 @@ export function movePartitions(
   };
 }
 
-/** Finds internal topics too: their replicas move like any others. */
+/**
+ * Returns the topic of the partition to move, or throws if there is no such partition. Internal
+ * topics are included, because their replicas can be reassigned too.
+ */
 function topicOf(image: MetadataImage, wanted: WantedMove): Topic {
   const topic = image.topic(wanted.topic);
   if (topic?.partitions[wanted.partition] !== undefined) return topic;

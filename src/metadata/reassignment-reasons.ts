@@ -1,8 +1,8 @@
 /**
- * Human-readable reasons for partition reassignments. The reason also shows who chose the target
- * brokers. If the cluster chose them (`isPlanned`), it may pick another broker when a target dies.
- * If an operator or a tool chose them, they are never replaced, because the caller may rely on
- * them.
+ * Human-readable reasons for partition reassignments. `isPlanned` uses the reason to tell whether
+ * the cluster itself chose the target brokers. If so, the cluster can replace a target broker that
+ * dies. Target brokers that an operator or a tool chose are never replaced, because the caller may
+ * rely on that exact placement.
  */
 import type { NodeId } from '../model/branded-id-and-offset-types.ts';
 

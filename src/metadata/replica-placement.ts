@@ -1,8 +1,9 @@
 /**
- * Decides which brokers hold which replicas. The result is deterministic and balances two things at
- * once: replicas per broker (disk, network), and first replicas, which are the preferred leaders
- * (CPU). Balance within the topic comes first, so that a new, empty broker does not get every
- * partition of the next topic. Cluster-wide load breaks ties.
+ * Assigns replicas to brokers, deterministically. It balances both the number of replicas per
+ * broker, for disk and network load, and the number of preferred leaders per broker, for CPU load.
+ *
+ * The first goal is to spread each topic evenly. The cluster-wide load only breaks ties. Otherwise
+ * a new, empty broker would get every partition of the next topic.
  *
  * The replicas of a partition go to different racks, even if that makes broker loads uneven
  * (rack-aware-placement.ts).
@@ -127,10 +128,11 @@ function measureLoads(options: PlacementOptions): Load[] {
 }
 
 /**
- * Picks the brokers for one partition, preferring those with the fewest replicas. The chosen broker
- * that leads the fewest partitions is returned first, which makes it the preferred leader. Ties are
- * broken round-robin. The starting broker shifts by one after each full round, so that the same
- * brokers do not always share partitions.
+ * Picks the brokers for one partition, preferring those with the fewest replicas. Of those brokers,
+ * the one that leads the fewest partitions comes first and so becomes the preferred leader.
+ *
+ * Ties are broken round-robin. Each round starts one broker later than the previous round, so that
+ * the same brokers are not always grouped together.
  */
 function chooseReplicas(loads: readonly Load[], count: number, turn: number): Load[] {
   const brokers = loads.length;
@@ -164,9 +166,10 @@ function countInRack(partition: readonly Load[], rack: Rack, leaving: Load): num
 
 /**
  * Picks `count` brokers: first one from each rack, then a second from each rack, and so on, in the
- * order of `sorted`. A rack that is down still gets its replica, because the placement lasts longer
- * than the outage. If possible, only a minority of the chosen brokers is unreachable, so that the
- * partition can elect a leader.
+ * order of `sorted`.
+ *
+ * Brokers in a rack that is down can be picked too, because the outage is temporary. If possible,
+ * unreachable brokers are limited to a minority, so that the partition can elect a leader.
  */
 function fromAllRacks(sorted: readonly Load[], count: number): Load[] {
   const taken = new Map<Rack, number>();
@@ -183,13 +186,17 @@ function fromAllRacks(sorted: readonly Load[], count: number): Load[] {
 }
 
 /**
- * Moves preferred leadership from brokers that lead too many partitions to brokers that lead fewer,
- * through intermediate brokers if needed, until no move improves the balance. This is needed
- * because placing one partition at a time leaves the leaders uneven. No replica changes brokers.
+ * Evens out the number of preferred leaders per broker, because placing one partition at a time
+ * leaves them uneven. It only reorders each partition's replicas, and never moves a replica to
+ * another broker.
+ *
+ * If a broker with too many leaders shares no partition with one that has too few, leadership is
+ * shifted along a chain of brokers between them.
  */
 function evenOutLeaders(loads: readonly Load[], placed: readonly Load[][]): void {
-  // The loop terminates because every move makes the leader counts of the brokers more even. A move
-  // reduces the sum of the squared counts, either for this topic or for the whole cluster.
+  // The loop always terminates. Every move lowers the sum of the squares of the brokers' leader
+  // counts, either within this topic or across the cluster. For example, going from 3 and 1 leaders
+  // to 2 and 2 lowers the sum from 10 to 8.
   for (let hasChanged = true; hasChanged;) {
     hasChanged = false;
     for (const giver of loads) {
@@ -217,9 +224,10 @@ function handOver({ partition, to }: HandOver): void {
 }
 
 /**
- * A breadth-first search over brokers, in which broker A is linked to broker B if A leads a
- * partition that has a replica on B. Returns an empty path if it finds no broker with fewer
- * leaders.
+ * Finds a chain of leadership transfers from the broker `giver` to a broker that leads fewer
+ * partitions. For example, A hands a partition to its follower B, and B hands another partition to
+ * its follower C. The search is breadth-first, and returns an empty list if no chain improves the
+ * balance.
  */
 function pathToFewerLeaders(giver: Load, placed: readonly Load[][]): readonly HandOver[] {
   const led = new Map<Load, Load[][]>();

@@ -16,12 +16,12 @@ import type { Topic } from './broker-and-topic-types.ts';
 import { storedText } from './normalize-topic-config-value.ts';
 
 export interface TopicSetting extends Setting {
-  /** The broker setting that applies to topics without a value of their own. */
+  /** The broker setting that provides the value if a topic does not set this config. */
   readonly fallback?: SettingName;
   readonly hasEffect: boolean;
   /**
-   * If true, the config is described only for topics that set it, because Kafka 4 does not list it
-   * and tools copy every described config to other clusters.
+   * If true, DescribeConfigs returns this config only for topics that set it. This is for configs
+   * that Kafka 4 does not list, because tools would otherwise copy them to other clusters.
    */
   readonly isUnlisted?: boolean;
 }
@@ -234,7 +234,10 @@ export interface TopicConfig {
   readonly localRetentionMs: number;
 }
 
-/** This parses the config values, so cache the result until the topic's config changes. */
+/**
+ * Returns a topic's configs, with the broker's settings as defaults. Every call parses the values
+ * again, so cache the result until the topic's config changes.
+ */
 export function effectiveTopicConfig(
   image: MetadataImage,
   topicName: string,
@@ -377,8 +380,8 @@ function valueOf(
   const own = configs.get(name);
   if (own !== undefined) {
     const read = readSetting(setting.schema, own);
-    // The value was validated when it was set. If a later Flotilla version has stricter rules and
-    // no longer accepts the value, the default applies.
+    // Ignore a stored value that is invalid, and use the default. This can happen after an upgrade
+    // to a Flotilla version with stricter validation.
     if (read.kind === 'value') return { value: read.value, source: 'topic' };
   }
   const { fallback } = setting;

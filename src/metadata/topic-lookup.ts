@@ -10,8 +10,9 @@ const SHOWN_CHARACTERS_MAX = 60;
 export function existingTopic(image: MetadataImage, name: string): Topic {
   const shown =
     name.length <= SHOWN_CHARACTERS_MAX ? name : `${name.slice(0, SHOWN_CHARACTERS_MAX)}...`;
-  // The checkpoint topic of durable streams is exempt from this check. It is only a cache, and a
-  // client may have created a topic with that name before the name was reserved.
+  // Clients are allowed to change one internal topic, STREAM_TABLE_TOPIC. It holds only checkpoints
+  // of durable streams, which are a cache. Also, a client may own a topic of that name, created
+  // under an older version that did not reserve the name.
   if (isOwnTopic(name) && name !== STREAM_TABLE_TOPIC && !isClientsScheduleTopic(image, name)) {
     throw new BrokerError(
       'INVALID_TOPIC_EXCEPTION',
@@ -26,9 +27,10 @@ export function existingTopic(image: MetadataImage, name: string): Topic {
 }
 
 /**
- * Whether a client created a topic with the name that is now reserved for scheduled records. Older
- * versions did not reserve the name, so such a topic belongs to a client if it exists before the
- * upgrade is finalized.
+ * True if `name` is the reserved name of the internal topic for scheduled records, but the existing
+ * topic with that name was created by a client. Older versions did not reserve the name. Brokers
+ * create the internal topic only after the upgrade is finalized, so a topic that exists before then
+ * must be a client's.
  */
 export function isClientsScheduleTopic(image: MetadataImage, name: string): boolean {
   return (

@@ -25,9 +25,11 @@ interface ClusterContext {
 }
 
 /**
- * Returns the group's own configs after the changes, or throws INVALID_CONFIG. A null value
- * restores the default. Only changed configs are validated, so that a changed bound or a deleted
- * topic does not block an unrelated change.
+ * Applies the changes to the group's configs and returns the result. A null value restores the
+ * default. Throws INVALID_CONFIG for an invalid change.
+ *
+ * Unchanged configs are not validated. One of them might have become invalid, for example because
+ * its dead-letter topic was deleted, and that must not block an unrelated change.
  */
 export function checkedGroupConfigs(
   before: ReadonlyMap<string, string>,
@@ -103,7 +105,10 @@ function checkDeadLetterTopic(name: string, { image, broker }: ClusterContext): 
   );
 }
 
-/** Describes all configs of a group, given those that it sets itself in `own`. */
+/**
+ * Describes all configs of a group. `own` holds the values that are set on the group itself, and
+ * the other configs show their defaults.
+ */
 export function describeGroupConfigs(
   own: ReadonlyMap<string, string>,
   broker: BrokerConfig,

@@ -75,7 +75,10 @@ export interface Acl {
 
 /** An omitted field matches any value. */
 export type AclFilter = Partial<Omit<Acl, 'pattern'>> & {
-  /** `match` selects all entries that apply to the resource with this name. */
+  /**
+   * The value `'match'` selects every ACL that applies to the resource `name`, whether by exact
+   * name, by prefix or by wildcard.
+   */
   readonly pattern?: AclPattern | 'match';
 };
 

@@ -36,9 +36,11 @@ export interface BrokerAddresses {
 }
 
 /**
- * The address of `broker` for a client that connected to the listener `name` on another broker, or
- * undefined if `broker` has no such listener. A broker without named listeners has one address for
- * all clients, so that the cluster keeps serving them while named listeners are rolled out.
+ * Returns the address of `broker` to advertise to a client that is connected through the listener
+ * `name`. Returns undefined if `broker` has no such listener.
+ *
+ * A broker without named listeners advertises its one address to every client. This keeps it
+ * reachable during a rolling restart that adds named listeners.
  */
 export function addressThrough(
   broker: BrokerAddresses,

@@ -1,8 +1,13 @@
 /**
- * A gap is a log entry that replaces batches of one term that compaction removed
- * (docs/internals/raft.md). Raft's own entries (term starts and configurations) are never removed,
- * so a gap always spans offsets and ends where a batch ended, at ordinal 0. Each replica has its
- * own gaps, so a position that is between two entries in one log may lie inside a gap in another.
+ * A gap is a placeholder log entry for consecutive batches that compaction removed
+ * (docs/internals/raft.md). The batches are all from the same term.
+ *
+ * Compaction never removes Raft's own entries (term starts and configurations). So a gap always
+ * covers at least one offset, and ends exactly where a batch ended (a log position with `ordinal`
+ * 0).
+ *
+ * Each replica compacts independently, so a boundary between two entries in one log can be in the
+ * middle of a gap in another log.
  */
 import type { LogEntry } from './log-entry.ts';
 import {

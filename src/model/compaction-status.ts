@@ -8,7 +8,8 @@ import type { NodeId, Offset } from './branded-id-and-offset-types.ts';
 export interface CleanEverywhere {
   readonly offset: Offset;
   /**
-   * Set if a replica has not responded for a while and is therefore holding up the other replicas.
+   * The replica that keeps `offset` from advancing because it has stopped responding, if there is
+   * one.
    */
   readonly waitsFor?: { readonly replica: NodeId; readonly sinceMs: number };
 }

@@ -1,6 +1,6 @@
 /**
- * The configuration of a dead letter topic, whether a worker, a broker or an administrator creates
- * it.
+ * The topic configs for a new dead letter topic. Share consumers, brokers and administrators all
+ * use these configs when they create one.
  */
 import { shellOperand } from '../base/shell-quoting.ts';
 
@@ -18,7 +18,10 @@ const CONFIGS = {
   'message.timestamp.type': 'LogAppendTime',
 };
 
-/** `sourceBytesMax` is the largest `max.message.bytes` of the source topics, if it is known. */
+/**
+ * Returns the configs for a new dead letter topic. `sourceBytesMax` is the largest
+ * `max.message.bytes` of its source topics, if known.
+ */
 export function deadLetterTopicConfigs(sourceBytesMax?: number): Record<string, string> {
   return { ...CONFIGS, ...sizeConfigFor(sourceBytesMax) };
 }

@@ -16,10 +16,10 @@ interface ErrorRow {
    * Whether the write that got this error took effect. This says nothing about earlier attempts at
    * the same write.
    *
-   * NOT_LEADER_OR_FOLLOWER is `no` even if the leader lost leadership after the append, because the
-   * former leader responds only once the committed log is known not to contain the batch
-   * (partition/produce-requests-awaiting-commit.ts). If the former leader cannot wait that long, it returns
-   * REQUEST_TIMED_OUT.
+   * For NOT_LEADER_OR_FOLLOWER, the value is always `no`. Suppose that a leader appends a batch and
+   * then loses leadership. It returns that error only once it knows that the batch will never be
+   * committed (partition/produce-requests-awaiting-commit.ts). If it cannot find out in time, it
+   * returns REQUEST_TIMED_OUT.
    */
   readonly written: Written;
   readonly message: string;
@@ -97,8 +97,8 @@ export const ERRORS = {
   COORDINATOR_NOT_AVAILABLE: {
     code: 15,
     retriable: true,
-    // The outcome is unknown, because a timeout is also reported to Kafka clients as this error
-    // (gateway/kafka/error-codes.ts).
+    // Kafka clients also get this error when a request times out (gateway/kafka/error-codes.ts). In
+    // that case, the write might have succeeded.
     written: 'maybe',
     message: 'The group or transactional id has no coordinator at the moment.',
   },
@@ -602,7 +602,10 @@ export const ERRORS = {
 
 export type ErrorName = keyof typeof ERRORS;
 
-/** The range [startOffset, endOffset) of a log that does not contain the requested offset. */
+/**
+ * The start and end offsets of a log, as reported with an error such as OFFSET_OUT_OF_RANGE.
+ * `endOffset` is exclusive.
+ */
 export interface LogRange {
   readonly startOffset: Offset;
   readonly endOffset: Offset;

@@ -42,7 +42,10 @@ export type LogEntry =
     })
   | (EntryBounds & { readonly kind: 'term-start' })
   | (EntryBounds & { readonly kind: 'configuration'; readonly configuration: Configuration })
-  /** Replaces batches of one term that compaction removed; see compacted-range-placeholder-entry.ts. */
+  /**
+   * A placeholder for batches that compaction removed, all from the same term
+   * (compacted-range-placeholder-entry.ts).
+   */
   | (EntryBounds & { readonly kind: 'gap' });
 
 /**

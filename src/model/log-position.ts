@@ -1,9 +1,13 @@
 /**
- * A position is a boundary between log entries: `(nextOffset, ordinal)`, the pair that the log has
- * *after* an entry (docs/internals/raft.md). A batch that ends at offset L leads to `(L + 1, 0)`. A
- * Raft marker (a term start or configuration change) takes no offset, so it leads from `(n, o)` to
- * `(n, o + 1)`. Positions are ordered by offset, then by ordinal. All arithmetic that advances a
- * position is in this file.
+ * A position is a point between two log entries, written `(nextOffset, ordinal)`. An offset alone
+ * is not enough, because Raft's own entries (term starts and configuration changes) do not take an
+ * offset. The ordinal counts those entries since the last batch.
+ *
+ * For example, after a batch that ends at offset 4, the position is `(5, 0)`. If a term start
+ * follows, the position becomes `(5, 1)`.
+ *
+ * Positions are ordered by offset, then by ordinal. All arithmetic that advances a position is in
+ * this file. See docs/internals/raft.md.
  */
 import { invariant } from '../base/invariant.ts';
 import { offset, type Offset } from './branded-id-and-offset-types.ts';
@@ -45,7 +49,7 @@ export function later(a: Position, b: Position): Position {
   return comparePositions(a, b) >= 0 ? a : b;
 }
 
-/** Where a batch of `offsetCount` offsets that starts at `start` ends. */
+/** Returns the position after a batch that begins at `start` and spans `offsetCount` offsets. */
 export function afterBatch(start: Position, offsetCount: number): Position {
   invariant(offsetCount > 0, 'a batch spans at least one offset');
   return position(start.nextOffset + offsetCount, 0);
@@ -55,7 +59,10 @@ export function afterMarker(start: Position): Position {
   return position(start.nextOffset, start.ordinal + 1);
 }
 
-/** `(3,1)`, as traces and error messages show it. */
+/**
+ * Formats a position for traces and error messages. For example, offset 3 with ordinal 1 becomes
+ * `(3,1)`.
+ */
 export function showPosition(p: Position): string {
   return `(${p.nextOffset},${p.ordinal})`;
 }

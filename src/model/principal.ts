@@ -23,7 +23,10 @@ export interface Principal {
   readonly grants?: readonly Grant[];
 }
 
-/** Restricts a token to a subset of its issuer's permissions. */
+/**
+ * One permission that a token carries. A token's grants can only narrow the permissions of its
+ * user, never extend them.
+ */
 export interface Grant {
   readonly operations: readonly string[];
   /** The topic that the grant covers: either a name, or a prefix that ends with `*`. */

@@ -1,17 +1,18 @@
 /**
- * A broker's first replica of a partition is identified by the broker's directory id. If that
- * replica is removed and later re-created, or its log is lost, the new replica (its successor) does
- * not remember what the first one acknowledged. It therefore needs its own id, or its votes and
- * acknowledgments would count as those of the first one. That id encodes the replica generation, a
- * number that increases across the whole cluster.
+ * Generates the ids of re-created replicas.
+ *
+ * A replica is normally identified by its broker's directory id. Suppose that a replica is removed
+ * or loses its log, and is then created again on the same broker. The new replica does not remember
+ * what the old one acknowledged, so Raft must not mistake it for the old one. It therefore gets a
+ * synthetic directory id. That id encodes the replica generation, a counter that increases across
+ * the whole cluster.
  */
 import { uuidToBytes, uuidToText } from '../base/kafka-uuid-base64url.ts';
 import { uuid, type Uuid } from './branded-id-and-offset-types.ts';
 
 /**
- * A replica that has a generation uses a synthetic directory id, which starts with these 9 bytes
- * (12 characters as text). Real directory ids are random or hashed, and never start with this
- * prefix.
+ * The prefix of the synthetic directory id that a re-created replica uses. It is 9 bytes long, or
+ * 12 characters as text. Real directory ids are random or hashed, and never start with it.
  */
 const PREFIX = new TextEncoder().encode('successor');
 const PREFIX_CHARACTERS = 12;

@@ -15,9 +15,11 @@ export const SCRAM_KEY_BYTES: Readonly<Record<ScramMechanism, number>> = {
 };
 
 /**
- * Kafka's minimum, default and maximum SCRAM iteration counts. A PLAIN login makes the broker
- * compute all iterations of the user's credential. If users had different counts, an attacker could
- * tell existing users from nonexistent ones.
+ * Kafka's minimum, default and maximum SCRAM iteration counts. The maximum limits the cost of a
+ * PLAIN login, in which the broker computes every iteration itself.
+ *
+ * All users should have the same count. Unknown users are checked against a fake credential, so an
+ * unusual count would reveal that a user exists.
  */
 export const SCRAM_ITERATIONS = { min: 4096, usual: 4096, max: 16_384 } as const;
 

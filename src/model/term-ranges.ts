@@ -1,18 +1,18 @@
 /**
- * Stores the terms of a log's entries, which is all that Raft needs to know about them. Consecutive
- * entries with the same term form a run, a range `(from, to]` of log positions. Memory use
- * therefore grows only with the number of terms.
+ * Stores the term of every entry in a log. Consecutive entries with the same term are stored as one
+ * range `(from, to]` of log positions, called a run. So memory use grows only with the number of
+ * terms.
  *
- * `termAt` returns the term of the run that contains a position. It does not check that an entry ends
- * at that position. Raft's log matching is still correct: each term has one leader, which only
- * appends, so all logs that have a term at some position share the entry boundaries of that term.
- *
- * In this example, a position is the pair (next offset, ordinal). The ordinal counts Raft's own
- * entries at that offset, which use no offset themselves (log-position.ts).
+ * A position is the pair (next offset, ordinal). Raft's own entries take up no offset, so they
+ * increase the ordinal (log-position.ts). For example:
  *
  *   log start:                  position (0,0), term 0
  *   a batch of three records:   position (3,0), term 1
  *   a new leader's empty entry: position (3,1), term 4
+ *
+ * `termAt` also returns a term for a position in the middle of an entry, such as (2,0) above. This
+ * is safe for Raft's log matching. All entries of a term come from one leader, which only appends,
+ * so they end at the same positions in every log.
  */
 import { invariant } from '../base/invariant.ts';
 import type { Term } from './branded-id-and-offset-types.ts';
@@ -29,15 +29,12 @@ type OwnRun = { -readonly [Key in keyof TermRun]: TermRun[Key] };
 
 export class TermRuns {
   /**
-   * The end of the log and its term are cached in fields, because every replica reads them for
-   * every Raft input.
+   * The position at which the log ends, and the term of its last entry. Both are cached, because
+   * Raft reads them for every message and tick.
    */
   private end: Position;
   private endTerm: Term;
-  /**
-   * Every offset above this one belongs to the last run, that is, to the latest term in the log. -1
-   * if there is no run.
-   */
+  /** The offset at which the entries of the log's latest term begin, or -1 if the log is empty. */
   private lastRunFrom = -1;
   private start: PositionAndTerm;
   /**
@@ -125,8 +122,8 @@ export class TermRuns {
   }
 
   /**
-   * Returns the run (the range of consecutive entries with the same term) that contains the entry
-   * after `position`, or undefined at the end of the log.
+   * Finds the entry that follows `position`, and returns the whole range of entries that have the
+   * same term. Returns undefined if the log has no such entry.
    */
   runAfter(position: Position): TermRun | undefined {
     if (!isBefore(position, this.end) || isBefore(position, this.start.position)) return undefined;

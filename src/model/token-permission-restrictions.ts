@@ -16,8 +16,8 @@ const SHOWS: Partial<Record<AclOperation, readonly AclOperation[]>> = {
   'describe-configs': ['alter-configs'],
 };
 /**
- * The operations that a grant can allow if it is limited to certain record keys. All other
- * operations affect whole topics.
+ * A grant can be limited to certain record keys. Such a grant can allow only these operations,
+ * because all other operations affect the whole topic.
  */
 const BY_KEY: ReadonlySet<AclOperation> = new Set<AclOperation>(['read', 'write', 'describe']);
 

@@ -21,7 +21,10 @@ export interface CreateTopicRequest {
 }
 
 export interface AddPartitionsOptions {
-  /** The replicas of the new partitions only. */
+  /**
+   * A manual replica assignment, with one entry for each new partition. Existing partitions are not
+   * listed.
+   */
   readonly placed?: readonly PlacedByHand[];
   readonly validateOnly?: boolean;
 }
@@ -46,6 +49,9 @@ export interface ConfigEntry extends ConfigSynonym {
   readonly documentation: string;
   /** False if the config is accepted only for compatibility with Kafka and has no effect. */
   readonly hasEffect: boolean;
-  /** The values from all sources, in order of precedence. Omitted if the entry is the only one. */
+  /**
+   * The config's value from each source (topic, broker or default), in order of precedence. If this
+   * is omitted, the entry's own value is the only one.
+   */
   readonly synonyms?: readonly ConfigSynonym[];
 }

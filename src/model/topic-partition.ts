@@ -6,8 +6,8 @@ export interface TopicPartition {
 }
 
 /**
- * Identifies one Raft group permanently, because a topic that is deleted and recreated gets a new
- * id.
+ * Identifies a partition, and thus its Raft group, by topic id. Unlike a topic name, the id is
+ * never reused: a topic that is deleted and recreated gets a new one.
  */
 export interface PartitionId {
   readonly topicId: Uuid;
@@ -80,8 +80,8 @@ export function internalTopicsLast<Topic extends { readonly name: string }>(
 }
 
 /**
- * Returns undefined for a legal name, and otherwise the end of a sentence that says what is wrong
- * with it.
+ * Returns what is wrong with a topic name, as a phrase such as "is empty". Returns undefined if the
+ * name is legal.
  */
 export function topicNameFault(name: string): string | undefined {
   if (name.length === 0) return 'is empty';

@@ -9,7 +9,7 @@ function message(name: string, ...fields: string[]): string {
   return `message ${name} { ${fields.map((field, at) => `${field} = ${at + 1};`).join(' ')} }`;
 }
 
-/** `symbols` are numbered from 0. */
+/** Builds a Protobuf enum definition from space-separated names, which are numbered from 0. */
 function enumeration(name: string, symbols: string): string {
   return `enum ${name} { ${symbols
     .split(' ')

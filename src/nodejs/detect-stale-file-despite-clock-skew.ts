@@ -1,7 +1,7 @@
 /**
- * Determines when a file was last touched, using several clocks. Each can mislead: a wall clock can
- * jump, and uptime differs between machines. So a file counts as old only if all applicable clocks
- * agree.
+ * Determines whether a file has not been touched for a given time. No single clock is reliable for
+ * this: the wall clock can jump, and uptime is only comparable on the same machine. So a file
+ * counts as stale only if every usable clock says so.
  */
 import { open, utimes } from 'node:fs/promises';
 
@@ -15,8 +15,9 @@ export interface Touch {
    */
   readonly ctimeMs: number;
   /**
-   * The file's access time, in which `touch` stores the machine's uptime. If the file has never
-   * been touched, this is the file's creation time, which is much larger than any uptime.
+   * When the file was last touched, measured as the machine's uptime. `touch` stores this value in
+   * the file's access time. A file that has never been touched has its creation time here, which is
+   * much larger than any uptime.
    */
   readonly atimeMs: number;
 }

@@ -1,10 +1,10 @@
 /**
- * To request a directory lock, a process creates a file named `PID.START.N`, called an
- * announcement. START is the process start time, which distinguishes the process from a later one
- * with the same pid (process-start-time.ts). N is a counter of the process's announcements,
- * followed by ten digits for its pid namespace.
+ * The names of lock files. A process that wants to lock a directory creates a file named
+ * `PID.START.N`, which the code calls an announcement.
  *
- * Older Flotilla versions accept any number for N, and do not include a namespace.
+ * START is the start time of the process, which tells apart two processes with the same pid
+ * (process-start-time.ts). N is a per-process counter, followed by the pid namespace as ten digits.
+ * Older Flotilla versions write no namespace, but they accept any number for N.
  */
 import type { Processes } from './process-start-time.ts';
 
@@ -50,8 +50,8 @@ export function seeEachOther(one: Announcement, other: Announcement): boolean {
 }
 
 /**
- * Whether the two processes that claim the lock have the same boot id, which means that they may
- * have run on the same machine without a reboot in between.
+ * True if the two processes have the same boot id. If the ids differ, the processes ran on
+ * different machines, or the machine was rebooted in between.
  */
 export function isOfSameBoot(one: Announcement, other: Announcement): boolean {
   return bootOf(one) === bootOf(other);

@@ -1,13 +1,14 @@
 /**
- * An inter-process lock that is released by `kill -9`. Node does not offer flock, so each contender
- * first announces itself with a file in the lock directory (directory-lock-file.ts), and then checks
- * the other files. A live process means that the lock is held, and the files of dead processes are
- * removed. Two simultaneous contenders both announce before they check, so at least one sees the
- * other. They never both get the lock, although both may fail.
+ * An inter-process lock that is released even if its holder is killed with `kill -9`. Node has no
+ * flock, so a process first creates its own file in the lock directory (directory-lock-file.ts) and
+ * then checks the other files. If one belongs to a live process, the lock is taken. Files of dead
+ * processes are removed. If two processes try at once, at least one sees the other's file, so both
+ * can fail but both cannot succeed.
  *
- * Processes in the same pid namespace are looked up by pid. Those in another container or on
- * another machine are watched for a few seconds (lock-file-heartbeat.ts). A process that is suspended
- * for longer, for example by `docker pause`, loses its lock and is notified when it resumes.
+ * A process in the same pid namespace is checked by its pid. A process in another container or on
+ * another machine counts as alive while it touches its file every second (lock-file-heartbeat.ts).
+ * If such a process is suspended for more than a few seconds, for example by `docker pause`, it can
+ * lose the lock. It is notified when it resumes.
  *
  * Windows reuses pids quickly, so there the lock is a file that is opened exclusively.
  */
@@ -55,9 +56,9 @@ export async function lockByAnnouncement(
   { lost, ...times }: { readonly lost?: LockLost | undefined } & HeartbeatTimes = {},
 ): Promise<DirectoryLock> {
   const start = (await processes.startOf(process.pid)) ?? UNKNOWN;
-  // The process start time normally goes in the lock file's name, where older Flotilla versions
-  // parse it. If it has a format that they cannot parse, put "unknown" in the name and write the
-  // start time into the file. Older versions then assume that this process holds the lock.
+  // Put the process start time in the lock file's name if older Flotilla versions can parse its
+  // format. Otherwise, use "unknown" in the name and store the start time inside the file. An older
+  // version that sees "unknown" assumes that this process holds the lock.
   const [named, written] = processes.isStartInName ? [start, ''] : [UNKNOWN, start];
   const own = await nextName(named, processes);
   const announce = async (): Promise<void> => {
@@ -98,12 +99,12 @@ export async function lockByAnnouncement(
 }
 
 /**
- * Called when this process's file has disappeared from the lock directory. Recreates the file, and
- * returns true if this process can keep the lock.
+ * Called when this process's lock file has disappeared. Recreates the file, and returns true if no
+ * other process has a lock file, which means that this process still holds the lock.
  *
- * A missing file does not always mean that the lock is lost. An older Flotilla version in another
- * container removes all lock files before it finds out that it cannot use the directory. A process
- * that has really taken the lock has its own file there.
+ * The file can disappear even though nobody took the lock. For example, an older Flotilla version
+ * that starts in another container deletes all lock files, and only then finds that it cannot use
+ * the data directory.
  */
 async function canKeepLock(
   path: string,
@@ -121,7 +122,10 @@ async function canKeepLock(
   }
 }
 
-/** `openFile` works like `open` in node:fs/promises. */
+/**
+ * Takes the lock by opening a file exclusively, which is the method used on Windows. `openFile` can
+ * replace `open` from node:fs/promises.
+ */
 export async function lockByOpenFile(
   path: string,
   openFile: (path: string, flags: number) => Promise<{ close(): Promise<void> }> = open,

@@ -32,16 +32,18 @@ export interface DiskSpace {
  */
 const FUSE = 0x65735546;
 /**
- * The largest FUSE block size that is plausible as the unit of disk space. Local file systems count
- * space in units of at most one memory page.
+ * On FUSE, `statfs` can report a `bsize` that is much larger than the unit of its block counts. A
+ * `bsize` above this limit is not trusted, because local file systems use units of at most one
+ * memory page.
  */
 const FUSE_UNIT_BYTES_MAX = 65_536;
 
 /**
- * Converts a `statfs` result to bytes. The block counts are in units of `f_frsize`. Older versions
- * of Node do not report that field, so `bsize` is the fallback. The two differ only on FUSE file
- * systems, by a factor of up to 256. Returns undefined if the fallback is needed on FUSE and
- * `bsize` is implausibly large.
+ * Converts the block counts of a `statfs` result to bytes. The correct block size is `frsize`, but
+ * older versions of Node report only `bsize`.
+ *
+ * The two sizes are equal except on FUSE file systems, where `bsize` can be up to 256 times larger.
+ * So this returns undefined on FUSE if `frsize` is missing and `bsize` is implausibly large.
  */
 export function spaceOf(space: StatsFs & { readonly frsize?: number }): DiskSpace | undefined {
   const { blocks, bavail, bfree, bsize, frsize, type } = space;
@@ -62,8 +64,9 @@ export async function diskSpace(path: string): Promise<DiskSpace | undefined> {
 const CACHE_MS = 30_000;
 
 /**
- * Returns a function for callers that poll and must not wait for a hung disk. Each call starts a
- * measurement and returns the previous one, or undefined if there is no recent one.
+ * Returns a function that reports the disk space without waiting, even if the disk hangs. The
+ * function returns the last measurement, or undefined if there is no recent one. It also starts a
+ * new measurement in the background.
  */
 export function cachedDiskSpace(path: string): () => DiskSpace | undefined {
   let latest: { space: DiskSpace | undefined; atMs: number } | undefined;

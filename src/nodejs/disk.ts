@@ -121,8 +121,8 @@ export class NodeDisk implements Disk {
   }
 
   /**
-   * Locks the directory. If the `lost` callback is given, this disk starts no further changes after
-   * the lock is lost.
+   * Locks the directory. If the `lost` callback is given and the lock is later lost, this `Disk`
+   * refuses to start any further writes or other modifications.
    */
   async lock(path: string, lost?: LockLost): Promise<DiskLock> {
     const lock = await lockDirectory(path, this.platform, lost);

@@ -22,9 +22,9 @@ export function garbageCollector(): Collect {
 }
 
 /**
- * Returns a function that says whether V8 is marking the whole heap. Node reports the start and end
- * of marking at the end of the event loop turn in which they happen. The observer runs for the
- * lifetime of this thread.
+ * Returns a function that tells whether V8 is in the incremental marking phase of a full garbage
+ * collection. The answer can be slightly out of date, because Node reports GC events only at the
+ * end of the event loop turn. The observer of those events is never disconnected.
  */
 export function watchMarking(): () => boolean {
   let isMarking = false;

@@ -1,6 +1,7 @@
 /**
- * Frees batch memory after a burst of load. V8 collects garbage only when an allocation needs
- * space, so an idle broker would keep whatever its logs released last, often more than 100 MB.
+ * Forces a garbage collection when the broker becomes idle after a burst of load. V8 collects
+ * garbage only when an allocation needs space. Without this, an idle broker would keep the memory
+ * of discarded batches, often more than 100 MB.
  */
 import { garbageCollector } from './expose-v8-gc.ts';
 
@@ -38,7 +39,10 @@ export class IdleGc {
   private readonly modules: IdleGcModules;
   private before = 0;
   private quietChecks = 0;
-  /** The bytes that remained after the last collection. */
+  /**
+   * The memory that buffers still used after the last forced garbage collection. Any usage above
+   * this is assumed to be garbage.
+   */
   private usedBytes = 0;
   private hasCollected = false;
 

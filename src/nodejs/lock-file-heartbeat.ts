@@ -19,9 +19,9 @@ export const SILENT_MS = 10_000;
 export interface Watched {
   readonly path: string;
   /**
-   * True if the lock file may belong to a process that was started on this machine since its last
-   * reboot. The file's age is then also measured with the machine's uptime, which is not affected
-   * by jumps of the wall clock.
+   * True if the file's owner might be running on this machine, and was started since the last
+   * reboot. In that case, the file counts as abandoned only if it is also old according to the
+   * machine's uptime. This guards against jumps of the wall clock.
    */
   readonly isSameMachine: boolean;
 }
@@ -32,9 +32,11 @@ export interface HeartbeatTimes {
 }
 
 /**
- * Called when this process's lock file has been removed. `wasStopped` is true if this process was
- * suspended for so long that other processes considered it dead. In that case the callback runs
- * before this process can write anything else.
+ * Called when this process finds that its lock file has been removed.
+ *
+ * `wasStopped` is true if this process has just resumed from a suspension so long that other
+ * processes considered it dead. Another process might hold the lock by then, so the callback is
+ * called synchronously, before this process writes anything else.
  */
 export type WhenGone = (wasStopped: boolean) => Promise<void>;
 

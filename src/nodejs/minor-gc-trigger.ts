@@ -10,7 +10,10 @@ import { getHeapStatistics } from 'node:v8';
 import { garbageCollector, watchMarking } from './expose-v8-gc.ts';
 
 export interface MinorGcModules {
-  /** The bytes of batches and frames in memory, live or garbage. */
+  /**
+   * Returns the off-heap memory in use, in bytes. This includes batches and frames that are waiting
+   * to be garbage collected.
+   */
   readonly heldBytes: () => number;
   /** True while V8 is incrementally marking the whole heap. */
   readonly isMarking: () => boolean;
@@ -19,8 +22,11 @@ export interface MinorGcModules {
 
 /**
  * A minor collection is triggered each time the memory used by record batches has grown by this
- * many bytes. The threshold is larger than the data that a log caches and has in flight, because
- * objects that survive two collections are promoted to the old generation.
+ * many bytes.
+ *
+ * The value must exceed the data that a log caches and has in flight. Otherwise, batches would
+ * still be in use after two collections. V8 would then promote them to the old generation, where a
+ * minor collection cannot free them.
  */
 const COLLECT_BYTES = 16 * 1024 * 1024;
 /** The check interval adapts so that about this many bytes are allocated between two checks. */
@@ -51,10 +57,11 @@ export class MinorGc {
     const cameBytes = heldBytes - this.before;
     this.before = heldBytes;
     this.least = Math.min(this.least, heldBytes);
-    // Do not trigger a collection while V8 is marking the heap, because Node 24 would then finish
-    // the marking in one pause. V8 would also fail to mark the shapes (hidden classes) of
-    // short-lived objects, such as cursors, and would discard all compiled code that uses those
-    // shapes.
+    // Do not trigger a minor collection during the marking phase of a major collection. Node 24
+    // would then finish the marking in a single pause.
+    //
+    // The marking would also miss the hidden classes of short-lived objects, and V8 would discard
+    // all compiled code that depends on those classes.
     if (heldBytes - this.least >= COLLECT_BYTES && !this.modules.isMarking()) {
       this.modules.collectYoung();
       this.least = heldBytes;

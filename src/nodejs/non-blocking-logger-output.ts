@@ -21,8 +21,8 @@ const NOTHING = new Uint8Array();
 export class LogOutput {
   private readonly fd: number;
   /**
-   * True if the output is a pipe. Writes to a pipe are non-blocking and return the number of bytes
-   * written, so no write is still pending when the process exits.
+   * True if the output is a pipe. A pipe is written to synchronously, in non-blocking mode, so it
+   * never has a background write that could delay the process's exit.
    */
   private readonly isPipe: boolean;
   private lines: string[] = [];
@@ -47,12 +47,17 @@ export class LogOutput {
     if (!this.isWriting) void this.writeAll();
   }
 
-  /** Called at exit. Writes as much as it can within a short time. */
+  /**
+   * Called when the process exits. Writes the remaining lines synchronously, and gives up after
+   * `LAST_LINES_MS_MAX`.
+   */
   finish(exitCode: number): void {
     const giveUpMs = performance.now() + LAST_LINES_MS_MAX;
-    // A pending background write keeps the process from exiting normally. If that write has already
-    // taken too long, the process kills itself with a signal. If not, discard the data of that
-    // write (`rest`), because it is unknown how much of it has already been written.
+    // Node cannot exit while a background write is in progress. If that write appears to be stuck,
+    // kill the process with a signal.
+    //
+    // Otherwise, continue with the lines that are queued behind that write. Do not write its data
+    // (`rest`) again, because some of that data might already be in the log.
     if (this.handedOverMs !== undefined) {
       // Use SIGKILL after a crash, because supervisors such as systemd treat SIGTERM as a clean
       // stop and would not restart the broker.

@@ -14,14 +14,14 @@ export interface Processes {
    */
   startOf(pid: number): Promise<string | undefined>;
   /**
-   * True if the process start time is stored in the lock file's name, and false if it is stored in
-   * the file's contents. It is false on systems where older Flotilla versions put the start time
-   * into the name in a format that depended on the time zone and locale.
+   * True on Linux, where the process start time goes in the lock file's name. On other systems it
+   * goes in the file's contents, because older Flotilla versions expect a different time format in
+   * the name.
    */
   readonly isStartInName: boolean;
   /**
-   * Returns a string of digits that identifies this process's pid namespace. All processes that
-   * this process can look up by pid get the same string.
+   * Returns the id of the current pid namespace, as a string of digits. Processes with the same id
+   * can look each other up by pid.
    */
   namespace(): Promise<string>;
 }

@@ -103,8 +103,8 @@ export class PromMeter implements Meter {
 }
 
 /**
- * A fast counter. Each produced batch updates seven of these, and prom-client's counters serialize
- * the labels on every update.
+ * A faster replacement for prom-client's counter, which serializes the labels on every update.
+ * Speed matters because each produced batch updates seven counters.
  */
 class Sums implements Counter {
   private readonly name: string;

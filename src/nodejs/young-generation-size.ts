@@ -1,19 +1,21 @@
 /**
- * Keeps V8's young generation small. Under load V8 grows it to 32 MB, and in Node 24 to 128 MB,
- * because a broker's batches always survive for a while. The larger size saves no CPU time, and
- * keeps dead batches in memory for longer.
+ * Keeps V8's young generation small. Under load, V8 would grow it to 32 MB (128 MB in Node 24),
+ * because record batches stay alive for a while. The larger size saves no CPU time, and unused
+ * batches are freed later.
  *
- * The size can only be set at process start, and users should not need a flag for that. But V8
- * reads the growth factor after each collection, so this module sets the factor to 1 while the
- * young generation is large enough. Collections are reported between turns of the event loop, so
- * the young generation can still double within a long turn.
+ * The maximum size can only be set with a command-line flag, which users should not have to pass.
+ * The growth factor, however, can be changed at run time. This module sets the factor to 1 whenever
+ * the young generation is large enough.
+ *
+ * The size is checked only between turns of the event loop, so it can still double during a long
+ * turn.
  */
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 
 /**
- * The number of bytes allocated between two young-generation collections. The young generation
- * consists of two semi-spaces of this size, and a small part of each is overhead.
+ * The target size of each of the young generation's two semi-spaces. V8 runs a minor collection
+ * when one semi-space is full. The usable size is slightly smaller because of overhead.
  */
 const HALF_BYTES = 4 * 1024 * 1024;
 const LARGE_ENOUGH_BYTES = 0.75 * HALF_BYTES;

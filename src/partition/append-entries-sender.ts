@@ -26,9 +26,9 @@ export interface EntrySenderModules {
 }
 
 /**
- * The maximum number of messages queued for one peer. It is larger than the Raft core's window of
- * in-flight messages. Further messages are dropped, and replication resumes when the Raft core next
- * probes the peer.
+ * The maximum number of messages queued for one peer. This is more than Raft keeps in flight to a
+ * follower. If the queue is full anyway, new messages are dropped, and replication resumes when
+ * Raft next probes that follower.
  */
 const QUEUED_MAX = 1024;
 
@@ -93,9 +93,9 @@ export class EntrySender {
   }
 
   /**
-   * Sends a message, adding the `deletedBefore` offset if the message is an AppendEntries. A newly
-   * copied replica needs that offset to learn which records in its first segment were deleted
-   * (follower-delete-records.ts).
+   * Sends a message. An AppendEntries also gets the `deletedBefore` offset, below which
+   * DeleteRecords has deleted all records. A new replica needs this offset, because the first
+   * segment that it copies can still contain deleted records (follower-delete-records.ts).
    */
   private pass(to: NodeId, message: Message): void {
     if (message.kind !== 'append-entries') return this.modules.send(to, message);

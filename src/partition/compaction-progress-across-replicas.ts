@@ -22,9 +22,11 @@ export class CompactionProgress {
    */
   cleanEverywhere: CleanEverywhere = { offset: offset(0) };
   /**
-   * The transactions that span the log start offset of at least one replica. Compaction must
-   * keep their commit or abort markers, even if all replicas are compacted beyond those markers
-   * (`cleanEverywhere`).
+   * Each replica stores a snapshot of its producer state at its log start. This list holds the
+   * transactions that are still open in any of those snapshots.
+   *
+   * Compaction must keep their commit or abort markers, even below `cleanEverywhere`. Otherwise a
+   * replica that loads such a snapshot would never see the transaction end.
    */
   openInBases: readonly OpenInBase[] = [];
   /**

@@ -10,11 +10,14 @@ import type { Clock, Timer } from '../platform/clock.ts';
 export interface Waiter {
   readonly after: Offset;
   /**
-   * True if the waiter must also be woken when the log start offset advances or a download from
-   * tiered storage ends.
+   * If true, the waiter is also woken when the log start offset advances, or when a download from
+   * tiered storage finishes.
    */
   readonly isReader: boolean;
-  /** Called once: when the high watermark passed `after`, or the leadership or the start of the log changed. */
+  /**
+   * Called once, as soon as the high watermark passes `after`, the leadership changes, or the log
+   * start offset advances.
+   */
   wake(): void;
 }
 
@@ -29,7 +32,10 @@ export class HighWatermarkWaiters {
   private readonly waiting = new Set<Waiter>();
   private readonly clock: Clock;
   private readonly waitersMax: number;
-  /** Set while some due waiters are deferred to a later turn of the event loop. */
+  /**
+   * The timer that wakes the remaining long polls in a later turn of the event loop. It is set when
+   * too many are ready to be woken in one turn.
+   */
   private nextTurn: Timer | undefined;
 
   constructor(clock: Clock, waitersMax: number) {
@@ -61,8 +67,8 @@ export class HighWatermarkWaiters {
   }
 
   /**
-   * Registers a waiter, or returns false if there are already too many. This takes a caller-owned
-   * object instead of allocating one, because every reader may have a waiter on every partition.
+   * Registers a waiter, or returns false if there are already too many. The caller passes its own
+   * reusable object, which saves an allocation per partition each time a fetch waits.
    */
   enter(waiter: Waiter): boolean {
     if (this.waiting.size >= this.waitersMax) return false;

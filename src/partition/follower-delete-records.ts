@@ -38,8 +38,8 @@ export class ReplicatedDeletion {
     this.isInFlight = true;
     void this.modules
       .deleteBefore(before, commitIndex)
-      // Ignore errors. A failed log reports its own error, and otherwise the deletion is retried on
-      // the next Raft message or commit.
+      // Ignore errors. If the log itself has failed, it reports that separately. After any other
+      // error, the next Raft message or commit retries the deletion.
       .catch(() => undefined)
       .finally(() => {
         this.isInFlight = false;

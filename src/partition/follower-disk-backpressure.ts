@@ -4,10 +4,12 @@ import type { Log } from '../storage/log.ts';
 import type { Uncommitted } from './uncommitted-bytes-and-latency.ts';
 
 /**
- * Returns whether a replica accepts entries from its leader. Normally its disk must be neither too
- * slow nor full. The exception is a restarted replica that does not know the commit position yet,
- * and therefore cannot delete anything to free space. That replica accepts entries even on a full
- * disk, as long as the log can still find space for them (storage/disk/reserved-space.ts).
+ * True if the replica can accept entries from its leader. It normally refuses them if its disk is
+ * too slow or full.
+ *
+ * There is one exception for a full disk. After a restart, a replica cannot free space until it
+ * learns the commit index from the leader. Until then, it accepts entries as long as they fit in
+ * the reserved disk space (storage/disk/reserved-space.ts).
  */
 export function canAcceptEntries(log: Log, raft: Raft, uncommitted: Uncommitted): boolean {
   if (uncommitted.isDiskBehind(raft.role === 'leader')) return false;

@@ -101,7 +101,10 @@ export class ProducerTable {
   readonly transactions: TransactionTable;
   private readonly expirationMs: number;
   private readonly producers: Map<number, KnownProducer>;
-  /** The batches of all producers in log order. Those before `head` are committed and no longer needed. */
+  /**
+   * The uncommitted batches of all producers, in log order, starting at index `head`. The elements
+   * before `head` have since been committed and are no longer needed.
+   */
   private uncommitted: ProducedBatch[] = [];
   private head = 0;
   private committedOffset: Offset;
@@ -125,8 +128,8 @@ export class ProducerTable {
   }
 
   /**
-   * The table includes every committed batch below this offset. The offset lies beyond the end of
-   * the log if the table was loaded from a point that the log has not reached yet.
+   * The table includes every committed batch below this offset. On a new replica, the offset can be
+   * beyond the log end, because the leader sends the table before the batches that it covers.
    */
   get committedTo(): Offset {
     return this.committedOffset;
@@ -142,9 +145,11 @@ export class ProducerTable {
   }
 
   /**
-   * True if the table holds fewer than IDLE_PRODUCERS_KEPT producers with committed batches.
-   * Eviction never shrinks the table below that size, so no producer can have been evicted, and a
-   * producer that is not in the table has written nothing.
+   * True if no producer can have been evicted from the table. A producer that is missing from the
+   * table has then written nothing.
+   *
+   * Eviction always leaves at least IDLE_PRODUCERS_KEPT producers with committed batches, so a
+   * table with fewer has not evicted any.
    */
   get isComplete(): boolean {
     return this.committedCount() < IDLE_PRODUCERS_KEPT;
@@ -201,9 +206,11 @@ export class ProducerTable {
   }
 
   /**
-   * Records a batch that was appended to the log and already has its offset and epoch. Returns
-   * false if the table already covers the batch, which happens when the table was loaded from a
-   * later point than the start of the log.
+   * Updates the table with a batch that was appended to the log. The batch must already have its
+   * offset and epoch.
+   *
+   * Returns false if the table already includes the batch. That happens when the table was loaded
+   * from a snapshot, and the log is replayed from an earlier offset.
    */
   append(bytes: Uint8Array, clock: { now(): number }): boolean {
     const baseOffset = baseOffsetAt(bytes);
@@ -295,9 +302,9 @@ export class ProducerTable {
 }
 
 /**
- * Drops a producer's oldest committed batches beyond REMEMBERED_BATCHES. They are removed in one
- * step, because after a restart a producer may have a huge number of batches and each removal
- * shifts the whole array.
+ * Keeps only the newest REMEMBERED_BATCHES of a producer's committed batches. After a restart,
+ * there can be a huge number of batches to drop. A single `splice` drops them all, because removing
+ * them one by one would shift the whole array each time.
  */
 function forgetOldest(producer: KnownProducer): void {
   const surplus = producer.committed - REMEMBERED_BATCHES;
@@ -320,9 +327,12 @@ function isSameSequence(batch: ProducedBatch, wanted: Sequence): boolean {
 }
 
 /**
- * True if the batch lies entirely before the oldest batch that is remembered for this producer. The
- * oldest remembered batch is committed, so an earlier batch is committed too. Sequence numbers wrap
- * around, so a sequence counts as earlier if it is behind by less than half the range.
+ * True if the batch is older than all batches that are remembered for this producer. Such a batch
+ * is a duplicate: the oldest remembered batch is committed, so all earlier batches are committed
+ * too.
+ *
+ * Sequence numbers wrap around, so a number counts as older only if it is behind by less than half
+ * of the sequence number range.
  */
 function isForgotten({ batches, committed }: KnownProducer, wanted: Sequence): boolean {
   const oldest = batches[0]!;

@@ -78,14 +78,14 @@ export class Producers {
   private readonly modules: ProducersModules;
   private table: ProducerTable;
   /**
-   * Batches below this offset were assumed to be committed during the log replay at startup,
-   * because there were too many to keep in memory for rollback. The log must never be truncated
-   * below it.
+   * The log must never be truncated below this offset, because the producer state below it cannot
+   * be rolled back. The offset is normally 0. It rises if the log replay at startup collects too
+   * many batches to keep in memory, and has to treat them as committed.
    */
   private presumedTo: Offset = offset(0);
   /**
-   * The source of producer timestamps. It advances with the monotonic clock, so that a change of
-   * the wall clock does not expire producers.
+   * The clock that is used to expire idle producers. It returns wall-clock times but advances with
+   * the monotonic clock, so that a jump in the system time does not expire any producers.
    */
   private readonly dates: ReturnType<typeof steadyWallClock>;
   private readonly unknownProducers = new UnknownProducers();
@@ -127,16 +127,17 @@ export class Producers {
   }
 
   /**
-   * The first offset whose outcome is not known yet. It is the start of the earliest open
-   * transaction, or the offset up to which the producer state is committed, whichever is lower.
+   * The first offset that might still be aborted or truncated. It is the start of the earliest open
+   * transaction or the end of the committed entries, whichever is lower.
    */
   get firstUndecidedOffset(): number {
     return Math.min(this.transactions.firstOpenOffset, this.table.committedTo);
   }
 
   /**
-   * Like `judge`, decides whether the batch is a duplicate, may be appended or must be rejected. In
-   * addition, it checks the batch's transaction.
+   * Validates a batch's epoch, sequence number and transaction. Returns undefined if the batch can
+   * be appended, or the original batch if this one is a retry. Throws if the batch must be
+   * rejected.
    */
   judgeAppend(sequence: Sequence, append: Append): ProducedBatch | undefined {
     const { transactionalId } = append;
@@ -185,9 +186,11 @@ export class Producers {
   }
 
   /**
-   * Decides what the leader does with a batch. Returns the earlier batch if this one is a retry, and undefined if it
-   * may be appended. Throws a BrokerError if it must be rejected. `hasPast`: the producer may have written to an
-   * earlier topic with this name.
+   * Checks a batch's producer epoch and sequence number on the leader. Returns undefined if the
+   * batch can be appended, or the original batch if this one is a retry. Throws a BrokerError if
+   * the batch must be rejected.
+   *
+   * `hasPast` is true if the producer might have written to a deleted topic of the same name.
    */
   judge(sequence: Sequence, hasPast = false): ProducedBatch | undefined {
     const { table, unknownProducers } = this;
@@ -198,7 +201,10 @@ export class Producers {
     return table.judge(sequence, this.dates.now());
   }
 
-  /** The last batch of the producer, if it starts with the same sequence number. */
+  /**
+   * Returns the producer's most recent batch if it has the same producer epoch and base sequence as
+   * `sequence`.
+   */
   lastFrom(sequence: Sequence): ProducedBatch | undefined {
     return this.table.lastFrom(sequence);
   }
@@ -223,9 +229,10 @@ export class Producers {
   }
 
   /**
-   * Returns the base offsets of the committed batches that the producer state is built from. A
-   * replica needs these batches to rebuild the state if it is lost. Returns undefined while the
-   * producer state may be ahead of the known commit index.
+   * Returns the base offsets of each producer's most recent committed batches. Compaction must keep
+   * these batches, so that a replica can rebuild the producer state from its log.
+   *
+   * Returns undefined if the producer state treats batches beyond `commitIndex` as committed.
    */
   remembered(commitIndex: Position): ReadonlySet<number> | undefined {
     if (!this.isTrueAt(commitIndex)) return undefined;
@@ -237,9 +244,9 @@ export class Producers {
   }
 
   /**
-   * The transactions that are open in the producer state snapshot stored at the log start offset.
-   * Compaction must keep a marker that ends each of them. Otherwise, a replica that rebuilds its
-   * state from this snapshot would consider them open forever.
+   * The transactions that were open at the log start offset, according to the producer state
+   * snapshot stored there. Compaction must keep a commit or abort marker for each of them.
+   * Otherwise, a replica that rebuilds its state from the snapshot would never see them end.
    */
   get openInBase(): readonly OpenInBase[] {
     const { baseState: state } = this.modules.log;
@@ -253,11 +260,13 @@ export class Producers {
   }
 
   /**
-   * Returns a predicate that is true for the transaction markers that compaction must keep.
+   * Returns a predicate that tells compaction which transaction markers to keep.
    *
-   * A restart replays the log from the last checkpoint, so an old checkpoint may need markers that
-   * the current producer state no longer needs. This method therefore stores a new checkpoint, and
-   * keeps all markers if it cannot. It does not try on a full disk, because the write could block
+   * A restart replays the log from the last checkpoint, so it needs the markers after that
+   * checkpoint. This method therefore writes a new checkpoint first. If that fails, all markers are
+   * kept.
+   *
+   * All markers are also kept if the disk is full. Waiting to write a checkpoint could then block
    * the compaction that is supposed to free space.
    */
   async neededMarkers(
@@ -276,11 +285,12 @@ export class Producers {
    * before appending the batch to the log. Adding the same batch twice has no effect.
    */
   appended(batch: Uint8Array): void {
-    // A snapshot from the leader can contain producer state that is ahead of this log, so the state
-    // may already include this batch. If the leader had compacted the batch away, the state does
-    // not say whether its transaction was aborted. So mark the list of aborted transactions as
-    // incomplete, and save that in a checkpoint. The checkpoint reaches the disk before the batch
-    // does.
+    // Suppose that the producer state came from a leader's snapshot and is ahead of this log. The
+    // state then already covers this batch. But if the batch was aborted and the leader had
+    // compacted it away, the state does not list its transaction as aborted.
+    //
+    // So mark the list of aborted transactions as incomplete. Save that mark in a checkpoint, which
+    // reaches the disk before the batch does.
     const isCovered = baseOffsetAt(batch) < this.table.committedTo;
     if (isCovered && isInTransaction(batch) && this.markAbortsIncomplete())
       void this.writeCheckpoint();
@@ -307,12 +317,13 @@ export class Producers {
 
   /**
    * Marks the list of aborted transactions as incomplete, so that readers search the log for
-   * transaction markers instead. Returns false if the list was already marked.
+   * transaction markers. Returns false if the list was already marked.
    *
-   * This is needed when the producer state came from a replica that had compacted its log further
-   * than this one. That state does not list aborted transactions whose batches were compacted away,
-   * but this log may still receive those batches. Their transaction markers are kept until every
-   * replica has compacted its log.
+   * Suppose that another replica compacts away the batches of an aborted transaction, and then
+   * sends its producer state to this replica. That state does not list the transaction. This
+   * replica might still receive the batches later, and the list would not show that they were
+   * aborted. The abort marker still shows it, because markers are kept until every replica has
+   * compacted its log.
    */
   private markAbortsIncomplete(): boolean {
     const isNew = this.transactions.aborted.distrustBefore(this.table.committedTo);
@@ -326,9 +337,9 @@ export class Producers {
   }
 
   /**
-   * Marks the producer state as committed up to the given commit index. Consumers need this,
-   * because the last stable offset cannot pass the committed part of the state. Unlike the
-   * `committed` method, this writes no checkpoint and deletes no records.
+   * Applies a new commit index to the producer state, so that the last stable offset can advance
+   * for consumers. The `committed` method below does the same, but can also write a checkpoint and
+   * delete records.
    */
   settle({ nextOffset }: Position): void {
     if (nextOffset > this.table.committedTo) this.table.commit(nextOffset);
@@ -381,10 +392,11 @@ export class Producers {
   }
 
   /**
-   * The offset before which records were deleted by a client request rather than by retention.
-   * Retention deletes only whole segments, so a log start offset inside a segment must come from a
-   * request. If a request deleted exactly up to a segment boundary, only `deletedTo` records it,
-   * and that is lost on restart.
+   * The offset up to which DeleteRecords requests have deleted the log, if known.
+   *
+   * Retention deletes only whole segments. So if the log start offset is inside a segment, a
+   * request must have set it. If it is at a segment boundary, the result is `deletedTo`, which is
+   * kept only in memory and is lost on restart.
    */
   get deletedBefore(): Offset | undefined {
     const { logStartOffset, base } = this.modules.log;
@@ -401,7 +413,10 @@ export class Producers {
     if (this.isTrueAt(commitIndex)) this.replicatedDeletion.deleteIfCommitted(commitIndex);
   }
 
-  /** Resolves with true when an up-to-date checkpoint is on the disk, and with false if none can be stored now. */
+  /**
+   * Writes a checkpoint of the producer state, unless the latest one is up to date. Resolves with
+   * true once the checkpoint is on disk, or with false if it cannot be written at the moment.
+   */
   storeCheckpoint(commitIndex: Position): Promise<boolean> {
     if (!this.isTrueAt(commitIndex)) return Promise.resolve(false);
     const { checkpoint } = this;
@@ -419,8 +434,8 @@ export class Producers {
   }
 
   /**
-   * True if the replica's `commitIndex` has reached the offset up to which the producer state is
-   * committed. After a restart, the producer state may be ahead of the commit index.
+   * True unless the producer state is ahead of `commitIndex`. It can be ahead after a restart, when
+   * it already treats batches as committed that the replica's commit index has not reached yet.
    */
   isTrueAt(commitIndex: Position): boolean {
     return this.table.committedTo <= commitIndex.nextOffset;
@@ -469,9 +484,11 @@ function bestTableOf(options: ProducersOptions, modules: ProducersModules): Prod
   try {
     if (log.checkpoint !== undefined) {
       const checkpoint = decodeProducerTable(log.checkpoint, expirationMs, abortedMax);
-      // Reject a checkpoint that is ahead of both the log and `table`, the producer state stored at
-      // the log start. Being ahead of the log alone is valid: a new replica receives `table` from
-      // the leader before it has copied the batches that `table` covers.
+      // Reject a checkpoint that includes offsets that this replica has never had.
+      //
+      // The limit is not simply the log end. A new replica receives the leader's producer state
+      // (`table`) before it has copied the batches, so a valid checkpoint can reach as far as
+      // `table` does.
       if (checkpoint.committedTo > Math.max(log.lastPosition.nextOffset, table.committedTo)) {
         throw new MalformedBytes('it belongs to a longer log');
       }
@@ -481,16 +498,19 @@ function bestTableOf(options: ProducersOptions, modules: ProducersModules): Prod
     if (!(error instanceof MalformedBytes)) throw error;
     logger.warn('producer-state-unusable', { reason: error.message });
   }
-  // There is no usable checkpoint. If one was lost, it may have recorded that the list of aborted
-  // transactions is incomplete, so assume that the list is incomplete. Skip this if the producer
-  // state has no transactions, so that older Flotilla versions can still read that state.
+  // There is no usable checkpoint. A lost checkpoint might have marked the list of aborted
+  // transactions as incomplete. To be safe, set that mark again.
+  //
+  // Do not set the mark if the partition has no transaction state, because older Flotilla versions
+  // could then no longer read the producer state.
   if (!table.transactions.isEmpty) table.transactions.aborted.distrustBefore(table.committedTo);
   return table;
 }
 
 /**
- * The error for a transactional batch whose confirmation by the coordinator is no longer valid,
- * because the leader changed or a marker was written after the coordinator responded.
+ * The retriable error for a transactional batch that has to be verified with the transaction
+ * coordinator again. A verification expires when the partition leader changes, or when a commit or
+ * abort marker is written for the producer.
  */
 function notAdmitted(): BrokerError {
   return new BrokerError(

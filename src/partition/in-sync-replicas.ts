@@ -22,8 +22,8 @@ export function isInSync(follower: FollowerStatus, options: ReplicaOptions): boo
 }
 
 /**
- * Returns the in-sync replicas, sorted by broker id. The list includes the leader unless it is
- * about to be removed.
+ * Returns the in-sync replicas, sorted by broker id. The leader is included as long as it is a
+ * voter.
  */
 export function inSyncReplicas(
   raft: Pick<Raft, 'isVoter' | 'followers'>,

@@ -1,11 +1,13 @@
 /**
- * kafkajs reuses its sequence numbers when a request fails, even if the broker wrote the batch and
- * only the response was lost. The numbers may then be assigned to different records, because
- * kafkajs repartitions records without a key and pending `send` calls overtake each other. Such a
- * batch looks like a retry, and its records would be silently lost.
+ * Detects a new batch from kafkajs that looks like a retry.
  *
- * So a batch with the same base sequence as its producer's last batch is compared with that batch.
- * Correct clients never give two records the same number, so their retries are unaffected.
+ * Suppose that the broker writes a batch, but the response is lost. kafkajs then reuses the batch's
+ * sequence numbers. It can give them to different records, because it repartitions records without
+ * a key and because pending `send` calls can overtake each other. The broker would discard the new
+ * batch as a duplicate, and its records would be silently lost.
+ *
+ * So if a batch has the same base sequence as its producer's last batch, the broker compares their
+ * records. This does not affect correct clients, whose retries always contain the same records.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { baseOffsetAt, BATCH_HEADER_BYTES, lastOffsetDeltaAt } from '../record/batch-header.ts';
@@ -28,9 +30,9 @@ export async function isRenumbered(
 ): Promise<boolean> {
   const earlier = producers?.lastFrom(sequence);
   if (earlier === undefined || !(await isOther(log, earlier, batch))) return false;
-  // While `earlier` was being read from the log, the producer may have resent `batch` and the
-  // leader may have written that copy. `batch` is then an ordinary duplicate, so check that
-  // `earlier` is still the producer's last batch.
+  // Check that `earlier` is still the producer's last batch. While we were reading the log, the
+  // producer might have resent `batch`, and the leader might have appended that copy. In that case
+  // `batch` is just an ordinary duplicate.
   return producers?.lastFrom(sequence) === earlier;
 }
 

@@ -1,6 +1,7 @@
 /**
- * The only file that translates between Raft log positions and Kafka offsets. Both use exclusive
- * ends, so no conversion adds or subtracts one.
+ * Converts Raft log positions to Kafka offsets. No other file does this. A Raft position and a
+ * Kafka end offset both point just past the last record, so the conversion never needs to add or
+ * subtract one.
  */
 import type { Offset } from '../model/branded-id-and-offset-types.ts';
 import type { Position } from '../model/log-position.ts';
@@ -16,8 +17,9 @@ export function logEndOffset(lastPosition: Position): Offset {
 }
 
 /**
- * Converts a Raft log position to the `[nextOffset, ordinal]` pair that is shown to clients. The
- * ordinal distinguishes Raft's own entries, which take up no offset.
+ * Converts a Raft log position to the `[nextOffset, ordinal]` pair that is shown to clients. Raft's
+ * own entries take up no offset, so several positions can have the same `nextOffset`. The ordinal
+ * tells those positions apart.
  */
 export function positionPair(position: Position): readonly [number, number] {
   return [position.nextOffset, position.ordinal];

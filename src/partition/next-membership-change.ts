@@ -9,10 +9,11 @@ import type { Configuration, Membership, ReplicaId } from '../model/log-entry.ts
 import { isSameList, isSameReplica } from '../raft/quorum.ts';
 
 /**
- * Returns the next set of voters and learners. Returns undefined if a change is already in
- * progress, or if the voters already match `target`, in the same order. `keepsUp` says whether a
- * learner has caught up. The result may promote a learner that is still lagging, so the caller must
- * check whether Raft allows the change yet.
+ * Returns the next set of voters and learners. Returns undefined if a change is in progress, or if
+ * the voters already equal `target`, including their order.
+ *
+ * `keepsUp` tells whether a learner has caught up. Even so, the result can list a lagging learner
+ * as a voter. The caller must therefore check that Raft allows the change before it applies it.
  */
 export function nextMembership(
   now: Configuration,

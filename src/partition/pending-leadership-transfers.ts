@@ -14,7 +14,10 @@ export class PendingTransfers {
     });
   }
 
-  /** `name` is the partition's display name. */
+  /**
+   * Resolves the waiting callers if the transfer succeeded, and rejects them otherwise. `name`
+   * identifies the partition in the error message.
+   */
   ended(name: string, { to, outcome }: TransferEnded, logger: Logger): void {
     logger.info('leadership-transfer-ended', { to, outcome });
     if (outcome === 'done') {

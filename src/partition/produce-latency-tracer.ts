@@ -28,13 +28,13 @@ export interface TracedLog {
 interface Stage {
   readonly end: Position;
   readonly term: Term;
-  /** Set if an earlier attempt already wrote the batch. */
+  /** Set if the producer resent a batch that is already in the log. */
   readonly isRepeated?: true;
 }
 
 /**
- * The longest time that the response to a traced produce request is delayed after the commit. It
- * waits for the in-sync replicas that were not part of the committing majority.
+ * After a traced batch is committed, the produce response waits for the remaining in-sync replicas,
+ * so that the trace includes their timings. This is the maximum time to wait.
  */
 const LATE_MS_MAX = 1000;
 

@@ -1,19 +1,20 @@
 /**
- * Tracks the producers that are waiting for their batches to be committed. A producer keeps waiting
- * after this replica loses leadership, because the committed log will show what happened to its
- * batch. The outcome is reported as unknown only after a timeout or, for batches that can be resent
- * safely, when this replica has lost contact with the others.
+ * Tracks the produce requests that are waiting for their batches to be committed.
  *
- * A local truncation does not decide the outcome, because another replica may still have the batch
- * and commit it under a later leader. Only committed entries decide it, in one of two ways.
+ * A request keeps waiting after this replica loses leadership, and even after its batch is
+ * truncated from the local log. Another replica may still have the batch and commit it under a
+ * later leader. So only the committed log decides the outcome.
  *
- * First, the log may be committed up to the end of the batch. If the entry at that position has the
- * batch's term, the batch is committed. Otherwise it can never be committed (State Machine Safety).
+ * Suppose that a batch was appended in term 3 and ends at offset 100. Once the log is committed up
+ * to offset 100, the request succeeds if the entry there has term 3. Otherwise it fails (State
+ * Machine Safety).
  *
- * Second, the log may be committed only up to an earlier entry that has a later term than the
- * batch. The batch can then never be committed, because terms never decrease along a log. So a new
- * leader's term-start entry fails all batches that the new leader does not have, even if nothing is
- * written after that entry.
+ * The request can also fail sooner. If an entry of term 4 is committed at offset 90, the batch can
+ * never be committed, because terms never decrease along a log. So the first entry of a new leader
+ * fails all batches that this leader lacks, even if nothing else is written.
+ *
+ * The outcome is reported as unknown only if the request times out, or if the batch is idempotent
+ * and this replica has lost contact with the others.
  */
 import { BrokerError } from '../model/errors.ts';
 import type { Term } from '../model/branded-id-and-offset-types.ts';
@@ -48,7 +49,8 @@ export interface CommittedLog {
   readonly commitIndex: Position;
   termAt(position: Position): Term | undefined;
   /**
-   * In-sync replicas, including this one, that have synced up to `end`. Undefined if this replica is not the leader.
+   * Returns the number of in-sync replicas, including this one, that have the log on disk up to
+   * `end`. Returns undefined if this replica is not the leader.
    */
   replicasSyncedAt(end: Position): number | undefined;
 }
@@ -69,8 +71,10 @@ export class PendingAcks {
   private termMin = Infinity;
   private settledUpTo: Position = ORIGIN;
   /**
-   * True if some waiting batches are already committed. That happens if they were added since the
-   * last check, or if they must be synced by more replicas than a majority.
+   * If true, the next `settle` call checks the waiting batches even if the commit index has not
+   * moved. This is needed when a waiting batch is already committed. For example, a retried batch
+   * may have been committed long ago, or a batch may be waiting for more replicas than a majority
+   * to sync it.
    */
   private isDue = false;
   private ticksWithoutCommit = 0;
@@ -86,8 +90,8 @@ export class PendingAcks {
   }
 
   /**
-   * Resolves when the batch is committed as `wait` requires, or immediately if `wait` is undefined.
-   * Rejects with a BrokerError.
+   * Resolves when the batch is committed and at least `wait.replicasMin` replicas have synced it.
+   * Resolves immediately if `wait` is undefined. Rejects with a BrokerError.
    */
   wait(batch: AwaitedBatch, wait: Wait | undefined): Promise<void> {
     if (wait === undefined) return Promise.resolve();
@@ -101,9 +105,9 @@ export class PendingAcks {
   }
 
   /**
-   * Adds a batch to the waiting list. If the produce request is a retry, its batch may have been
-   * committed long ago. `isDue` then makes the next call of `settle` acknowledge the batch, even if
-   * the commit index has not moved.
+   * Adds a batch to the waiting list. The batch of a retried produce request might already be
+   * committed. In that case, set `isDue` so that the next `settle` call acknowledges the batch even
+   * if the commit index has not moved.
    */
   add(ack: PendingAck): void {
     insertByEnd(this.waiting, ack);
@@ -112,7 +116,10 @@ export class PendingAcks {
     if (isAtOrBefore(ack.end, this.settledUpTo)) this.isDue = true;
   }
 
-  /** Call this after anything that may have moved the commit index or the match position of a follower. */
+  /**
+   * Completes the waiting produce requests whose outcome is known. Call it whenever the commit
+   * index or a follower's match position might have advanced.
+   */
   settle(log: CommittedLog): void {
     if (this.waiting.length === 0) return;
     const hasChanged = !isSamePosition(log.commitIndex, this.settledUpTo) || this.isDue;
@@ -128,8 +135,9 @@ export class PendingAcks {
     let count = 0;
     while (count < waiting.length && isAtOrBefore(waiting[count]!.end, log.commitIndex)) count += 1;
     if (count === 0) return;
-    // A replica that has synced up to the commit index has all of these batches. So it is usually
-    // enough to count the synced replicas once, instead of once per batch.
+    // As an optimization, count once how many replicas have synced up to the commit index. Those
+    // replicas have all of these batches. If there are enough of them, no batch needs a count of
+    // its own.
     const syncedMin = log.replicasSyncedAt(log.commitIndex);
     const kept = waiting.splice(0, count).filter((ack) => !settleOne(ack, log, syncedMin));
     if (kept.length === 0) return;
@@ -193,8 +201,8 @@ export class PendingAcks {
 }
 
 /**
- * Inserts `ack` so that the list stays sorted by end position. Only a retried batch can belong
- * anywhere but last.
+ * Inserts `ack` so that the list stays sorted by end position. A new batch always goes at the end.
+ * Only a retried batch can belong earlier in the list.
  */
 function insertByEnd(waiting: PendingAck[], ack: PendingAck): void {
   const last = waiting.at(-1);
@@ -212,9 +220,12 @@ function insertByEnd(waiting: PendingAck[], ack: PendingAck): void {
 }
 
 /**
- * Resolves or rejects one waiting batch. The log must be committed up to the end of the batch, and
- * `syncedMin` is a lower bound on the number of replicas that have it. Returns false if more
- * replicas must sync it first.
+ * Resolves or rejects the produce request for one batch. Call it only once the log is committed up
+ * to the end of that batch. Returns false if the request must keep waiting, because too few
+ * replicas have synced the batch.
+ *
+ * At least `syncedMin` replicas are known to have synced it. If that is enough, the replicas are
+ * not counted again.
  */
 function settleOne(ack: PendingAck, log: CommittedLog, syncedMin: number | undefined): boolean {
   if (isBefore(ack.end, log.base.position)) {

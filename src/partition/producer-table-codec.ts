@@ -1,7 +1,8 @@
 /**
- * Serializes the committed part of a producer table (docs/internals/formats/files.md), for a log's
- * checkpoint and for the state that is stored with the log start. The encoding includes the offset
- * up to which it is valid. Checksums come from the enclosing file or frame.
+ * Serializes a partition's committed idempotent producer state (docs/internals/formats/files.md).
+ * The result is stored in the log's checkpoint and with the log start offset. It includes the
+ * offset up to which the state is valid. It has no checksum, because the enclosing file or frame
+ * has one.
  */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import { ByteWriter } from '../base/byte-writer.ts';
@@ -49,7 +50,10 @@ export function encodeProducerTable(table: ProducerTable): Uint8Array {
   return writer.finish();
 }
 
-/** Throws MalformedBytes. Empty input yields the table of an empty log. */
+/**
+ * Decodes a producer table. Empty input gives a table with no producers. Throws MalformedBytes if
+ * the input is invalid.
+ */
 export function decodeProducerTable(
   bytes: Uint8Array,
   expirationMs: number,

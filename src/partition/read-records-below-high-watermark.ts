@@ -54,8 +54,8 @@ export interface ReadBatches {
 /** How long a read waits for a new leader to become ready before the reader is told to retry. */
 const SERVING_MS_MAX = 500;
 /**
- * The minimum read size while skipping over batches that have nothing for the reader. Empty batches
- * are small, and there may be many of them.
+ * While skipping empty or aborted batches, read at least this many bytes at a time. A long sequence
+ * of small batches would otherwise take many reads.
  */
 const SKIPPED_BYTES = 64 * 1024;
 /**
@@ -179,8 +179,9 @@ export async function readNow(replica: Replica, wanted: Wanted, reads = 1): Prom
 }
 
 /**
- * Returns the offset that the high watermark must pass to wake a reader that found nothing new at
- * `from`. Transaction markers also advance the high watermark, so they wake the reader too.
+ * A read at `from` has found no new records, so the reader will wait. It is woken when the high
+ * watermark passes the offset that this function returns. A transaction marker is enough to wake
+ * it, because markers advance the high watermark too.
  */
 export function awaitedOffset({ highWatermark }: ReadBatches, from: number): Offset {
   return highWatermark > from ? highWatermark : offset(from);
@@ -210,9 +211,9 @@ export async function readKnownCommitted(
   if (replica.faultReason !== undefined || from < replica.log.logStartOffset || from >= before) {
     return undefined;
   }
-  // Leave the read to the leader if the transaction state is ahead of this replica's commit index.
-  // That can happen after a snapshot, whose producer state may include transaction markers that
-  // this log does not have yet.
+  // After a snapshot is installed, the producer state can include transaction markers that this log
+  // does not have yet. The state is then ahead of the commit index, so the leader must serve the
+  // read.
   const isTableAhead = replica.producers?.isTrueAt(replica.commitIndex) === false;
   if (isTableAhead && !replica.producers.transactions.isEmpty) return undefined;
   try {
@@ -226,9 +227,11 @@ export async function readKnownCommitted(
 }
 
 /**
- * Reads the batches below `before`, omitting those that compaction has emptied and those that are
- * hidden from the reader. An empty response would stall some clients forever, so if nothing is
- * left, the result contains one batch without records.
+ * Reads the batches up to the offset `before` (exclusive). It omits batches that compaction has
+ * emptied. Unless the reader asks for them, it also omits aborted batches and transaction markers.
+ *
+ * If that leaves nothing, it returns one batch without records, because an empty response would
+ * stall some clients forever.
  */
 async function recordsBetween(
   replica: Replica,
@@ -252,9 +255,9 @@ async function recordsBetween(
     const shown = found.filter(isShown);
     if (shown.length > 0) {
       const batches = fitting(shown, bytesMax);
-      // If the range ends with a transaction marker that this reader does not get, add an empty
-      // batch that moves it past the marker. Otherwise it would need an extra fetch for each
-      // transaction.
+      // If the last batch is a transaction marker that is hidden from this reader, append an empty
+      // batch that advances the reader past the marker. Otherwise the reader would need an extra
+      // fetch for each transaction.
       const endsWithMarker = !takesMarkers && isTransactionMarker(last);
       return endsWithMarker && batches.length === shown.length
         ? [...shown, headerAt(last)]
@@ -334,8 +337,9 @@ function offsetInLog(replica: Replica, wanted: number): Offset {
 }
 
 /**
- * Finds a committed record below `before` by its time. If retention deletes it in the meantime, searches again after
- * the new log start.
+ * Finds the first committed record below the offset `before` whose timestamp is at least
+ * `timestampMs`. If retention deletes the segment during the search, the search restarts from the
+ * new log start.
  */
 export async function findCommitted(
   replica: Replica,

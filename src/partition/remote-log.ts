@@ -17,8 +17,8 @@ export interface RemoteLog {
   /** The archive has the records before this offset. */
   readonly endOffset: number;
   /**
-   * True if `read` would return nothing because the data has not been downloaded yet. In that case
-   * this call starts the download, and the replica's waiting readers are woken when they should try
+   * Returns true if the records at offset `from` have not been downloaded yet, and starts
+   * downloading them. Fetches that are waiting on this replica are woken when it is time to try
    * again.
    */
   isPending(from: number): boolean;

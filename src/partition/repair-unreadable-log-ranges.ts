@@ -24,13 +24,13 @@ export interface RepairModules {
   readonly logger: Logger;
   readonly fetchFromOtherReplicas: FetchFromOtherReplicas;
   /**
-   * Durably records that the entries after position `from` may be replaced by copies from another
-   * replica. Resolves when that is stored.
+   * Durably marks the log as not compacted from position `from` onward. A repair copies entries
+   * from another replica, and that replica may not have compacted them yet.
    */
   readonly restoring: (from: Position) => Promise<void>;
   /**
-   * Called before repaired entries are written back to the log. If producer state must be stored
-   * first, returns a promise that resolves when that state is durable.
+   * Called before repaired entries are written back to the log. The repair waits for the returned
+   * promise, so that the replica can first checkpoint its producer state.
    */
   readonly rewriting?: (entries: readonly LogEntry[]) => Promise<void> | undefined;
   /** Called when a range is readable again. */
@@ -132,8 +132,9 @@ export class ReplicaRepair {
     await fetchFromOtherReplicas(gathered);
     const entries = gathered.all ?? [];
     await rewriting?.(entries);
-    // Call `restoring` again to record that the fetched entries may not be compacted. Since the
-    // first call, a compaction pass may have finished and stored this range as compacted.
+    // `restoring` marks this range as not compacted, because the copies from another replica might
+    // not be. It has to be called a second time here. A compaction pass could have finished during
+    // the fetch and marked the range as compacted again.
     await restoring(range.from);
     return entries;
   }

@@ -55,7 +55,10 @@ export interface ReplicaModules<Self> {
   /** Called when this replica's view of the leader, term or in-sync set may have changed. */
   readonly leadershipChanged: (replica: Self) => void;
   readonly fetchFromOtherReplicas: FetchFromOtherReplicas;
-  /** Called when the log no longer accepts writes. A new log can be opened on its files. */
+  /**
+   * Called when the log has failed and no longer accepts writes. The host then tries to recover by
+   * closing the log and reopening it.
+   */
   readonly logFailed: () => void;
   readonly remoteLogOf?: (replica: Self) => RemoteLog | undefined;
   readonly observer: ReplicaObserver;

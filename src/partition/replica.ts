@@ -1,8 +1,11 @@
 /**
- * One replica of one partition: the Raft core, its log, and the requests waiting on them. Every
- * event becomes a `step` of the core. Effects run at the end of the event loop turn, so that
- * requests that arrive together are written and sent together. A replica knows nothing about
- * topics, requests or connections. `partition/read-records-below-high-watermark.ts` reads from it.
+ * One replica of one partition: the Raft state machine, its log, and the requests that are waiting
+ * on them. Each event is passed to the state machine with `step`. The resulting disk writes and
+ * messages are issued at the end of the event loop turn, so that requests that arrive together are
+ * batched.
+ *
+ * A replica knows nothing about topics, wire protocols or connections. Fetches are served by
+ * read-records-below-high-watermark.ts.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { InvariantViolation, unreachable } from '../base/invariant.ts';
@@ -76,7 +79,7 @@ export class Replica {
   hasDamagedLog = false;
   private stopped = false;
   private inSyncShown = '';
-  /** A readable reason for the current role. */
+  /** Why the replica last changed its Raft role, as human-readable text. */
   roleReason = 'start';
   /**
    * The callback that resumes this replica's Raft ticks. It is set only while the replica is idle
@@ -222,9 +225,11 @@ export class Replica {
     try {
       this.watchDiskSpace();
       this.raft.step(input);
-      // Apply the new commit index to the producer state now, because a read may arrive before the
-      // Raft core's effects run. Only a leader can do this, because only a leader's producer state
-      // already includes every entry that the Raft core has.
+      // Pass the new commit index to the producer state right away, because the last stable offset
+      // depends on it. A read could arrive before the Raft core's effects have run.
+      //
+      // This is safe only on the leader. A follower's producer state might not include the latest
+      // Raft entries yet.
       if (this.isLeader) this.producers?.settle(this.commitIndex);
     } catch (error) {
       return this.caught(error);
@@ -264,8 +269,9 @@ export class Replica {
   }
 
   /**
-   * Handles an idle heartbeat of the leader (raft/idle-heartbeat.ts). Returns false if the leader
-   * must send an AppendEntries instead.
+   * Handles the lightweight heartbeat that the leader sends when the partition is idle
+   * (raft/idle-heartbeat.ts). Returns false if this replica needs a regular AppendEntries request
+   * instead.
    */
   handleIdleHeartbeat(from: NodeId, term: Term, commitIndex: Position): boolean {
     this.wake();
@@ -330,9 +336,11 @@ export class Replica {
   }
 
   /**
-   * Makes a retried batch wait for its first attempt and share that attempt's outcome. If retention
-   * has already deleted the first attempt, this method checks the entry at the start of the log
-   * instead. That entry comes later, so its commit proves that the first attempt was committed too.
+   * Handles a retry of a batch that was already appended: waits until the original batch is
+   * committed.
+   *
+   * If retention has deleted the original, this waits for the start of the log to be committed.
+   * That is enough, because the original came before it.
    */
   awaitWritten(
     batch: Pick<ProducedBatch, 'baseOffset' | 'count' | 'leaderEpoch'>,
@@ -586,9 +594,9 @@ export class Replica {
    */
   private notRepaired(fault: unknown): void {
     const isGone = fault instanceof BrokerError && fault.errorName === 'OFFSET_OUT_OF_RANGE';
-    // The unreadable entries cannot be copied from other replicas, because those replicas have
-    // already replaced them with a snapshot. Fail this replica if its state machine still needs the
-    // entries.
+    // OFFSET_OUT_OF_RANGE means that the other replicas have replaced these entries with a
+    // snapshot, so the entries cannot be copied from them. If the state machine still has to apply
+    // the entries, it cannot continue, so mark this replica as failed.
     if (isGone && this.applier?.isStuck === true) return this.fail(fault.message, true);
     const to = this.isLeader ? successorOf(this) : undefined;
     if (to !== undefined) this.step({ kind: 'transfer-requested', to });

@@ -1,7 +1,7 @@
 /**
- * Drives a state machine from its partition's committed log. Each batch is applied once, in order,
- * and the applied prefix is periodically replaced by a snapshot to keep the log short. The log
- * always stores the state and its position together, in one synced file.
+ * Applies a partition's committed batches to a state machine, once each and in order. To keep the
+ * log short, the applied batches are periodically replaced by a snapshot. The snapshot and its log
+ * position are stored in the same synced file, so they always match.
  */
 import { invariant } from '../base/invariant.ts';
 import type { LogBase } from '../model/log-entry.ts';
@@ -18,8 +18,8 @@ export interface StateMachine {
   snapshot(): Uint8Array;
   restore(state: Uint8Array): void;
   /**
-   * Called synchronously when the replica starts serving as leader, loses leadership or changes its
-   * role.
+   * Called synchronously when the replica becomes ready to serve as leader, changes its Raft role,
+   * fails or stops.
    */
   activeChanged?(): void;
 }
@@ -28,9 +28,12 @@ export interface ApplierModules {
   readonly log: Log;
   readonly stateMachine: StateMachine;
   /**
-   * Set if the state machine has already applied entries from an earlier log of this partition. The
-   * driver continues from this position, unless the log starts with a snapshot that is at least as
-   * recent. The position is committed, so the new log contains it too.
+   * The position up to which the state machine has already applied entries. It is set only if the
+   * partition's log was replaced and the state machine was kept. Those entries are committed, so
+   * they are the same in the new log.
+   *
+   * The driver resumes from this position, or from the new log's snapshot if the snapshot is at
+   * least as recent.
    */
   readonly before?: Position | undefined;
   readonly baseAt: (position: Position) => LogBase;
@@ -92,8 +95,8 @@ export class Applier {
   }
 
   /**
-   * Stops applying entries. The state machine may continue with another log, so the results of
-   * reads that are still in flight must be discarded.
+   * Stops applying entries when the replica stops. The results of log reads that are still in
+   * flight are discarded, because by then the same state machine might be applying a different log.
    */
   stop(): void {
     this.isStopped = true;

@@ -43,7 +43,8 @@ export class Uncommitted {
   private batches: UncommittedBatch[] = [];
   private total = 0;
   /**
-   * How many batches, counted from the first, have started being written, and how many are synced.
+   * The first `writingCount` entries of `batches` are being written or are already written. The
+   * first `syncedCount` entries are synced.
    */
   private writingCount = 0;
   private syncedCount = 0;
@@ -60,8 +61,8 @@ export class Uncommitted {
   }
 
   /**
-   * The number of bytes that are uncommitted or not synced yet. Both ranges end at the log end, so
-   * the larger range contains the smaller one.
+   * The number of bytes that are uncommitted or not synced yet. Both counts measure back from the
+   * end of the log, so they overlap, and the total is the larger of the two.
    */
   private get bytes(): number {
     return Math.max(this.total, this.modules.log.unsyncedBytes);

@@ -1,13 +1,13 @@
 /**
- * Handles producers that wrote to an earlier topic with the same name. They continue with that
- * topic's sequence numbers, so their first batch in this log can have any sequence number. The
- * leader cannot simply accept the first batch that arrives, because an earlier batch may have been
- * rejected or lost in a leader change.
+ * Decides which batch to accept first from an unknown producer whose sequence does not start at 0.
+ * This happens when a topic is deleted and re-created while the producer keeps running.
  *
- * The leader therefore rejects that batch once, with an error that makes the client resend all its
- * outstanding batches in order. It accepts the resent batch as the producer's first, unless a batch
- * with a lower sequence number has arrived in between. These rejections are not replicated, so a
- * new leader does not know about them.
+ * Suppose that sequence 50 arrives first. The leader cannot simply accept it, because sequence 49
+ * might have been rejected or lost in a leader change. So the leader rejects 50 once, with an error
+ * that makes the client resend all its outstanding batches in order. If 50 arrives again and
+ * nothing lower has arrived in between, the leader accepts it.
+ *
+ * These rejections are not replicated, so a new leader does not know about them.
  */
 import { BrokerError } from '../model/errors.ts';
 import { SEQUENCE_COUNT } from '../record/batch-header.ts';
@@ -20,14 +20,14 @@ interface FirstSeen {
 }
 
 /**
- * The maximum number of unknown producers that the leader tracks. The leader rejects an unknown
- * producer's first batch once and accepts the retry. If the producer is evicted in between, the
- * retry is rejected too.
+ * The maximum number of producers that the leader remembers after rejecting their first batch. If a
+ * producer is evicted before it retries, its retry is treated as a first attempt and is rejected
+ * again.
  */
 const SEEN_MAX = 1000;
 /**
- * Once a producer's sequence has advanced by this many records, no batch from before its first
- * accepted one can still be in flight, so the producer is no longer tracked.
+ * The leader stops tracking a producer once the producer has written this many records to this log.
+ * By then, no batch older than its first accepted batch can still be in flight.
  */
 const RECORDS_OPEN_MAX = 2 ** 24;
 
@@ -55,9 +55,9 @@ export class UnknownProducers {
   }
 
   /**
-   * Checks a batch from a producer that has records in this log. Throws a BrokerError if its
-   * sequence number precedes the producer's first accepted batch, because it would otherwise be
-   * mistaken for a duplicate.
+   * Checks a batch from a producer that already has records in this log. Throws a BrokerError if
+   * the sequence number is lower than that of the producer's first accepted batch. Such a batch was
+   * never written, but without this check it would be treated as a duplicate.
    */
   refuseBeforeBeginning(wanted: Sequence): void {
     const { producerId, producerEpoch, baseSequence } = wanted;

@@ -37,8 +37,9 @@ export interface ConnectionHandlers {
   /** `bufferedBytes` fell to the low-water mark after `send` had returned false. */
   drained?(): void;
   /**
-   * Called whenever bytes have left the send buffer, which is often. Intended for senders that stay
-   * below the high-water mark and therefore never get `drained`.
+   * Called every time that bytes leave the send buffer, so it is called often. It lets a sender
+   * track progress without filling the buffer. `drained` cannot do that, because it is called only
+   * after `send` has returned false.
    */
   written?(): void;
   /**
@@ -56,22 +57,25 @@ export interface Connection {
    */
   readonly certifiedName?: string | undefined;
   /**
-   * Whether the connecting broker's certificate names this host. Undefined if the names are not
-   * checked.
+   * Returns true if the connecting broker's certificate is valid for `host`. The function is absent
+   * if the certificate does not need to be checked against a host name.
    */
   readonly isFor?: ((host: string) => boolean) | undefined;
   readonly bufferedBytes: number;
   /**
-   * The total number of bytes that have left the send buffer, including parts of frames. Undefined
-   * if `bufferedBytes` already shows that progress precisely enough.
+   * The total number of bytes sent so far, including partly sent frames. It is used to detect a
+   * slow reader. If it is undefined, callers measure progress by how much `bufferedBytes` shrinks.
    */
   readonly takenBytes?: number | undefined;
   /**
-   * Returns true if any part of a frame has been received, or has left the send buffer, since the
-   * last call. The method is absent if the transport cannot tell.
+   * Returns true if any bytes have been received or sent since the last call, even if they are only
+   * part of a frame. The method is absent if the transport cannot tell.
    */
   hasMoved?(): boolean;
-  /** True if the transport reports no progress on an incoming frame until it is complete. */
+  /**
+   * True if the transport hides partially received frames, as a browser's WebSocket does. The
+   * connection then looks idle until the whole frame has arrived.
+   */
   readonly showsOnlyFrames?: boolean;
   /**
    * Sets the handlers. New handlers replace the old ones and receive all events not delivered yet.

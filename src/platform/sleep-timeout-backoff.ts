@@ -119,7 +119,8 @@ export interface BackoffOptions {
 
 /** The exponential backoff before a retry, given how many retries came before it. */
 export function backoffMs(retries: number, { initialMs, maxMs }: BackoffOptions): number {
-  // The exponent is capped because 0 * Infinity is NaN.
+  // Cap the exponent so that the power of two never overflows to Infinity. Otherwise an `initialMs`
+  // of 0 would give 0 * Infinity, which is NaN.
   return Math.min(initialMs * 2 ** Math.min(retries, 64), maxMs);
 }
 

@@ -71,7 +71,10 @@ function tagOf(kind: RequestKind): number {
 
 export type Envelope =
   | { readonly kind: RequestKind; readonly correlationId: number }
-  /** A well-formed frame without an executable request. */
+  /**
+   * A well-formed frame that is rejected because it has no request, several requests, or a request
+   * of an unknown kind.
+   */
   | { readonly kind: 'refused'; readonly correlationId: number; readonly why: RejectedFrame };
 
 export type RejectedFrame = 'no-request' | 'many-requests' | 'unknown-request';
@@ -163,9 +166,9 @@ export function encodeFetchResponse(
 export type SubscribedRecordsHeader = Omit<flotilla.v1.SubscribedRecords.$Properties, 'records'>;
 
 /**
- * Returns an encoder for a push of records to subscribers, which has the same layout as a fetch
- * response. The header is encoded once, and all subscribers share the header and the bytes of the
- * batches.
+ * Returns a function that encodes the frame that pushes these batches to one subscriber. The frame
+ * has the same layout as a fetch response. The header is encoded only once, and the batches are not
+ * copied for each subscriber.
  */
 export function subscribedRecordsEncoder(
   pushed: SubscribedRecordsHeader,

@@ -65,8 +65,9 @@ interface ProduceStart {
 }
 
 /**
- * Parses the start of a produce frame. Returns undefined unless `head` is the whole frame except
- * for its `recordBytes` bytes of records.
+ * Parses the first fragment (`head`) of a produce request whose records are in a second fragment of
+ * `recordBytes` bytes. Returns undefined if the message is not a produce request, or if it is split
+ * anywhere else.
  */
 function startOfProduce(head: Uint8Array, recordBytes: number): ProduceStart | undefined {
   try {

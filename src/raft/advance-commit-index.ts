@@ -46,8 +46,8 @@ export function advanceCommitIndex(raft: RaftState): void {
 }
 
 /**
- * Returns the position to which the commit index can advance now, or undefined if it cannot
- * advance. After every step of the Raft core, this must return undefined (invariants.ts).
+ * Returns the position to which the commit index can advance, or undefined if it cannot advance.
+ * invariants.ts also calls this after each Raft step, to check that no possible commit was missed.
  */
 export function committable(raft: RaftState): Position | undefined {
   const { role, log, settings } = raft;

@@ -21,10 +21,14 @@ export function diskSpaceChanged(raft: RaftState, hasRoom: boolean): void {
 }
 
 /**
- * Trims a request to the entries that this server can store. On a full disk, only the Raft markers
- * (term starts and configurations) at the start of the request are accepted. They are small, and a
- * new leader needs them to commit its term-start entry. An AppendEntries that is left without
- * entries acts as a heartbeat: it truncates nothing and verifies only its prevLogIndex.
+ * Removes the entries that this server has no disk space for from an AppendEntries request.
+ *
+ * If the disk is full, the request is cut off before its first entry that is not a Raft control
+ * entry (a term start or a configuration). Control entries are still accepted because they are
+ * small, and a new leader must be able to commit the first entry of its term.
+ *
+ * If no entries remain, the request acts as a heartbeat: it truncates nothing, and only its
+ * prevLogIndex is checked.
  */
 export function whatFits(raft: RaftState, request: AppendEntriesRequest): AppendEntriesRequest {
   if (raft.hasRoom) return request;

@@ -44,8 +44,9 @@ export class Outbox {
   }
 
   /**
-   * Of the hard states queued before the outbox is next drained, only the latest is written. It
-   * replaces the others, and every message waits until it is durable.
+   * Queues a write of the hard state (term and vote). It replaces any such write that is still
+   * queued. Skipping the older write is safe, because messages are held back until the latest state
+   * is durable.
    */
   persistHardState(hardState: HardState): void {
     this.effects = this.effects?.filter(({ kind }) => kind !== 'persist-hard-state');
@@ -53,8 +54,8 @@ export class Outbox {
   }
 
   /**
-   * All entries that are appended before the outbox is next drained share one effect, so that the
-   * log writes them together.
+   * Queues an entry for the log. Entries that are queued between two calls of `drain` are combined
+   * into one `append` effect, so that the log writes them together.
    */
   append(entry: LogEntry): void {
     if (this.appending === undefined) {

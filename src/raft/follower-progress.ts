@@ -55,7 +55,11 @@ export interface Peer {
   /** The highest position that is durable on the peer and equal to our log. It only grows. */
   matchIndex: Position;
   progress: Progress;
-  /** The highest commit position that the peer can have learned from a message. */
+  /**
+   * The highest commit index that the leader has sent to this peer. For each message, the value is
+   * capped at the end of that message's entries, because the peer does not commit beyond that
+   * point.
+   */
   commitSent: Position;
   /** The number of messages with entries that were sent since the last heartbeat was due. */
   sentSinceHeartbeat: number;
@@ -159,8 +163,9 @@ export function nextIndexOf(progress: Progress, base: Position): Position {
 }
 
 /**
- * Updates the time since the peer was last caught up. Called whenever the peer's matchIndex or the
- * leader's log end may have moved, and once per tick.
+ * Updates `ticksSinceCaughtUp`, which is how long ago the peer was last caught up with the leader's
+ * log. Called once per tick, and whenever the peer's matchIndex or the leader's log end might have
+ * changed.
  */
 export function noteCaughtUp(peer: Peer, logEnd: Position): void {
   if (!isAtOrBefore(peer.target.position, peer.matchIndex)) return;

@@ -17,7 +17,10 @@ import { hasLeftOutEntries } from './disk-backpressure.ts';
 import { isResetting, moveCommitIndex, send, type RaftState } from './state.ts';
 import type { PositionAndTerm } from '../model/term-ranges.ts';
 
-/** The request has the current term: the caller has already updated the term and rejected stale requests. */
+/**
+ * Handles an AppendEntries request of the current term. The caller has already updated this node's
+ * term and rejected requests from older terms.
+ */
 export function handleAppendEntriesRequest(
   raft: RaftState,
   from: NodeId,
@@ -118,9 +121,12 @@ export function rejectAppendEntries(
 }
 
 /**
- * "Reply false if log doesn't contain an entry at prevLogIndex whose term matches prevLogTerm."
- * Every later leader has all entries that this server has committed, so positions below the commit
- * index need no comparison. Before the start of the log, the terms are no longer known anyway.
+ * Raft's consistency check: "Reply false if log doesn't contain an entry at prevLogIndex whose term
+ * matches prevLogTerm."
+ *
+ * The check is skipped below the commit index, because the leader is guaranteed to have every
+ * committed entry. This also covers positions before the log start, whose terms are no longer
+ * known.
  */
 function isPrevAccepted(raft: RaftState, request: AppendEntriesRequest): boolean {
   return (
@@ -130,15 +136,15 @@ function isPrevAccepted(raft: RaftState, request: AppendEntriesRequest): boolean
 }
 
 /**
- * "If an existing entry conflicts with a new one (same index but different terms), delete the
- * existing entry and all that follow it. Append any new entries not already in the log."
+ * Raft, Figure 2: "If an existing entry conflicts with a new one (same index but different terms),
+ * delete the existing entry and all that follow it. Append any new entries not already in the log."
  *
- * Entries vary in length, so an existing entry and a new one may end at different positions. The
- * logs are therefore compared at the last matching position, by the term of the entry that follows
- * it. They are never compared at the end of the new entry.
+ * Here, one entry can span many offsets, so conflicting entries do not necessarily end at the same
+ * position. To detect a conflict, we take the last position at which both logs agree, and compare
+ * the terms of the entries that come next.
  *
- * A gap entry stands for a compacted range. If one starts before the log end, only the part beyond
- * the log end is appended.
+ * The leader can also send a gap entry, which is a placeholder for compacted offsets. If our log
+ * already has some of those offsets, we append only the rest of the gap.
  */
 function storeEntries(raft: RaftState, request: AppendEntriesRequest): void {
   const { log } = raft;

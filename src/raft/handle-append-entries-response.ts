@@ -98,13 +98,12 @@ function handleRejection(raft: RaftState, peer: Peer, refused: Rejection): void 
 }
 
 /**
- * Raft 5.3: "After a rejection, the leader decrements nextIndex and retries." Instead of going back
- * one entry at a time, the leader uses the position and term that the follower sent as a hint. It
- * picks its last entry boundary that exceeds neither of them, so a follower that is k terms behind
- * costs O(k) round trips.
+ * Moves nextIndex back after a rejection (Raft 5.3). The follower's response includes a position
+ * and a term as a hint. The leader jumps back to the end of its last entry that is at or below both
+ * values. This takes about one round trip per term, rather than one per entry.
  *
- * The hinted position may lie inside one of the leader's entries. If the leader did not round it
- * down to an entry boundary, the search might never end.
+ * The hinted position can fall in the middle of one of the leader's entries. It must be rounded
+ * down to an entry boundary, or the search might never end.
  */
 function backtrack(raft: RaftState, peer: Peer, refused: Rejection): void {
   const { hint } = refused;

@@ -41,9 +41,9 @@ export type Input =
    */
   | { readonly kind: 'membership-proposed'; readonly membership: Membership }
   /**
-   * Throttles replication to the learner `to`: the leader may send it `bytes` more bytes. Newly
-   * appended entries increase this allowance. A learner is not throttled before the first
-   * 'copy-allowed' event, and an undefined `bytes` removes the throttle.
+   * Allows the leader to send another `bytes` bytes to the throttled learner `to`. Newly appended
+   * entries do not count against this allowance. Throttling starts with the first 'copy-allowed'
+   * event for the learner, and ends with an event whose `bytes` is undefined.
    */
   | { readonly kind: 'copy-allowed'; readonly to: NodeId; readonly bytes: number | undefined }
   | { readonly kind: 'transfer-requested'; readonly to: NodeId }

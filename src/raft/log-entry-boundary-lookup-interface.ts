@@ -1,10 +1,12 @@
 import type { Position } from '../model/log-position.ts';
 
 /**
- * An index of the boundaries between a log's entries, which is all that the Raft core needs to know
- * about the log. Lookups are synchronous and served from memory. A sparse index does not know every
- * boundary, but each one that it returns is a real boundary. At the time of a lookup, the log
- * already contains all appends and truncations that the Raft core has emitted.
+ * Lets the Raft core find the positions at which log entries start and end. The core needs nothing
+ * else from the log.
+ *
+ * Lookups are synchronous and served from memory. They reflect every append and truncation that the
+ * core has emitted so far. The index may be sparse, so a lookup can skip some boundaries, but it
+ * always returns a real one.
  */
 export interface LogIndex {
   /**
@@ -13,10 +15,11 @@ export interface LogIndex {
    */
   boundaryAtOrBefore(position: Position): Position;
   /**
-   * Returns the end of the longest known range of whole entries that starts at `from` and has at
-   * most `bytesMax` bytes. The range has at least one entry, even if that entry is larger. `from`
-   * is either an entry boundary before the end of the log, or a position inside a gap left by
-   * compaction, in which case the range starts with the rest of the gap.
+   * Returns the end of the longest known range of whole entries that starts at `from` and fits in
+   * `bytesMax`. The range always includes the first entry, even if that entry exceeds the limit.
+   *
+   * `from` must be an entry boundary before the end of the log, or a position inside a gap left by
+   * compaction. In a gap, the rest of the gap counts as the first entry.
    */
   boundaryAfter(
     from: Position,

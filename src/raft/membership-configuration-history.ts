@@ -23,8 +23,8 @@ export class ConfigurationHistory {
    */
   private items: ConfigurationAt[];
   /**
-   * The latest configuration and `isSettled` are cached in fields, because a leader reads them for
-   * every Raft input.
+   * The latest configuration, and whether it is committed (`isSettled`). Both are cached because
+   * the leader needs them for every Raft input.
    */
   private last: Configuration;
   private isSettled = true;

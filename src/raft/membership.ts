@@ -27,7 +27,10 @@ export type MembershipBlocker =
   /** A node appears twice, or a voter would be swapped with another replica on the same node. */
   | 'repeated-node'
   | 'unchanged'
-  /** A new voter is not a caught-up learner, or a majority of the new voters is not caught up. */
+  /**
+   * Some replicas are too far behind. Every replica that becomes a voter must be caught up, and so
+   * must a majority of the new voter set.
+   */
   | 'not-caught-up';
 
 export function membershipBlocker(
@@ -58,15 +61,18 @@ export function membershipProposed(raft: RaftState, membership: Membership): voi
   );
   const { voters, learners } = membership;
   const simple = { voters, learners };
-  // Majorities of the same voters always overlap, so no joint configuration is needed.
+  // If only the learners change, no joint configuration is needed, because the old and the new
+  // configuration have the same majorities.
   if (hasSameVoters(log.configuration, membership)) appendConfiguration(raft, role, simple);
   else appendConfiguration(raft, role, { ...simple, oldVoters: log.configuration.voters });
 }
 
 /**
- * Raft 6: "Once C_old,new has been committed, [...] it is now safe for the leader to create a log
- * entry describing C_new." This is called each time the host drains the Raft core's output, because
- * either a commit or the end of a leadership transfer can make that entry due.
+ * Completes a membership change by appending the new configuration once the joint configuration is
+ * committed (Raft paper, section 6).
+ *
+ * This runs on every `RaftNode.drain`, not only after a commit, because a leadership transfer in
+ * progress postpones the step.
  */
 export function concludeChange(raft: RaftState): void {
   const { role, log, settings } = raft;
@@ -115,18 +121,20 @@ export function appendConfiguration(
   const end = afterMarker(prev);
   appendEntry(raft, { kind: 'configuration', prev, end, term: raft.currentTerm, configuration });
   leader.peers = peersOf(raft, prev, leader.peers);
-  // Check commits and reads again, because the new configuration may need fewer responses. An entry
-  // or a read that was waiting under the joint configuration may already have a majority. No
-  // further response may arrive to trigger this check.
+  // Check now whether pending entries and reads have a majority, because the new configuration
+  // might need fewer responses than the old one. The check normally runs when a response arrives,
+  // but there might be no more responses.
   advanceCommitIndex(raft);
   confirmReads(raft);
 }
 
 /**
- * Dissertation 4.2.1 and 4.2.2: a voter without the log would hold up commits, so each joining
- * voter must already be caught up as a learner. A majority of the new voters must be caught up
- * too, because a joint configuration that cannot be committed blocks the Raft group until enough of
- * them are back.
+ * True if the new voters are ready for the membership change (dissertation 4.2.1 and 4.2.2). There
+ * are two conditions.
+ *
+ * Every voter that is being added must have caught up as a learner, or it would delay commits. A
+ * majority of all the new voters must also be caught up, or the joint configuration could not be
+ * committed and the Raft group would stall.
  */
 function canTakeOver(raft: RaftState, leader: Leader, voters: readonly ReplicaId[]): boolean {
   const { log, settings } = raft;

@@ -49,8 +49,9 @@ export interface AppendEntriesRequest {
   readonly entries: readonly LogEntry[];
   readonly leaderCommit: Position;
   /**
-   * Echoed in the response, which the leader counts for ReadIndex (dissertation 6.4). 0 if no read
-   * is waiting.
+   * The number of the leader's current ReadIndex round (dissertation 6.4), or 0 if the request is
+   * not part of a round. The follower echoes the number, so that the leader can tell when a
+   * majority has confirmed that round.
    */
   readonly readContext: number;
   /**
@@ -69,8 +70,9 @@ export interface AppendEntriesResponse {
   readonly result:
     | { readonly kind: 'success'; readonly matchIndex: Position }
     /**
-     * Identifies the rejected request. `hint` is the highest position at or below `prevLogIndex` at
-     * which the follower's log can still match the leader's.
+     * The follower rejected the request. `prevLogIndex` and `prevLogTerm` are copied from that
+     * request. `hint` tells the leader where to retry: it is the highest position, up to
+     * `prevLogIndex`, at which the two logs might still match.
      */
     | {
         readonly kind: 'rejected';
@@ -81,9 +83,12 @@ export interface AppendEntriesResponse {
 }
 
 /**
- * The Raft paper's InstallSnapshot. The leader also sends it when retention has deleted entries
- * that the follower needs. The follower resets its log to start at `base`. `state` replaces the
- * missing entries: it is either a state machine's snapshot or a partition's producer state.
+ * The Raft paper's InstallSnapshot. The leader sends it when a follower needs entries that the
+ * leader no longer has, because a snapshot replaced them or retention deleted them. The follower
+ * resets its log to start at `base`.
+ *
+ * `state` holds the result of the missing entries: either a state machine's snapshot or a
+ * partition's producer state.
  */
 export interface InstallSnapshotRequest {
   readonly kind: 'install-snapshot';

@@ -15,11 +15,14 @@ export interface RaftOptions {
    */
   readonly electionTicksMin?: number;
   /**
-   * "The election timeout", used for CheckQuorum, stalled disk detection, transfers and snapshot
-   * retries. Default 60.
+   * The upper bound of the randomized election timeout. It is also the timeout for CheckQuorum,
+   * stalled disk detection, leadership transfers and snapshot retries. Default 60.
    */
   readonly electionTicksMax?: number;
-  /** How often the host sets `isHeartbeatDue`. Default 5. */
+  /**
+   * The heartbeat interval, in ticks. The host counts the ticks, and sets `isHeartbeatDue` at this
+   * interval. Default 5.
+   */
   readonly heartbeatTicks?: number;
   /** Maximum size of one AppendEntries. A single larger entry is still sent. Default 1 MiB. */
   readonly appendBytesMax?: number;
@@ -27,7 +30,10 @@ export interface RaftOptions {
   readonly inflightBytesMax?: number;
   /** The maximum number of messages sent to a follower but not yet acknowledged. Default 256. */
   readonly inflightMessagesMax?: number;
-  /** Whether the host supports idle heartbeats (idle-heartbeat.ts). Default false. */
+  /**
+   * If true, the leader sends a lightweight heartbeat instead of an empty AppendEntries to
+   * followers that are caught up (idle-heartbeat.ts). The host must support this. Default false.
+   */
   readonly usesIdleHeartbeats?: boolean;
   /**
    * Notify followers of a commit at the next tick instead of with the next entries or heartbeat.

@@ -1,8 +1,9 @@
 /**
- * An idle replica is quiesced: its host stops ticking it for as long as idle heartbeats (the
- * heartbeats of a Raft group that has nothing to replicate) would keep resetting its timers. Before
- * delivering any other event, the host reports how many ticks the replica missed, and every timer
- * is set to the value that it would have reached.
+ * Lets the host stop ticking an idle replica, which is called quiescing it. While a Raft group has
+ * nothing to replicate, ticks and heartbeats only advance and reset timers, so they can be skipped.
+ *
+ * Before the replica handles any other event, the host tells it how many ticks it missed. The
+ * replica then sets its timers as if it had been ticked all along.
  */
 import type { NodeId } from '../model/branded-id-and-offset-types.ts';
 import { isBefore, isSamePosition } from '../model/log-position.ts';
@@ -10,7 +11,10 @@ import { isQuiet } from './idle-heartbeat.ts';
 import { covers } from './effect-and-message-buffer.ts';
 import { hardStateOf, isResetting, type Leader, type RaftState } from './state.ts';
 
-/** True if ticks and idle heartbeats would change nothing but timers. */
+/**
+ * True if the replica has no pending work, so that a tick or a heartbeat would only update its
+ * timers.
+ */
 export function isIdle(raft: RaftState): boolean {
   const { role, log } = raft;
   // A server with a full disk is never idle, because it needs ticks to notice when space is

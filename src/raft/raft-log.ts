@@ -122,8 +122,8 @@ export class RaftLog {
   }
 
   /**
-   * Returns whether the log up to this position has been passed to the storage layer. If it has
-   * not, a notification that this position was persisted is stale and must be ignored.
+   * True if the entries up to `position` have been passed to the storage layer. Only those entries
+   * can have been persisted, so a `persisted` event for a later position is stale.
    */
   isHandedOver(position: Position): boolean {
     return isAtOrBefore(position, this.handedOver);

@@ -81,8 +81,8 @@ export class Raft {
   private readonly state: RaftState;
 
   /**
-   * Starts as a follower (5.2). The whole recovered log counts as synced, and everything before the
-   * start of the log counts as committed.
+   * The server starts as a follower (section 5.2 of the Raft paper). It treats the whole recovered
+   * log as synced to disk. Its commit index begins at the log's start position.
    */
   constructor(
     options: RaftOptions,
@@ -224,7 +224,10 @@ export class Raft {
     return synced;
   }
 
-  /** Equivalent to filtering and counting `followers`, without allocating the views. */
+  /**
+   * Counts the followers for which the predicate returns true. Unlike `followers()`, it does not
+   * allocate an object for each follower.
+   */
   countFollowers(counts: (follower: Readonly<Peer>) => boolean): number {
     const { role } = this.state;
     let count = 0;
@@ -242,8 +245,9 @@ export class Raft {
   }
 
   /**
-   * Handles an idle heartbeat of the leader `from` (idle-heartbeat.ts). Returns false if the leader
-   * must send an AppendEntries instead.
+   * Handles the lightweight heartbeat that a leader sends while the Raft group is idle
+   * (idle-heartbeat.ts). Returns false if this server rejects the heartbeat, in which case the
+   * leader must send a regular AppendEntries.
    */
   handleIdleHeartbeat(from: NodeId, term: Term, commitIndex: Position): boolean {
     return handleIdleHeartbeat(this.state, from, term, commitIndex);
@@ -314,8 +318,9 @@ export class Raft {
   }
 
   /**
-   * Returns the effects of all steps since the last drain. Replication and ReadIndex rounds are
-   * planned here, so that everything that arrived in one turn of the event loop shares a message.
+   * Returns the effects of all steps since the last drain. AppendEntries requests and ReadIndex
+   * rounds are created here rather than in each step, so that all entries and reads from one turn
+   * of the event loop are batched together.
    */
   drain(): readonly Effect[] {
     concludeChange(this.state);
@@ -395,10 +400,12 @@ export class Raft {
   }
 
   /**
-   * After a crash the log can have a later term than the hard state, because the two are written in
-   * parallel. It is safe to adopt that term with no vote recorded: every message waits for the hard
-   * state, so this server has sent nothing in that term. Adopting it is also necessary, or the
-   * server could campaign for a term that its log already contains.
+   * Raises `currentTerm` to the term of the last log entry. The log and the hard state are written
+   * in parallel, so after a crash the log can have the higher term. Without this step, the server
+   * could campaign for a term that its log already contains.
+   *
+   * It is safe to clear `votedFor`. A message is sent only after the hard state is durable, so this
+   * server cannot have sent a vote in that term.
    */
   private adoptTermOfLog(): void {
     const { state } = this;

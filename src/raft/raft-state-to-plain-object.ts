@@ -75,9 +75,8 @@ export interface RaftDescription {
         readonly followers: readonly FollowerView[];
         readonly readsWaiting: number;
         /**
-         * The position to which the commit index could advance right now. It must be undefined
-         * whenever the Raft core has finished handling an input, because the leader commits as soon
-         * as it can.
+         * The position to which the commit index could advance, or undefined if it cannot advance.
+         * The leader commits as soon as it can, so invariants.ts asserts that this is undefined.
          */
         readonly committable: Position | undefined;
       }

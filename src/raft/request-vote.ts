@@ -196,8 +196,8 @@ function campaignBlocker(raft: RaftState): string | undefined {
 }
 
 /**
- * Why the vote is rejected, or undefined to grant it. A pre-vote is for a term that this server has
- * not reached.
+ * Returns the reason to reject the vote request, or undefined to grant it. A pre-vote must be for a
+ * term higher than this server's, while a real vote can also be for the current term.
  */
 function refusalOf(raft: RaftState, from: NodeId, request: RequestVoteRequest): string | undefined {
   const { currentTerm, votedFor, log } = raft;

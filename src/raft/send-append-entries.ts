@@ -41,9 +41,11 @@ function appendEntries(raft: RaftState, peer: Peer): void {
 }
 
 /**
- * Sends an empty AppendEntries to each peer. It shows that the leader is alive, tells the follower
- * the commit position, and carries the ReadIndex round. For a peer in the probe state it repeats
- * the probe, and the previous probe counts as lost.
+ * Sends an empty AppendEntries to each peer. The message shows that the leader is alive, and
+ * carries the commit index and the current ReadIndex round.
+ *
+ * If the leader is still probing for the point where a peer's log matches its own, the heartbeat
+ * replaces the previous probe.
  */
 export function sendHeartbeats(raft: RaftState, leader: Leader): void {
   for (const peer of leader.peers.values()) sendHeartbeat(raft, leader, peer);
@@ -72,10 +74,12 @@ export function sendCommit(raft: RaftState, peer: Peer): void {
 }
 
 /**
- * Entries are in flight, but no acknowledgment has arrived for a long time: either they were lost,
- * or the peer's disk is slow. To tell the two apart, the leader asks whether the peer has
- * everything up to nextIndex. If the peer rejects that, its progress changes to the probe state. If
- * it does not respond, the leader asks again.
+ * Detects lost AppendEntries requests. If entries have been in flight for a long time without an
+ * acknowledgment, either they were lost or the follower's disk is slow.
+ *
+ * To find out which, the leader sends an empty AppendEntries at nextIndex. A rejection means that
+ * entries were lost, and the leader starts probing for the end of the follower's log. If there is
+ * no response, the check is repeated.
  */
 export function checkForLoss(raft: RaftState, peer: Peer): void {
   const { progress } = peer;
@@ -101,16 +105,18 @@ export function becomeCatchUp(raft: RaftState, peer: Peer): void {
 }
 
 /**
- * Sends InstallSnapshot (Raft paper, section 7). This message needs no acknowledgment of its own:
- * the catch-up ends when the follower's match position reaches the start of the leader's log.
+ * Sends InstallSnapshot (Raft paper, section 7). There is no dedicated response message. The leader
+ * knows that the follower no longer needs the snapshot once the follower's matchIndex reaches the
+ * start of the leader's log.
  */
 export function sendSnapshot(raft: RaftState, to: NodeId): void {
   raft.outbox.emit({ kind: 'send-snapshot', to, term: raft.currentTerm });
 }
 
 /**
- * Sends the entries that follow position `from`. If there are none or the byte budget is used up,
- * sends an empty message and returns undefined.
+ * Sends up to about `bytesMax` bytes of the entries after `from`, and returns the range that was
+ * sent. If there are no such entries, or `bytesMax` is not positive, it sends an empty
+ * AppendEntries request and returns undefined.
  */
 function sendRange(
   raft: RaftState,

@@ -37,8 +37,9 @@ export interface RaftState {
   /** Ticks since this server heard from the leader, granted a vote or started an election. */
   electionTicksElapsed: number;
   /**
-   * The current election timeout in ticks, chosen at random by the host. It is below the minimum
-   * only after the connection to the leader has closed.
+   * The current election timeout in ticks, chosen at random. When the connection to the leader
+   * closes, the timeout can be cut to less than `electionTicksMin`, so that the election starts
+   * sooner.
    */
   electionTicks: number;
   /**
@@ -56,6 +57,9 @@ export interface RaftState {
 }
 
 /**
+ * A server's Raft role, and the events that change it. The bottom arrow lists the reasons for
+ * returning to the follower role.
+ *
  *             timeout                 majority of pre-votes              majority of votes
  *   follower ─────────> pre-candidate ─────────────────────> candidate ─────────────────> leader
  *      ^  └──────── TimeoutNow (dissertation 3.10) ────────────^                             |
@@ -112,9 +116,9 @@ export interface Leader {
    */
   isLeaving: boolean;
   /**
-   * Set while a leader with a full disk prepares to transfer leadership. The transfer starts once a
-   * majority has synced the log up to this position, which proves that those servers have disk
-   * space.
+   * Set while a leader with a full disk prepares to transfer leadership. The leader appends a test
+   * entry that ends at this position. Once a majority has synced that entry, those servers are
+   * known to have disk space, and the transfer starts.
    */
   spaceProbePosition: Position | undefined;
   readonly reads: Reads;
@@ -183,8 +187,9 @@ export function leaderOf(raft: RaftState): NodeId | undefined {
 }
 
 /**
- * Returns the leader that this server is following and whether the connection to it is still open,
- * so that a campaign can record which leader it replaces.
+ * Returns this follower's leader, and whether the connection to that leader is still open. It is
+ * called just before the follower starts an election, so that the election history can show which
+ * leader was lost.
  */
 export function formerLeader({ role }: RaftState): FormerLeader | undefined {
   if (role.kind !== 'follower' || role.leader === undefined) return undefined;

@@ -19,7 +19,9 @@ export function tick(raft: RaftState, isHeartbeatDue: boolean): void {
   else tickElectionTimer(raft);
 }
 
-/** Raft 5.2: "If a follower receives no communication over a period of time called the election timeout, ..." */
+/**
+ * Advances the election timer, and handles the election timeout when the timer expires (Raft 5.2).
+ */
 function tickElectionTimer(raft: RaftState): void {
   if (raft.role.kind === 'follower') raft.role.ticksSinceContact += 1;
   raft.electionTicksElapsed += 1;
@@ -52,10 +54,12 @@ function heartbeat(raft: RaftState, leader: Leader, peer: Peer): void {
 }
 
 /**
- * True if the heartbeat to this peer can be skipped, because the peer is receiving entries and
- * responding to them. If the entries stop, the skipped heartbeat delays the peer's next message,
- * and the commit position in it, by one heartbeat interval. The election timeout must be long
- * enough for that delay.
+ * True if the heartbeat to this peer can be skipped, because the peer is already receiving entries
+ * and responding to them.
+ *
+ * Suppose that the entries stop just before a skipped heartbeat. The peer then waits one extra
+ * heartbeat interval for its next message, which also delays the commit position. So heartbeats are
+ * skipped only if the election timeout is at least four heartbeat intervals.
  */
 function isBusy({ settings }: RaftState, leader: Leader, peer: Peer): boolean {
   return (

@@ -26,8 +26,8 @@ export interface BatchBuilderOptions {
   readonly producer?: BatchProducer;
   readonly timestampType?: 'create-time' | 'log-append-time';
   /**
-   * Whether the batch holds transactional records or a transaction marker. Undefined for
-   * non-transactional records.
+   * Marks the batch as containing either transactional records or a transaction marker. Leave it
+   * undefined for non-transactional records.
    */
   readonly kind?: keyof typeof KIND_BITS;
   /**
@@ -52,7 +52,8 @@ export interface NewRecord {
  */
 const RECORD_OVERHEAD_BYTES_MAX = 5 + 1 + 8 + 5 + 5 + 5 + 5;
 /**
- * Extra capacity, so that a next batch of similar size does not double its buffer for a few bytes.
+ * Each batch's buffer is allocated at the size of the previous batch plus this margin. The margin
+ * avoids doubling the buffer when a batch is only a few bytes larger than the previous one.
  */
 const CAPACITY_SLACK_BYTES = 64;
 /** Up to this many bytes, a loop is faster than `set`, which has a fixed cost (measured). */
@@ -70,8 +71,8 @@ export class BatchBuilder {
   private readonly options: BatchBuilderOptions;
   private buffer: Uint8Array = NO_BYTES;
   /**
-   * The size of the next buffer. The buffer is not allocated until a batch gets its first record,
-   * because most builders build only one batch.
+   * The size of the next buffer to allocate. The allocation waits until a batch gets its first
+   * record, because most builders never start a second batch.
    */
   private capacityBytes: number;
   private at = BATCH_HEADER_BYTES;
@@ -222,7 +223,7 @@ export class BatchBuilder {
 export function recordBytesMax(record: NewRecord): number {
   let bytes = RECORD_OVERHEAD_BYTES_MAX + (record.key?.length ?? 0) + (record.value?.length ?? 0);
   if (record.headers === undefined) return bytes;
-  // A character has at most three bytes of UTF-8 per UTF-16 unit.
+  // A string takes at most `length * 3` bytes when it is encoded as UTF-8.
   for (const { key, value } of record.headers) {
     bytes += 10 + key.length * 3 + (value?.length ?? 0);
   }

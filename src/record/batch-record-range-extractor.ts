@@ -36,14 +36,18 @@ export class OpenBatch {
   heldBytes: number;
   private readonly count: number;
   /**
-   * The byte positions of the records, or undefined until the batch is decoded. Null if the batch
-   * cannot be decoded, in which case every offset counts as a record and the reader gets the whole
-   * batch.
+   * The byte position of each record. Undefined if the batch has not been decoded yet.
+   *
+   * Null if decoding failed. The batch is then assumed to have a record at every offset, and is
+   * sent to the reader whole.
    */
   private found: RecordPositions | null | undefined;
   private readonly grew: (bytes: number) => void;
 
-  /** `grew` is called with the additional memory that decoding uses. */
+  /**
+   * When the batch is decoded, `grew` is called with the number of extra bytes that it then holds
+   * in memory.
+   */
   constructor(bytes: Uint8Array, grew: (bytes: number) => void) {
     this.bytes = bytes;
     this.heldBytes = bytes.length;

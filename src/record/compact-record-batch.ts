@@ -1,16 +1,15 @@
 /**
- * Compacts one batch. It keeps the newest record of each key, and tombstones (records without a
- * value) until they expire. The batch keeps its offset range, producer and codec.
+ * Compacts one batch. It keeps the newest record of each key, and keeps tombstones until they
+ * expire. The batch's offset range, producer and codec do not change.
  *
  * A tombstone must stay for a while so that consumers see it. That period starts only when no
- * replica can serve an older value of its key. As in Kafka, the next compaction pass then sets bit
- * 6 of the attributes and writes the end of the period, the delete horizon, into baseTimestamp. All
- * timestamp deltas change accordingly.
+ * replica can serve an older value of its key. The end of the period is called the delete horizon.
+ * As in Kafka, the next compaction pass stores it in baseTimestamp, sets bit 6 of the attributes,
+ * and adjusts the timestamp deltas.
  *
- * A compaction pass removes the records of aborted transactions, and turns committed batches into
- * non-transactional ones. The fully compacted part of a replica's log (below its clean end offset)
- * then no longer depends on transaction markers. A marker can be removed once it is in that part on
- * every replica and no stored snapshot of the transaction state needs it.
+ * Compaction also removes aborted records and turns committed batches into non-transactional ones,
+ * so fully compacted data does not need transaction markers. A marker can be removed once every
+ * replica is fully compacted past it and no stored snapshot of the transaction state needs it.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import {
@@ -85,15 +84,15 @@ export interface CompactionRules {
 
 export interface CompactedBatch {
   /**
-   * The batch after compaction. These are the original bytes if nothing changed, and undefined if
-   * the whole batch is removed.
+   * The compacted batch, or undefined if compaction removed the whole batch. If nothing changed,
+   * this is the original batch.
    */
   readonly bytes: Uint8Array | undefined;
-  /** When the batch's last tombstone may be removed. */
+  /** The batch's delete horizon: the time from which its tombstones can be removed. */
   readonly horizonMs?: number;
   /**
-   * The batch has tombstones but no delete horizon yet. It gets one once every replica has
-   * compacted past it (`cleanEverywhere`).
+   * Set if the batch has tombstones but no delete horizon yet. The horizon is set only after every
+   * replica has compacted its log past this batch.
    */
   readonly awaitsHorizon?: true;
   /** The batch still contains superseded records, because it is too large to rewrite. */
@@ -221,7 +220,10 @@ class BatchCompactor {
     return farthest < DELTA_MS_MAX ? newHorizonMs : undefined;
   }
 
-  /** Keeps the header if it is still needed to detect a producer's retry as a duplicate. */
+  /**
+   * Handles a batch whose records have all been removed. The empty batch is kept if its header is
+   * still needed to detect a duplicate from the producer. Otherwise the batch is dropped.
+   */
   private async withoutRecords(): Promise<CompactedBatch> {
     const { batch, baseOffset } = this;
     if (!this.rules.isRemembered(baseOffset)) return { bytes: undefined };

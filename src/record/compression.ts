@@ -110,8 +110,8 @@ function smallerOf(records: Uint8Array, bytes: Uint8Array, compression: number):
 }
 
 /**
- * Throws CodecMissing, MalformedBytes if the codec cannot read the data, or TooManyBytes if the
- * result exceeds `bytesMax`.
+ * Decompresses the records. Throws CodecMissing if the codec is not installed, MalformedBytes if
+ * the codec cannot read the data, and TooManyBytes if the result exceeds `bytesMax`.
  */
 export function decompressRecords(id: number, bytes: Uint8Array, bytesMax: number): Uint8Array {
   const codec = installedCodec(id);

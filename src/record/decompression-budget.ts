@@ -1,7 +1,9 @@
 /**
- * Limits how much the broker decompresses to validate produced batches. Decompression blocks the
- * broker's only thread, and followers start an election after 0.6 s of silence. Decompressing 16
- * MiB takes up to half of that time. Small batches are always allowed.
+ * Limits how many bytes per second the broker decompresses to validate produced batches. Small
+ * batches are exempt.
+ *
+ * Decompression blocks the broker's only thread, for up to 0.3 s per 16 MiB. If the thread is
+ * blocked for 0.6 s, the followers start an election.
  */
 import type { Clock } from '../platform/clock.ts';
 
@@ -11,11 +13,14 @@ const MIB = 1024 * 1024;
  * all large batches within one second.
  */
 export const READ_BYTES_MAX = 16 * MIB;
-/** Batches that decompress to at most this size count as small. */
+/**
+ * A batch that decompresses to at most this size is always allowed, and does not count against the
+ * budget.
+ */
 const SMALL_BYTES_MAX = MIB;
 /**
- * The remaining budget at which `wholeBytesMax` grants a batch the full size limit. Such a batch
- * may overdraw the budget, which delays later batches.
+ * If at least this much of the budget is left, `wholeBytesMax` allows a batch the full 16 MiB. The
+ * budget can then become negative, and later large batches must wait until it has refilled.
  */
 const ENOUGH_BYTES = 12 * MIB;
 
@@ -39,17 +44,19 @@ export class DecompressionBudget {
   }
 
   /**
-   * The size limit for a batch that must be decompressed completely so that its keys can be
-   * checked. The result is either the full limit or the limit for small batches. With a limit in
-   * between, a large batch would use up the remaining budget on every retry and still be rejected.
+   * The decompression limit for a batch that must be read in full to check its keys.
+   *
+   * If enough of the budget remains, this is the maximum limit. Otherwise only small batches are
+   * allowed, so that the budget can refill. If a large batch were given a partial budget, it would
+   * use it up and still be rejected, on every retry.
    */
   get wholeBytesMax(): number {
     return this.bytesMax >= ENOUGH_BYTES ? READ_BYTES_MAX : SMALL_BYTES_MAX;
   }
 
   /**
-   * Deducts a batch's decompressed size from the budget. For a batch that cannot be decompressed,
-   * the caller passes the whole size limit that the batch was given.
+   * Deducts a batch's decompressed size from the budget. If decompression failed, the size is
+   * unknown, so the caller passes the maximum size that the batch was allowed.
    */
   use(bytes: number): void {
     if (bytes <= SMALL_BYTES_MAX) return;

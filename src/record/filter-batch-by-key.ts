@@ -24,9 +24,9 @@ interface RecordPositions {
 }
 
 /**
- * Caches record positions per batch. There may be thousands of readers with different keys, so a
- * batch is decompressed and parsed once for all that read it at about the same time. The next
- * garbage collection frees the result.
+ * Caches where each record lies within a batch. Thousands of readers may filter the same batch by
+ * different keys at about the same time, and the cache lets them decompress and parse it only once.
+ * Entries are held weakly, so the next garbage collection frees them.
  */
 const known = new WeakMap<Uint8Array, WeakRef<RecordPositions>>();
 
@@ -132,7 +132,10 @@ function recordsMatching(pattern: KeyPattern, positions: RecordPositions): numbe
   return found;
 }
 
-/** Compares backward, because the keys of a topic often share their first bytes. */
+/**
+ * True if the key matches the pattern. The bytes are compared from last to first, which finds a
+ * mismatch sooner because keys in a topic often start with the same bytes.
+ */
 export function matchesKey(
   bytes: Uint8Array,
   keyStart: number,

@@ -8,9 +8,11 @@ const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 type Decoded = { readonly key?: Uint8Array; readonly value?: Uint8Array };
 
 /**
- * Returns the line without a newline. Data that is not UTF-8 is written as `keyBase64` or
- * `valueBase64` instead. These fields always hold the original bytes, so that the line can be
- * imported again; decoded values are added as `keyDecoded` and `valueDecoded`.
+ * Formats a record as one line of JSON, without a trailing newline.
+ *
+ * The `key` and `value` fields hold the original data, so the line can be produced again. Data that
+ * is not valid UTF-8 goes into `keyBase64` or `valueBase64`. If the record was decoded with a
+ * schema, the result is added as `keyDecoded` and `valueDecoded`.
  */
 export function jsonLineOf(
   from: TopicPartition,

@@ -1,5 +1,6 @@
 /**
- * Reads the records of a batch, with absolute offsets and timestamps, and views instead of copies.
+ * Reads the records of a batch. Offsets and timestamps are returned as absolute values, not deltas.
+ * Keys and values are not copied.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import {
@@ -42,9 +43,12 @@ export const DECOMPRESSED_BYTES_MAX = 64 * 1024 * 1024;
 const NO_HEADERS: readonly RecordHeader[] = Object.freeze([]);
 
 /**
- * `batchBytes` must be exactly one batch. Offsets ascend, but compaction may leave gaps. Throws
- * MalformedBytes at the first inconsistency, and CodecMissing if the codec is not installed. A
- * marker has no records. The CRC is not checked; that is up to the code that read the bytes.
+ * Yields the records of `batchBytes`, which must be exactly one batch. The offsets ascend, but
+ * compaction can leave gaps. A batch that takes up no offsets, such as one of Raft's own entries,
+ * yields nothing.
+ *
+ * Throws MalformedBytes at the first inconsistency, and CodecMissing if the compression codec is
+ * not installed. The caller is responsible for checking the CRC.
  */
 export function* iterateRecords(
   batchBytes: Uint8Array,

@@ -1,8 +1,13 @@
 /**
- * Encodes Raft's own log entries, which are called markers. Each is a control batch that spans no
- * offset (lastOffsetDelta -1, recordsCount 0), and its body identifies the kind of marker. A gap
- * entry (a range of offsets that compaction removed) has the same form, and its body holds its end
- * offset. Clients never see these batches, and `validateIncomingBatch` rejects them.
+ * Encodes Raft's internal log entries, which the code calls markers: the start of a term and a
+ * configuration change. Each is stored as a Kafka control batch that has no records and uses up no
+ * offset (recordsCount 0, lastOffsetDelta -1). The body of the batch says which kind of entry it
+ * is.
+ *
+ * A range of offsets that compaction removed (a gap) is stored in the same format, with the end
+ * offset of the range in the body.
+ *
+ * Clients never see these batches, and `validateIncomingBatch` rejects them.
  */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import { ByteWriter } from '../base/byte-writer.ts';
@@ -125,8 +130,8 @@ function checkHeader(bytes: Uint8Array, prev: Position): void {
 }
 
 /**
- * Writes a Raft configuration (the voters and learners). The checkpoint file that stores the log
- * start uses the same encoding.
+ * Encodes a Raft configuration (the voters and learners). The storage layer also uses this function
+ * for its index and checkpoint files.
  */
 export function writeConfiguration(writer: ByteWriter, configuration: Configuration): void {
   writeReplicas(writer, configuration.voters);

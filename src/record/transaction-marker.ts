@@ -46,8 +46,8 @@ export function encodeTransactionMarker(
 }
 
 /**
- * Call this only for batches that occupy offsets. Raft's own entries are control batches too, but
- * occupy none.
+ * Whether the batch is a transaction marker. Do not pass Raft's own control entries (the batches
+ * that occupy no offset), because this function would mistake them for markers.
  */
 export function isTransactionMarker(batch: Uint8Array): boolean {
   return (attributesAt(batch) & CONTROL_BIT) !== 0;

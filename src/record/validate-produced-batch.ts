@@ -57,8 +57,10 @@ interface Times {
 }
 
 /**
- * Returns the header, or throws a BrokerError. Like Kafka's broker, it may correct maxTimestamp
- * (and the CRC) in place, because lookups by timestamp depend on it.
+ * Validates a produced batch and returns its header. Throws a BrokerError if the batch is invalid.
+ *
+ * If the header's maxTimestamp is wrong, this function corrects it and the CRC in place, as Kafka
+ * does. Lookups by timestamp depend on that field.
  */
 export function validateIncomingBatch(bytes: Uint8Array, limits: BatchLimits): BatchHeader {
   checkFrame(bytes, limits.bytesMax);
@@ -156,10 +158,12 @@ function checkSafeTimestamps(header: BatchHeader): void {
 }
 
 /**
- * Parses every record, so that the log never contains a batch that blocks consumers. Uncompressed
- * records cost about 50 ns each. That is 2 % of the total cost of a 1 KiB record on three replicas,
- * and up to 10 % at 100 bytes. For a compressed batch of 16 KiB, parsing adds 10 to 30 % to the
- * cost on three replicas, and doubles it with zstd before Node 22.15.
+ * Parses every record, to keep malformed batches out of the log, where they would block consumers.
+ *
+ * Parsing an uncompressed record takes about 50 ns. With three replicas, that is 2% of the cost of
+ * producing a 1 KiB record, and up to 10% for a 100-byte record. Parsing a compressed 16 KiB batch
+ * adds 10 to 30% to the cost of producing it. With zstd on Node versions before 22.15, it adds
+ * 100%.
  */
 function walkRecords(
   bytes: Uint8Array,

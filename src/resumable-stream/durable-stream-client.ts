@@ -67,15 +67,20 @@ export class RemoteStream {
     return page && startsWith(page, claim) ? this.appender(claim, 0, page.nextOffset) : undefined;
   }
 
-  /** Fences the previous writer. Returns undefined if anything was written after `offset`. */
+  /**
+   * Makes the caller the stream's writer, which fences the previous writer. Returns a function that
+   * appends to the stream. The takeover fails and returns undefined if someone else has written
+   * after `offset`.
+   */
   async takeOver(claim: Claim, offset: string): Promise<Append | undefined> {
     const headers = producerHeaders(claim, 0, offset);
     const body = JSON.stringify([claim]);
     const { status, wasRetried } = await this.send({ method: 'POST', headers, body }, [409, 412]);
-    // Two writers that try to take over at once use the same epoch and sequence number. So status
-    // 204 (duplicate) does not say whose `Claim` message was stored, and we read the stream to find
-    // out. Even our first attempt can be a duplicate of our own message, because the broker retries
-    // the append after a failover.
+    // After status 204 (duplicate) or a retry, read the stream to see whose claim was stored.
+    //
+    // The duplicate could be another writer's claim, because writers that take over at the same
+    // time use the same epoch and sequence number. It could also be our own claim, even if we sent
+    // it only once, because the broker itself retries appends after a failover.
     const isUnclear = status === 204 || wasRetried;
     const hasWon = status === 200 || (isUnclear && startsWith(await this.read(offset), claim));
     return hasWon ? this.appender(claim, 1, offset) : undefined;
@@ -136,9 +141,11 @@ function startsWith({ messages: [first] }: Page, { writerId }: Claim): boolean {
 }
 
 /**
- * Builds the producer headers of an append. A producer's first append is conditional on the stream
- * ending at `offset`. Without that condition, a stream that was re-created under the same name
- * would accept it, because every stream accepts sequence number 0 from a new producer.
+ * Builds the producer headers of an append. The first append also gets an `if-match` header, so it
+ * succeeds only if the stream still ends at `offset`.
+ *
+ * Suppose that the stream was deleted and re-created. Without that header, the new stream would
+ * accept the append, because any new producer is allowed to start at sequence 0.
  */
 function producerHeaders(
   { producerId, epoch }: Claim,

@@ -108,7 +108,10 @@ function describe({ name, message, cause }: Error): string {
   return cause instanceof Error ? cause.message : message.trim();
 }
 
-/** A broker serves HTTP and WebSockets on the same port. */
+/**
+ * Converts a broker address to an HTTP URL. A WebSocket URL is accepted too, because a broker
+ * serves both protocols on the same port.
+ */
 function toHttpUrl(address: string): string {
   const url = (address.includes('://') ? address.trim() : `http://${address.trim()}`).replace(
     /^ws/,

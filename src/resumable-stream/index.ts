@@ -2,8 +2,9 @@
  * `flotilla/resumable-stream`: the API of the npm package `resumable-stream`, with brokers instead
  * of Redis. It needs only `fetch` and web streams.
  *
- * Even the caller that starts a stream reads it back from the brokers. A client therefore never
- * sees text that a crash could lose, and its character count is always a valid place to resume.
+ * Every client reads the stream from the brokers, even the client that started it. So a client
+ * never sees text that a crash could lose, and it can always resume after the last character that
+ * it received.
  */
 import { Brokers } from './failover-http-client.ts';
 import { readStream, readText } from './reader.ts';

@@ -29,8 +29,8 @@ export function readStream(
       },
       cancel: () => canceled.abort(),
     },
-    // Do not buffer any chunks, because a ReadableStream discards its buffered chunks when an error
-    // occurs.
+    // Do not read ahead. When a ReadableStream fails, it discards its buffered chunks, so the
+    // caller would lose the text that came just before the error.
     { highWaterMark: 0 },
   );
 }
@@ -66,16 +66,20 @@ async function* readChunks(
       );
     }
     const offset = page.nextOffset;
-    // Treat the writer as timed out only after two waits without new data. Each wait lasts half of
-    // the writer's timeout and ends with a successful read. If a broker outage takes up the whole
-    // first wait, the writer can still reconnect during the second one.
+    // Wait for the writer's timeout in two halves, so that a broker outage is not mistaken for a
+    // dead writer. Each half ends only when a read succeeds. If an outage lasts through the first
+    // half, the writer still has the second half to reconnect.
     page = await waitForPage(stream, offset, writer.timeoutMs / 2, signal);
     if (isEmpty(page)) page = await waitForPage(stream, offset, writer.timeoutMs / 2, signal);
     if (isEmpty(page)) await onWriterTimeout(writer, offset);
   }
 }
 
-/** Returns an empty page only if a broker confirms after `waitMs` that nothing was written. */
+/**
+ * Waits up to `waitMs` for new data after `offset`. If none arrives, it reads the stream one last
+ * time. An empty result therefore means that nothing was written, and not merely that the broker
+ * was unreachable.
+ */
 async function waitForPage(
   stream: RemoteStream,
   offset: string,

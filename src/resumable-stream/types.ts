@@ -23,7 +23,10 @@ export interface CreateResumableStreamContextOptions {
   retryTimeoutMs?: number | undefined;
   /** Receives the errors of writers, which run in the background. Default: `console.error`. */
   onError?: ((error: unknown) => void) | undefined;
-  /** @deprecated Ignored, because there is no Redis. */
+  /**
+   * @deprecated Ignored. The `resumable-stream` package takes a Redis client here, but Flotilla
+   * does not use Redis.
+   */
   publisher?: unknown;
   /** @deprecated Ignored, because there is no Redis. */
   subscriber?: unknown;
@@ -50,7 +53,10 @@ export interface ResumableStreamContext {
     streamId: string,
     skipCharacters?: number,
   ) => Promise<ReadableStream<string> | null | undefined>;
-  /** Returns true if the stream is in progress, and null if it does not exist. */
+  /**
+   * Returns true if the stream is in progress, 'DONE' if it has finished, and null if it does not
+   * exist.
+   */
   hasExistingStream: (streamId: string) => Promise<null | true | 'DONE'>;
 }
 

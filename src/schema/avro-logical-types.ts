@@ -65,7 +65,10 @@ export function shownAvroBytes(
   return hex(bytes);
 }
 
-/** The unscaled value as Avro's bytes, then the scale as Avro's int. */
+/**
+ * Formats an Avro `big-decimal` as text. It is encoded as the unscaled value (Avro `bytes`),
+ * followed by the scale (Avro `int`).
+ */
 function bigDecimal(reader: ByteReader): string {
   const unscaled = reader.bytes(length(reader, zigzag(varint(reader))));
   return decimalText(unscaled, Number(zigzag(varint(reader))));

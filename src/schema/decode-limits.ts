@@ -8,13 +8,15 @@ import { MalformedBytes } from '../base/byte-reader.ts';
 export const DECODED_BYTES_MAX = 16 << 20;
 
 /**
- * The number of elements that any value may decode to, regardless of its size. This allows for
- * elements that take zero bytes to encode, such as nulls.
+ * The base limit on the number of elements in a decoded value. The limit grows with the value's
+ * size in bytes. It starts above zero because some elements, such as nulls, are encoded in zero
+ * bytes.
  */
 const PARTS_BASE = 1000;
 /**
- * The number of additional elements allowed for each byte of the value. It is above 1 because a
- * nested record shares its first byte with its first field.
+ * The number of additional elements allowed for each byte of the value. One byte can decode to
+ * several elements. For example, an Avro record that contains one boolean takes one byte, but
+ * counts as two elements.
  */
 const PARTS_PER_BYTE_MAX = 16;
 /**
@@ -24,8 +26,8 @@ const PARTS_PER_BYTE_MAX = 16;
 const CHARACTERS_BASE = 256 << 10;
 const CHARACTERS_PER_BYTE_MAX = 256;
 /**
- * The number of characters added to each string's length, to account for its quotes, a separator
- * and a short value.
+ * When the length of the JSON output is estimated, each field name or string counts as this many
+ * extra characters. They cover the quotes, a separator and a short value.
  */
 const PUNCTUATION = 4;
 const DEPTH_MAX = 256;
@@ -49,7 +51,10 @@ export class Bounds {
     if (this.partsLeft < 0) throw new MalformedBytes('it has more parts than its bytes can hold');
   }
 
-  /** Counts a name or a string that becomes part of the JSON, and returns it. */
+  /**
+   * Adds the length of a field name or string to the size of the JSON output, and throws if that
+   * size exceeds the limit. Returns `text` unchanged.
+   */
   text(text: string): string {
     this.characters += text.length + PUNCTUATION;
     if (this.characters > this.charactersMax) throw jsonTooLong(this.charactersMax);

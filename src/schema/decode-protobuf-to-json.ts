@@ -99,7 +99,10 @@ class MessageReader {
     this.bounds = bounds;
   }
 
-  /** A message field that occurs several times has several `parts`, which are merged. */
+  /**
+   * Decodes a message of type `name`. If the same message field occurs several times in the data,
+   * `parts` holds each occurrence, and they are merged into one message.
+   */
   message(name: string, parts: readonly Uint8Array[]): Shown {
     return this.bounds.inside(() => {
       const fields = this.schema.fields[name] ?? {};
@@ -171,7 +174,10 @@ class MessageReader {
     return [typeof key === 'string' ? key : JSON.stringify(key), value];
   }
 
-  /** One occurrence of a repeated field holds one item, or many packed numbers. */
+  /**
+   * Decodes one occurrence of a repeated field. The result is a single item, or several items if
+   * the field uses packed encoding.
+   */
   private items(field: ProtobufField, one: WireField): Shown[] {
     const scalar = this.scalarOf(field.type);
     if (scalar === undefined || one.wireType !== LENGTH_PREFIXED)

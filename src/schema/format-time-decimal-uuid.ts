@@ -12,8 +12,9 @@ const SECONDS_MAX = 253_402_300_799n;
 const DECIMAL_MAX = 1000;
 
 /**
- * ISO 8601 without a zone. `ticks` counts units of 10^-`digits` seconds since 1970. Undefined if the year does not have four
- * digits.
+ * Formats a timestamp as ISO 8601 without a time zone. `ticks` is the time since 1970, and `digits`
+ * gives its unit: 0 for seconds, 3 for milliseconds, 6 for microseconds. Returns undefined if the
+ * year is outside 1 to 9999.
  */
 export function dateTimeText(ticks: bigint, digits: number): string | undefined {
   const perSecond = 10n ** BigInt(digits);

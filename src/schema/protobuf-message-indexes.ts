@@ -1,7 +1,7 @@
 /**
- * Finds the Protobuf message type of a value. Confluent's serializers prefix the value with a path
- * of indexes: that of a top-level message in the schema file, followed by those of any nested
- * messages.
+ * Finds the Protobuf message type of a value. Confluent's serializers prefix the value with a list
+ * of indexes that identifies the type. For example, [1, 0] means the first nested message inside
+ * the second top-level message of the schema file.
  */
 import { type ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import type { MessageNode, ProtobufSchema } from './registry-schema-types.ts';
@@ -23,9 +23,11 @@ export function readIndexes(reader: ByteReader): readonly number[] {
 }
 
 /**
- * The full names of the messages that the indexes can mean, the likeliest first. There can be several because each map field
- * has a hidden nested message for its entries. Java's serializer counts the messages in the text of the schema; serializers
- * that use protoc's descriptors count the hidden ones too.
+ * Returns the full names of the message types that `indexes` could refer to, most likely first.
+ *
+ * There can be several, because serializers number nested messages differently. Protobuf adds a
+ * hidden nested message for each map field. Serializers that use protoc's descriptors count these
+ * hidden messages, but the Java serializer does not.
  */
 export function candidateMessages(schema: ProtobufSchema, indexes: readonly number[]): string[] {
   let candidates: readonly MessageNode[] = [{ name: '', messages: schema.messages }];
@@ -48,9 +50,10 @@ function nestedAt(
     ({ keyType }) => keyType !== undefined,
   );
   const real = messages.filter(({ isMapEntry }) => isMapEntry !== true);
-  // Each map field has a hidden nested message, which the producer's `index` may have counted. The
-  // registry reorders the schema's text, so it is unknown how many of those came before the wanted
-  // message. Every index from `index - maps.length` to `index` is therefore a candidate.
+  // The producer's `index` might be too high, because some serializers also count the hidden
+  // message that Protobuf generates for each map field. The registry reorders the schema's text, so
+  // there is no way to tell how many hidden messages were counted. For example, with two map
+  // fields, index 3 can mean message 1, 2 or 3.
   const shifted = real.slice(Math.max(0, index - maps.length), index + 1).toReversed();
   const inText = shifted.filter((message) => message === messages[index]);
   return [...new Set([...inText, ...shifted])];

@@ -48,7 +48,7 @@ type Lookup = { readonly schema: Schema } | Pick<DecodeFailure, 'reason' | 'caus
  */
 const IDS_MAX = 1000;
 const TOO_MANY_IDS = `The records name more than ${IDS_MAX} schema ids; further ids are not looked up.`;
-/** How long no schema is requested after the registry or the broker has failed. */
+/** How long schema lookups are paused after a failure of the registry or the broker. */
 const BACKOFF_MS = 10_000;
 const REASON_CHARACTERS_MAX = 400;
 const PARTS = ['key', 'value'] as const;
@@ -144,8 +144,9 @@ function decodeParts(
     if (lookup === undefined) continue;
     const schemaId = idOf(record, part);
     if (!('schema' in lookup)) {
-      // Do not report id 0. Registries start at id 1, and every small 64-bit integer begins with
-      // bytes that look like id 0.
+      // Do not report a failed lookup of schema id 0, because the data probably has no schema at
+      // all. Registry ids start at 1. A small 64-bit integer begins with five zero bytes, which
+      // look like the magic byte followed by schema id 0.
       if (schemaId !== 0) failures.push({ part, schemaId, ...lookup });
       continue;
     }

@@ -5,8 +5,8 @@
  */
 
 /**
- * The schema types are the same as in the schema registry. JSON values are text, so they can be
- * displayed without a schema.
+ * A schema of one of the schema registry's three types. A JSON schema carries no definition here,
+ * because JSON records can be displayed as they are.
  */
 export type Schema = AvroSchema | ProtobufSchema | { readonly type: 'JSON' };
 
@@ -47,8 +47,8 @@ export interface MessageNode {
   readonly name: string;
   readonly messages: readonly MessageNode[];
   /**
-   * True for a map entry type that the schema declares explicitly as a message. Such a message is
-   * never the top-level type of a record's key or value.
+   * True if the message has Protobuf's `map_entry` option, which marks it as the key-value pair of
+   * a map field. It is skipped when looking up the message type of a record.
    */
   readonly isMapEntry?: boolean;
 }

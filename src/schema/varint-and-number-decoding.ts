@@ -1,7 +1,10 @@
 /** Primitives shared by Avro and Protobuf: varints and little-endian numbers. */
 import { type ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 
-/** A JSON value. Numbers that JavaScript cannot represent are strings. */
+/**
+ * A decoded value in JSON form. A number that JSON cannot carry safely, such as NaN or a very large
+ * 64-bit integer, becomes a string.
+ */
 export type Shown =
   | null
   | boolean

@@ -1,8 +1,10 @@
 /**
  * The public keys that verify tokens: a JSON Web Key Set from a file or a URL. The set is reloaded
- * periodically, and also when a token names an unknown key. That key may have been published a
- * moment ago, and clients treat a rejection as fatal, so the login waits for a reload that starts
- * after the token arrived. Anyone can send tokens, so all waiting logins share one reload.
+ * periodically.
+ *
+ * If a token names an unknown key, the login waits for a new reload, because the key might have
+ * just been published. Rejecting the token right away would be a fatal error for the client. All
+ * waiting logins share one reload, so that a flood of tokens cannot cause a flood of reloads.
  */
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
@@ -42,8 +44,8 @@ const RESPONSE_MS_MAX = 5000;
  */
 const RELOAD_INTERVAL_MS_MIN = 1000;
 /**
- * The minimum time between two periodic reloads of the key set. It is needed because logins wait
- * for each reload.
+ * The minimum time between two attempts at the periodic reload. Logins wait for each attempt, so
+ * without this limit an unreachable key server would delay every login.
  */
 const REFRESH_INTERVAL_MS_MIN = 30_000;
 
@@ -54,8 +56,8 @@ export class KeySet {
   private readAtMs = -Infinity;
   private triedAtMs = -Infinity;
   /**
-   * The reload in progress. Both `reading` and `nextReading` resolve with whether the reload
-   * succeeded.
+   * `reading` is the reload in progress, and `nextReading` is the one queued after it. Each
+   * resolves with true if its reload succeeds.
    */
   private reading: Promise<boolean> | undefined;
   private nextReading: Promise<boolean> | undefined;

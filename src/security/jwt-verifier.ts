@@ -8,7 +8,9 @@ import { refused, type Identity } from './sasl-exchange.ts';
 import { GRANTS_CLAIM, readGrants } from './parse-jwt-grants-claim.ts';
 import { KeySet, type KeySetModules } from './json-web-key-set.ts';
 
-/** Config validation has already ensured that the settings for OAUTHBEARER are present. */
+/**
+ * The OAUTHBEARER settings. Config validation has already checked that the required ones are set.
+ */
 export type TokenConfig = Pick<
   BrokerConfig,
   | 'saslOauthbearerJwksEndpointUrl'

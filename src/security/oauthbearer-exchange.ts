@@ -11,7 +11,10 @@ import {
 /** Rejects with a BrokerError that names the cause. */
 export type CheckToken = (token: string) => Promise<Identity>;
 
-/** Separates the header and the key-value pairs, and appears twice at the end. */
+/**
+ * The separator between the fields of an OAUTHBEARER message. The message ends with two of these
+ * characters.
+ */
 const SEPARATOR = '\u0001';
 /** Matches the GS2 header of a SASL OAUTHBEARER message, which may contain an authorization id. */
 const HEADER = /^[ny],(?:a=([^,]*))?,$/i;

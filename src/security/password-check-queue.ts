@@ -64,7 +64,10 @@ export class PasswordChecks {
     return SCRAM_MECHANISMS.find((one) => this.users.sample(one) !== undefined) ?? first;
   }
 
-  /** The cache key includes the stored key, so changing the password invalidates the entry. */
+  /**
+   * Returns the key under which a successful password check is cached. It depends on the user's
+   * SCRAM StoredKey, so the cached result stops matching when the password is changed.
+   */
   private cacheKeyOf(password: string, storedKey: Uint8Array): string {
     return createHmac('sha256', this.cacheSecret)
       .update(storedKey)

@@ -61,8 +61,8 @@ export function createAuthentication(
       const ready = mechanism === 'OAUTHBEARER' ? () => Promise.resolve() : usersKnown;
       return new Attempt(exchange, { ...modules, ...settings, client, ready });
     },
-    // Only password logins end when their user is removed. Tokens have their own expiry, and a
-    // token's user may have no stored password.
+    // Removing a user ends that user's sessions only if they logged in with a password. Token
+    // logins are unaffected, because a token has its own expiry and does not need a stored user.
     onUserGone: ({ name, shownBy }, gone) =>
       shownBy === 'password' ? modules.users.onRemoved(name, gone) : () => undefined,
   };

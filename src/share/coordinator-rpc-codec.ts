@@ -44,9 +44,11 @@ export interface Opened {
    */
   readonly state: Uint8Array | undefined;
   /**
-   * Overrides where the group starts reading the partition. `start`: from the beginning, because
-   * the partition was added after the group subscribed. `wished-start`: from the beginning, unless
-   * the group's config says otherwise.
+   * Set if the group should read a new partition from the beginning.
+   *
+   * `start` means that the partition was added after the group subscribed, so it is always read
+   * from the beginning. `wished-start` means that a member subscribed with `fromBeginning`, which
+   * the group's config can override.
    */
   readonly begins: 'start' | 'wished-start' | undefined;
 }

@@ -17,13 +17,14 @@ export interface FetchBudgetLimits {
   readonly bytesMax: number;
   readonly attemptsMax: number;
   /**
-   * False if the member already holds a record that is on its last delivery attempt and is
-   * suspected of crashing consumers. The member must not get a second such record.
+   * True if this fetch is allowed to acquire a suspected poison record for its last delivery
+   * attempt. A member can hold only one such record at a time, so this is false if the member
+   * already has one.
    */
   readonly takesLast: boolean;
 }
 
-/** True if the record may have crashed its consumers and its next attempt is the last. */
+/** True if the record is suspected of crashing consumers and has only one delivery attempt left. */
 export function isLastOfSuspect({ attempts, silence }: Attempts, attemptsMax: number): boolean {
   return silence !== undefined && attempts + 1 >= attemptsMax;
 }
@@ -49,8 +50,8 @@ export class FetchBudget {
   }
 
   /**
-   * True if a fetch that acquires one record of a batch may also acquire the other records of that
-   * batch.
+   * True if the fetch is allowed to exceed its record limit in order to acquire the rest of a
+   * record batch that it has started.
    */
   get finishesBatch(): boolean {
     return this.limits.takesWholeBatches && this.recordsMax === this.sizeFor(0);
@@ -82,9 +83,9 @@ export class FetchBudget {
 
   private sizeFor(attempts: number): number {
     const { recordsMax, aheadMax = 0, attemptsMax } = this.limits;
-    // A prefetched record may use up a delivery attempt without being processed. So allow the
-    // `aheadMax` extra (prefetched) records only if the group allows more than one delivery
-    // attempt.
+    // Allow prefetching (`aheadMax` extra records) only if a record can be delivered more than
+    // once. If the consumer crashes, a prefetched record can lose a delivery attempt without ever
+    // being processed, and that must not be its only attempt.
     if (attempts === 0) return attemptsMax > 1 ? recordsMax + aheadMax : recordsMax;
     if (attempts + 1 >= attemptsMax) return 1;
     const halvings = attempts - Math.max(2, Math.ceil(attemptsMax / 2)) + 1;

@@ -1,22 +1,22 @@
 /**
- * Tracks the delivery of one partition to one share group, in the memory of the partition's leader.
- * It does no I/O.
+ * Tracks the delivery of one partition's records to one share group. It runs on the partition's
+ * leader and does no I/O. A record goes through these states:
  *
  *   available --> acquired --> finished
  *       ^            |-------> archiving --dead letter--> finished
  *       +- delayed <-+ release, end of the lock or of the connection
  *
- * The tracker holds only the unfinished records, and limits their number. Kafka instead limits the
- * distance from the first unfinished record, so in Kafka one slow record stalls the partition 2,000
- * records later.
+ * The tracker holds only the unfinished records, and limits their number. So one slow record does
+ * not stall the partition. In Kafka it does, because delivery stops 2,000 records after the first
+ * unfinished one.
  *
- * A delivery attempt is counted when it ends, and the record is redelivered only after the new
- * count is stored. So acquiring a record needs no write, and no later leader gives the record a
- * lower attempt number.
+ * Acquiring a record needs no write, because a delivery attempt is counted only when it ends. The
+ * record is redelivered only after the new count is stored, so the attempt number never goes down
+ * after a leader change.
  *
- * Retry delays are stored. Record locks are stored only for members that fetch with `keepsLocks`
- * (api/share/requests.ts). If that member's connection closes or the leader changes, its locks
- * become "detached": they stay valid for a short time so that the member can renew them.
+ * Retry delays are stored too. Record locks are stored only for members that fetch with
+ * `keepsLocks` (api/share/requests.ts). If such a member's connection closes or the leader changes,
+ * its locks become "detached": they stay valid for a short time so that the member can renew them.
  */
 import { invariant } from '../base/invariant.ts';
 import { BrokerError } from '../model/errors.ts';
@@ -36,7 +36,10 @@ export interface Lease {
   readonly holder: { readonly memberId: string };
   /** The sequence number of this fetch among those that the member has sent on this connection. */
   readonly serial: number;
-  /** The number that the member itself gave to the fetch request, if it sent one. */
+  /**
+   * The member's own number for this fetch, if the request included one. Unlike `serial`, it keeps
+   * counting across connections.
+   */
   readonly fetchNumber?: number | undefined;
   readonly lockMs: number;
   /**
@@ -45,21 +48,21 @@ export interface Lease {
    */
   readonly isKept?: boolean | undefined;
   /**
-   * If true, the delivery attempt counts only once the member has renewed the lock. This is for a
-   * record that waits behind the member's other records, so the member may never start processing
-   * it.
+   * If true, this delivery counts as an attempt only after the member renews the lock. It is set
+   * for the last attempt of a record that is suspected of crashing consumers. Such a record waits
+   * until the member's other records are done, so the member might never start it.
    */
   readonly isProvisional?: boolean | undefined;
   /**
-   * Why the lock is waiting for a renewal: its connection has ended, or it was inherited from the
-   * previous leader.
+   * Set if the lock has lost its connection to the member, and will expire soon unless the member
+   * renews it. The value is the cause: the connection closed, or the partition's leader changed.
    */
   readonly detachedBy?: 'connection' | 'failover' | undefined;
 }
 
 /**
- * For a member whose record locks survive a reconnect (`keepsLocks`): the connection that renews
- * the locks, and how long a renewal lasts.
+ * Identifies who is renewing a record lock (a member on one connection), and the new lock duration.
+ * It is used for members whose locks survive a reconnect (`keepsLocks`).
  */
 export type Renewer = Pick<Lease, 'holder' | 'lockMs'>;
 
@@ -79,10 +82,7 @@ export type Loss = 'dropped' | 'removed';
 export interface DeliveryRules {
   readonly attemptsMax: number;
   readonly unfinishedMax: number;
-  /**
-   * The number of delayed records (those waiting to be retried) that are exempt from the limit on
-   * unfinished records, `unfinishedMax`.
-   */
+  /** Up to this many records that are waiting for a retry do not count toward `unfinishedMax`. */
   readonly delayedMax: number;
   readonly hasDeadLetters: boolean;
 }
@@ -102,16 +102,17 @@ export interface Unfinished extends Attempts {
 
 type Entry = { -readonly [Field in keyof Unfinished]: Unfinished[Field] } & {
   /**
-   * The `version` of the delivery state in which the record's last attempt ended. The record is not
-   * redelivered or written to the dead letter topic until that version has been stored.
+   * The value of the tracker's `version` counter when this record's last delivery attempt ended.
+   * The record is not redelivered or written to the dead-letter topic until the coordinator has
+   * stored that version.
    */
   changedIn: number;
 };
 
 /**
- * A placeholder fetch number (`serial`) for a lock whose member is known to have received the
- * record. It matches no real fetch, so `takeBack` never revokes the lock. (`takeBack` revokes the
- * locks of a fetch whose response was lost.)
+ * Each lock records the number (`serial`) of the fetch that acquired it, so that `takeBack` can
+ * release it if the fetch response was lost. Locks that were renewed, or restored after a failover,
+ * use this value. It matches no fetch, so `takeBack` never releases them.
  */
 const NO_FETCH = -1;
 
@@ -122,7 +123,10 @@ export class Delivery {
   version = 0;
   /** The latest `version` of this delivery state that the coordinator has stored. */
   storedVersion = 0;
-  /** When to check next for expired locks and retry delays. None of them ends before this time. */
+  /**
+   * The earliest time at which a record lock or a retry delay can expire. The next expiration check
+   * is due at this time.
+   */
   deadlineMs = Number.POSITIVE_INFINITY;
   /**
    * The unfinished records, by offset. The map is in offset order, because each record is added
@@ -141,8 +145,8 @@ export class Delivery {
     this.removed = stored.removed;
     this.modules = modules;
     const nowMs = modules.clock.monotonic();
-    // Clamp the elapsed time to 0 in case the previous leader's clock was ahead. Each retry delay
-    // then resumes with the time that was left when the state was stored.
+    // The time since the state was stored. It is subtracted from each retry delay. If the previous
+    // leader's clock was ahead, the difference can be negative, so use at least 0.
     const elapsedMs = Math.max(0, modules.clock.now() - (stored.writtenAtMs ?? 0));
     for (const range of stored.unfinished) {
       const { attempts, silence, reason, isArchiving, memberId, dueInMs = 0 } = range;
@@ -257,8 +261,8 @@ export class Delivery {
     for (const [offset, { state }] of this.entries) {
       if (offset >= logStart) break;
       if (state === 'archiving') continue;
-      // A record that a member is still processing also counts as removed, because it could not be
-      // redelivered if the processing fails or is postponed.
+      // Count the record as lost, even if a member is still processing it. If that member fails or
+      // postpones the record, it cannot be redelivered, because it is no longer in the log.
       [first, count] = [Math.min(first, offset), count + 1];
       this.finish(offset);
     }
@@ -278,8 +282,9 @@ export class Delivery {
   }
 
   /**
-   * Applies all acknowledgements or none. They must be in ascending order. Throws
-   * INVALID_RECORD_STATE.
+   * Applies a member's acknowledgements, which must be in ascending offset order. If one of them is
+   * for a record that the member does not hold, throws INVALID_RECORD_STATE and applies none of
+   * them.
    */
   acknowledge(
     memberId: string,
@@ -402,9 +407,11 @@ export class Delivery {
   }
 
   /**
-   * Yields the offsets that an acknowledgement covers. It skips records that were deleted from the
-   * log, because the member cannot know that they are gone. A `gap` acknowledgement can cover a
-   * range of any length, so for a long one only the tracked offsets are yielded.
+   * Yields the offsets that an acknowledgement covers. Offsets below the log start are skipped
+   * rather than rejected, because the member cannot know that those records were deleted.
+   *
+   * An acknowledgement of type `gap` says that its offsets hold no records, and its range can be
+   * very long. For a long gap, this method yields only the offsets of unfinished records.
    */
   private *offsetsIn(one: Acknowledgement): Generator<number, void, undefined> {
     const first = Math.max(one.firstOffset, this.logStart);

@@ -27,8 +27,8 @@ export interface Attempts {
 export interface StoredRange extends OffsetRange, Attempts {
   readonly isArchiving: boolean;
   /**
-   * The member that has acquired the records. Stored only if the member uses `keepsLocks`, so that
-   * its locks survive a leader change.
+   * The member that holds the locks on these records. It is stored only if the member asked for its
+   * locks to survive a leader change (the `keepsLocks` fetch option).
    */
   readonly memberId?: string | undefined;
   /** The remaining delay before the records are delivered again, counted from `writtenAtMs`. */
@@ -46,14 +46,14 @@ export interface StoredDelivery {
 }
 
 /**
- * The limit on the total length of the stored failure reasons, because every write of the state
- * repeats them. Reasons beyond the limit are lost when the leader changes. The reasons of pending
- * dead letters take priority.
+ * The maximum total length of the stored failure reasons. They are limited because every state
+ * update writes all of them again. The reasons of records that are about to be dead-lettered are
+ * stored first. Reasons that do not fit stay in memory only, and are lost when the leader changes.
  */
 const REASONS_LENGTH_MAX = 16_000;
 /**
- * The limit on the total length of the stored member ids, enough for a thousand members with
- * typical ids. The locks of further members are not stored.
+ * The limit on the total length of the stored member ids. It is enough for a thousand typical ids.
+ * If a member's id does not fit, that member loses its record locks when the leader changes.
  */
 const MEMBERS_LENGTH_MAX = 24_000;
 /** A sanity limit for decoding, far above any value of share.partition.max.record.locks. */

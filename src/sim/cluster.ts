@@ -49,7 +49,10 @@ export interface SimClusterOptions {
   readonly meterOf?: (id: number) => Meter;
   /** Returns an observer for the replicas of a broker. */
   readonly watcherOf?: (id: number) => ReplicaWatcher<Replica>;
-  /** Replaces a broker's disk after it is formatted, for example with one that has other latencies. */
+  /**
+   * Returns the `Disk` that a broker uses instead of its default simulated disk, for example to add
+   * latency. Called after the default disk has been formatted.
+   */
   readonly diskOf?: (id: number) => Disk;
   /**
    * Opens gateways for clients that connect over the network (broker-client-listeners.ts). Other clients call
@@ -89,8 +92,9 @@ export class SimCluster {
   /** The peer ports of the brokers that do not use the default. */
   private readonly ports = new Map<number, number>();
   /**
-   * When all brokers change their addresses at once, they cannot find each other. These brokers
-   * still need the new addresses written to their disks before their next start (see `relocate`).
+   * The brokers whose disks must be updated with the cluster's new addresses before they start
+   * again (see `relocate`). This is necessary when all brokers change their addresses at once,
+   * because they could not find each other otherwise.
    */
   private readonly needNewAddresses = new Set<number>();
   private readonly clusterId: Uuid;

@@ -42,8 +42,9 @@ export interface Work<T> {
    */
   readonly whenFailed?: () => void;
   /**
-   * The partial effect that the operation may have if the process is killed while it is in flight.
-   * It may also have no effect at all. Defaults to the full effect.
+   * Applies the part of the operation that reaches the disk if the process is killed in the middle
+   * of it. Defaults to `effect`. The simulator can also drop the interrupted operation entirely,
+   * without calling this function.
    */
   readonly whenKilled?: () => void;
 }

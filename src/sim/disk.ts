@@ -46,10 +46,13 @@ export interface SimDiskOptions {
 }
 
 /**
- * An in-memory disk that loses unsynced data in a crash as real disks do (see file-tree-with-unsynced-changes.ts). It
- * works on its own, or in a Simulation that gives it latencies. After a crash, operations on files
- * that were open never settle. Crash it only while its users are idle (between two events of a
- * Simulation), or take a `clone` and let them continue.
+ * An in-memory disk that loses unsynced data in a crash, as real disks do (see
+ * file-tree-with-unsynced-changes.ts). It can be used on its own, or in a Simulation, which adds
+ * latency.
+ *
+ * After a crash, operations on files that were open never complete. So crash the disk only while no
+ * code is using it, such as between two simulation events. To see the effect of a crash without
+ * disturbing running code, use `clone`.
  */
 export class SimDisk implements Disk {
   /**
@@ -58,8 +61,9 @@ export class SimDisk implements Disk {
    */
   keepsStaleSectors = false;
   /**
-   * If set, the disk enforces Windows' rules for open files (windows-open-file-restrictions.ts). With a clock it
-   * retries a rejected change, as NodeDisk does on Windows. Without one the change fails at once.
+   * If set, the disk simulates Windows, which rejects some renames and deletions while a file is
+   * open (windows-open-file-restrictions.ts). If `retryClock` is given, a rejected operation is
+   * retried, as NodeDisk does on Windows. Otherwise it fails immediately.
    */
   windows: { readonly retryClock?: Pick<Clock, 'setTimer'> } | undefined;
   private root = new DirectoryNode();

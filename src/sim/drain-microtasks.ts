@@ -5,9 +5,8 @@ export interface Turns {
 }
 
 /**
- * Creates a `Turns` implementation, which runs the pending promise callbacks between two simulation
- * events. `settle` must resolve when no promise callback is left to run, as a setImmediate does in
- * Node.
+ * Returns a loop that awaits `settle` before each simulation step. `settle` must resolve only after
+ * all pending promise callbacks have run. In Node, waiting for `setImmediate` does that.
  */
 export function settledTurns(settle: () => Promise<void>): Turns {
   return {

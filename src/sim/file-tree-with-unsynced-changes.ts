@@ -1,13 +1,13 @@
 /**
- * The contents of a disk in two views: as programs see them, and as a power cut would leave them.
- * The difference is stored as a list of unsynced changes, so that a power cut can keep some and
- * lose others.
+ * The files and directories of a simulated disk. Each has a durable state and a list of unsynced
+ * changes. Programs see all changes, but a power cut can lose the unsynced ones:
  *
- * Of a file's unsynced writes, any mix of sectors may survive, or only the new length (filled with
- * zeros). A truncation is journaled metadata, so later writes survive only if the truncation does.
- *
- * A directory's unsynced entries survive independently of each other, but the changes to any one
- * file are ordered, so a file never ends up with two names.
+ * - An unsynced write can lose any of its sectors. It can also extend the file with zeros and store
+ * no data.
+ * - If an unsynced truncation is lost, all later writes to that file are lost too, because a real
+ * file system journals truncations.
+ * - If the creation, rename or deletion of a file is lost, all later renames or deletions of that
+ * file are lost too. So a file never ends up with two names. Other files are not affected.
  */
 import { GrowableBytes } from './in-memory-file-contents.ts';
 import type { SimRandom } from './sim-random.ts';
@@ -34,8 +34,9 @@ type FileChange =
   | { readonly kind: 'resize'; readonly id: number; readonly size: number };
 
 /**
- * The size of a file's durable content, and how often that content was changed other than by
- * appending. While `rewrites` stays the same, the bytes below an earlier `size` have not changed.
+ * Summarizes the synced content of a file, so that a caller can tell later whether it has changed.
+ * `rewrites` counts every change except appends. If two summaries have the same `rewrites`, the
+ * file was at most appended to between them.
  */
 export interface DurableImage {
   readonly size: number;
@@ -48,9 +49,15 @@ export class FileNode {
   private durable = new GrowableBytes();
   private unsynced: FileChange[] = [];
   private lastChangeId = 0;
-  /** The file position of each change to the durable content, not counting appends. */
+  /**
+   * Each time that synced data is overwritten or truncated, the position of the first affected byte
+   * is added to this list.
+   */
   private readonly durableRewrites: number[] = [];
-  /** The content of each sector before the last sync that wrote it, for a disk that may lose such a write. */
+  /**
+   * The previous content of each sector, from before its latest synced write. To simulate a disk
+   * that loses a synced write, the simulator puts this content back.
+   */
   private readonly stale: Map<number, Uint8Array> | undefined;
 
   constructor(options: { readonly keepsStaleSectors?: boolean } = {}) {
@@ -74,9 +81,9 @@ export class FileNode {
   }
 
   /**
-   * Returns the lowest file position whose durable content may have changed since an earlier
-   * moment. `rewrites` is the number of durable changes other than appends that had happened by
-   * that moment.
+   * Returns the lowest file position at which synced data has been overwritten or truncated since
+   * the caller last read `durableImage`. Pass the `rewrites` count from that read. Returns Infinity
+   * if the file has only been appended to.
    */
   changedSince(rewrites: number): number {
     return Math.min(Number.POSITIVE_INFINITY, ...this.durableRewrites.slice(rewrites));
@@ -154,7 +161,7 @@ export class FileNode {
     for (const change of this.unsynced) applyChange(this.content, change);
   }
 
-  /** The sector's content before the last sync that wrote it. */
+  /** Returns the sector's previous content, which the most recent synced write replaced. */
   staleSector(sector: number): Uint8Array | undefined {
     return this.stale?.get(sector);
   }
@@ -191,8 +198,9 @@ function applyChange(image: GrowableBytes, change: FileChange): void {
 }
 
 /**
- * Simulates a torn write. It first picks how the write is torn, because deciding sector by sector
- * would hardly ever produce a complete write or a clean prefix.
+ * Simulates a torn write. It first picks the kind of outcome, such as "everything is written" or
+ * "only a prefix is written". These outcomes would almost never occur if each sector were kept or
+ * lost at random.
  */
 function tearWrite(
   image: GrowableBytes,
@@ -234,8 +242,9 @@ export class DirectoryNode {
   private durable = new Map<string, TreeNode>();
   private unsynced: EntryChange[] = [];
   /**
-   * A cache of the files among the `durable` entries. It is valid as long as `of` is the current
-   * `durable` map, because each change replaces that map.
+   * Caches the result of `durableFiles`. The `of` field is the `durable` map from which the result
+   * was computed. Every change replaces that map, so the cache is stale if `of` is a different
+   * object.
    */
   private files:
     | { readonly of: unknown; readonly byName: ReadonlyMap<string, FileNode> }

@@ -15,10 +15,14 @@ import type { Timeline } from './virtual-time-event-queue.ts';
 
 export interface SimNetworkOptions {
   readonly timeline: Timeline;
-  /** Returns the random stream with this name. The same name always gives the same stream. */
+  /**
+   * Returns the random number generator with this name. The same name always gives the same
+   * generator.
+   */
   readonly random: (name: string) => SimRandom;
   /**
-   * Returns the current incarnation of a node. If the node is dead, a new incarnation is started.
+   * Returns the `Lifetime` of a node's process, which lasts from its start until it is killed. If
+   * the node is dead, a new `Lifetime` begins.
    */
   readonly lifetimeOf: (name: string) => Lifetime;
   readonly fold: (text: string) => void;

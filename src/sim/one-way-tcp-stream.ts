@@ -60,9 +60,8 @@ interface Item {
 export class Pipe {
   bufferedBytes = 0;
   /**
-   * True once this stream has delivered a Raft message. The simulated network can deliver delayed
-   * or duplicated Raft messages outside the ordered stream, but only to a connection that has this
-   * flag set.
+   * True once this stream has delivered its first Raft message. Until then, the simulated network
+   * does not inject delayed or duplicated Raft messages into the connection.
    */
   takesMessages = false;
   private queue: Item[] = [];
@@ -95,8 +94,9 @@ export class Pipe {
   }
 
   /**
-   * Returns false if the link drops or delays this frame, in which case it must not be queued for
-   * in-order delivery.
+   * Injects a random fault, which can lose, delay or duplicate this frame. Returns true if the
+   * caller should still deliver the frame normally. Delayed frames and duplicates are delivered by
+   * this method, out of order.
    */
   private survives(chunks: readonly Uint8Array[]): boolean {
     const { link, mistreated, deliverLate } = this.world;

@@ -17,7 +17,7 @@ export interface SimConnectionOptions {
   readonly onClosed: (connection: SimConnection) => void;
 }
 
-/** One end of a connection. It belongs to one incarnation of its node. */
+/** One end of a simulated connection. It does not survive a restart of its node. */
 export class SimConnection implements Connection, PipeSender, PipeReceiver {
   readonly remote: Address;
   readonly node: string;
@@ -43,8 +43,9 @@ export class SimConnection implements Connection, PipeSender, PipeReceiver {
   }
 
   /**
-   * True if this end accepts delayed or duplicated Raft messages, which arrive outside the ordered
-   * stream.
+   * True if the simulated network can deliver a delayed or duplicated Raft message to this end of
+   * the connection. The connection must be open and reading, and must already have received a Raft
+   * message.
    */
   get takesMessages(): boolean {
     return this.isReady && this.closeReason === undefined && this.options.incoming.takesMessages;

@@ -1,15 +1,15 @@
 /**
- * The format of a data directory, stored as `version` in `meta.properties`. Every Flotilla version
- * rejects a format newer than its own. A directory is upgraded to the next format once no broker in
- * the cluster can be downgraded to a version that cannot read it. Each format locks out more old
- * versions:
+ * The format version of a data directory, stored as `version` in `meta.properties`. A Flotilla
+ * release refuses to open a directory whose format is newer than it supports. So a directory is
+ * upgraded only when no broker can be downgraded to such a release anymore.
  *
- * - Format 2 ("exact") locks out versions that do not update the bookkeeping files, such as
- * `journal-files`. From then on, a file that lists other files, or says that there are none, can be
- * trusted.
- * - Format 3 locks out versions without compacted topics, which would delete their records by age.
- * - Format 4 locks out versions without transactions.
- * - Format 5 locks out versions that support only classic groups.
+ * Each format requires a release with a certain feature:
+ *
+ * - Format 2 ("exact"): keeping bookkeeping files such as `journal-files` up to date. From this
+ * format on, the broker can trust those files to say which other files exist.
+ * - Format 3: compacted topics. An older release would delete their records by age.
+ * - Format 4: transactions.
+ * - Format 5: groups other than classic groups.
  */
 import type { Clock, Timer } from '../platform/clock.ts';
 import type { Disk } from '../platform/disk.ts';
@@ -66,8 +66,8 @@ export class DirectoryFormat {
   }
 
   /**
-   * True if the format locks out old versions that cannot read compacted logs, so the logs may
-   * contain compaction gaps.
+   * True if the directory has format 3 or later, which allows compacted logs. Old Flotilla versions
+   * that cannot read such logs reject this format.
    */
   get hasGaps(): boolean {
     return this.meta.formatVersion >= GAPS_FORMAT;
@@ -82,8 +82,8 @@ export class DirectoryFormat {
   }
 
   /**
-   * Stores the list of per-thread journals, which is durable when this resolves. Call it only
-   * before `raise` or after `close`, because `raise` writes the same file.
+   * Durably stores the list of per-thread journals in `meta.properties`. `raise` writes the same
+   * file, so call this method only before `raise` or after `close`.
    */
   async nameJournals(journals: readonly string[]): Promise<void> {
     if (journals.join() === this.journals.join()) return;
@@ -110,8 +110,9 @@ export class DirectoryFormat {
   }
 
   /**
-   * Upgrades the format, retrying until it is stored. Call it once no broker in the cluster can be
-   * downgraded to a version that cannot read this format.
+   * Upgrades the data directory to format `version`, and retries until that succeeds. Call this
+   * only after it has become impossible to downgrade any broker to a release that cannot read the
+   * new format.
    */
   raise(version: number): void {
     this.wanted = Math.max(this.wanted, version);

@@ -3,10 +3,12 @@
  * docs/internals/formats/files.md). The file consists of a header, a sync mark, and blocks of data.
  * It is padded with zeros to a fixed size that the header records, so a truncated file is detected.
  *
- * Each block is written with one sync. The sync mark is a field that records how far the blocks are
- * durable. It is rewritten after each sync, but is not synced itself. It shows whether an invalid
- * block is damaged or was only torn by a crash. This works even if the block's whole page is lost,
- * because the sync mark is on a different page.
+ * The sync mark is the file position up to which the blocks are durable. Each new block is written
+ * and synced, and then the mark is updated without another sync.
+ *
+ * An invalid block before the mark is damaged, while one after the mark is treated as a write that
+ * a crash interrupted. The mark is on a separate disk page, so it survives the loss of a block's
+ * whole page.
  */
 import { ByteReader } from '../base/byte-reader.ts';
 import { ByteWriter } from '../base/byte-writer.ts';
@@ -68,8 +70,8 @@ export function encodeSyncMark(end: number): Uint8Array {
 }
 
 /**
- * Returns the bytes of a new file that contains `rows`. The file already marks these rows as
- * durable (see `encodeSyncMark`). `end` is the file position for the next block.
+ * Encodes a new hard state file that contains `rows`, with a sync mark that declares those rows
+ * durable. Returns the file's bytes, and the position (`end`) at which to write the next block.
  */
 export function encodeHardStateFile(rows: readonly HardStateRow[]): {
   readonly bytes: Uint8Array;

@@ -82,8 +82,8 @@ export class LogOutline {
   }
 
   /**
-   * Returns the highest leader epoch up to `epoch` that has records, and the offset at which its
-   * records end. See `Log.endOfEpoch`.
+   * Finds the latest leader epoch that has records and is no greater than `epoch`. Returns that
+   * epoch and its end offset. See `Log.endOfEpoch`.
    */
   endOfEpoch(epoch: Term, startOffset: Offset): { epoch: Term; endOffset: Offset } {
     const run = this.runs.findLast(

@@ -129,8 +129,8 @@ export class ChangeQueue {
   }
 
   /**
-   * Returns the lowest position at which a queued change truncates the log, or `position` if that
-   * is lower. Data on disk after a queued truncation point no longer belongs to the log.
+   * Given a log end `position`, returns where the log will end after the queued truncations have
+   * run. Data on disk beyond that point is no longer part of the log.
    */
   cutAt(position: Position): Position {
     let lowest = position;

@@ -38,7 +38,7 @@ export interface LogWriterModules {
   readonly journal: JournalMember | undefined;
   readonly settings: () => LogSettings;
   readonly termAt: (position: Position) => Term;
-  /** Called when the write of everything up to `end` starts. */
+  /** Called when the writer starts to write the entries up to `end`. */
   readonly writing: (end: Position) => void;
   /**
    * Called when all entries up to `end` are durable, except for those that a queued truncation is
@@ -48,11 +48,14 @@ export interface LogWriterModules {
   /** Called when more of the log's in-memory entries have reached its files. */
   readonly onWrittenToFiles: () => void;
   /**
-   * Called when a journal write requested by `enlist` has finished. `rest` is follow-up work that
-   * must run before the next queued change.
+   * Called when a write of this log's entries to the shared journal has finished. If `rest` is
+   * given, the log must run that function before it writes its next queued change.
    */
   readonly journaled: (rest?: () => Promise<void>) => void;
-  /** Runs retention work that may free space while a write is waiting for space. */
+  /**
+   * Runs a queued task, such as retention. When a write is blocked by a full disk, the writer uses
+   * this to run tasks that might free space.
+   */
   readonly execute: (work: DirectoryWork) => Promise<void>;
 }
 
@@ -75,8 +78,8 @@ export class LogWriter {
    */
   private borrowed: { readonly entries: readonly LogEntry[]; readonly bytes: number } | undefined;
   /**
-   * The value of the log's reset counter (`resets`) when the last journal write took entries from
-   * this log. If the counter differs after that write, the log was reset in the meantime.
+   * The value of `resets` at the start of the latest journal write. It is used to detect that the
+   * log was reset during that write.
    */
   private resetsAtTake = 0;
   /**
@@ -107,8 +110,8 @@ export class LogWriter {
   }
 
   /**
-   * How many bytes of the append at the front of the queue may be written to the shared journal
-   * now. 0 if the append cannot use the journal.
+   * The size limit for writing the first queued append to the shared journal. It is 0 if that
+   * append cannot use the journal at the moment.
    */
   private get journalBytesMax(): number {
     const { journal, queue, space } = this.modules;
@@ -116,18 +119,20 @@ export class LogWriter {
     if (first?.kind !== 'append' || journal?.takesMore !== true) return 0;
     if (!space.isPriorityOnly) return JOURNAL_WRITE_BYTES_MAX;
     const { entries } = first;
-    // On a full disk, an append may use the reserved disk space for record batches only if it has
-    // been granted that space (`borrowed`). Raft's own entries (term starts and configurations) may
-    // always use it. So without a grant, write only the Raft entries at the front of the append,
-    // instead of making them wait for the batches that follow.
+    // The disk is full, so only its reserved space is left. Raft's own entries (term starts and
+    // configurations) are always allowed to use that space, but record batches need a grant
+    // (`borrowed`).
+    //
+    // If this append has no grant, write only its leading Raft entries, so that they do not wait
+    // for the record batches behind them.
     const bytes =
       this.borrowed?.entries === entries ? this.borrowed.bytes : bytesOfFirstMarkers(entries);
     return Math.min(bytes, JOURNAL_WRITE_BYTES_MAX);
   }
 
   /**
-   * Writes `queued`, the append at the front of the queue, to the log's own files. An append that
-   * should go to the journal instead is left in the queue.
+   * Writes the entries at the front of the write queue (`queued`) to the log's own files. If they
+   * should be written to the shared journal, this method leaves them in the queue.
    */
   async write(queued: readonly LogEntry[]): Promise<void> {
     const { journal, files, queue, settings, space } = this.modules;
@@ -158,10 +163,12 @@ export class LogWriter {
   }
 
   /**
-   * Flushes this log's entries from the shared journal to its segment files before an operation,
-   * such as retention, changes those files. If the disk is full and the operation does not depend
-   * on earlier appends, no new flush is started, because the flush could block waiting for the
-   * space that the operation is about to free.
+   * Call this before an operation that changes the segment files. It first copies this log's
+   * entries from the shared journal to those files.
+   *
+   * If the disk is full, no copy is started for an operation that is allowed to run ahead of
+   * appends, such as retention. Otherwise the copy would wait for disk space, while the operation
+   * that frees space waits for the copy.
    */
   async settleBefore({ mayOvertake }: DirectoryWork): Promise<void> {
     const isUrgent = mayOvertake && this.modules.space.isPriorityOnly;
@@ -198,8 +205,9 @@ export class LogWriter {
       const space = await files.prepareWrite(entryBytesOf(journal.entries[0]!), settings());
       const entries = firstOf(journal.entries, Math.min(space, WRITE_BYTES_MAX));
       await this.writeToFiles(entries, resets, journal.syncedTo);
-      // Mark these entries as written to the log's files even if a log reset was requested in the
-      // meantime. Otherwise, they could be written a second time before the reset is executed.
+      // Tell the journal that these entries are now in the log's files. Do this even if a log reset
+      // was requested during the write. The reset runs later, and until then the same entries could
+      // be written again.
       journal.settledTo(files.end);
       this.modules.onWrittenToFiles();
     }
@@ -227,8 +235,9 @@ export class LogWriter {
   }
 
   /**
-   * Takes the queued entries for the journal write that is being assembled. Returns undefined if
-   * the queue has changed since `enlist` and the journal can no longer take any.
+   * Called when the journal assembles its next write. Removes entries from this log's queue and
+   * returns them for that write. Returns undefined if the front of the queue no longer qualifies
+   * for the journal.
    */
   private takeForJournal(): readonly LogEntry[] | undefined {
     const { journalBytesMax } = this;
@@ -242,8 +251,9 @@ export class LogWriter {
   }
 
   /**
-   * Handles the end of a journal write. Returns the follow-up work that must run before the next
-   * queued change to the log, if there is any.
+   * Called when a write to the journal has finished. If more work is needed, such as writing the
+   * entries to the log's own files, returns a function that does it. That function must run before
+   * the next queued change to the log.
    */
   private afterJournal(isDurable: boolean): (() => Promise<void>) | undefined {
     const { resets } = this;
@@ -279,9 +289,9 @@ export class LogWriter {
   }
 
   /**
-   * Writes entries to the log's own files, and waits for space if the disk is full. `resets` is the
-   * value that the log's reset counter had earlier. Nothing is written if the log has been reset
-   * since then.
+   * Writes entries to the log's own files, and waits for space if the disk is full. The caller
+   * passes the value of `this.resets` from when it took the entries. If that counter has changed,
+   * the log has been reset and the entries are obsolete, so nothing is written.
    */
   private async writeToFiles(
     entries: readonly LogEntry[],
@@ -305,9 +315,12 @@ export class LogWriter {
   }
 
   /**
-   * Runs queued work that can free disk space, such as retention, while a write is waiting for
-   * space. That is safe because retention only touches synced entries. The work must not run after
-   * a log reset, because the files then belong to the old log.
+   * Called while a write is waiting for disk space. Runs queued operations that can free space,
+   * such as retention, ahead of that write. This is safe because retention only deletes synced
+   * entries.
+   *
+   * If the log has been reset in the meantime, the operations are skipped, because the files on
+   * disk still belong to the log from before the reset.
    */
   private async freeSpace(resets: number): Promise<void> {
     const { queue, execute } = this.modules;

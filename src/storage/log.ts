@@ -1,11 +1,13 @@
 /**
- * The log of one partition, as the layer above sees it. There are two implementations,
- * `SegmentedLog` on disk and `MemoryLog`. Both pass the same tests (test/contract/log.cases.ts).
+ * The interface to the log of one partition. `SegmentedLog` implements it on disk, and `MemoryLog`
+ * in memory. Both pass the same tests (test/contract/log.cases.ts).
  *
- * Changes (`append`, `truncate`, `reset`) take effect in memory immediately, so synchronous calls
- * see the new log. They reach the disk in call order: one write is in flight, and the next contains
- * everything queued in the meantime. After each sync, one call of `persisted` covers all of it.
- * After a failed write or sync the log has *failed* permanently: it reports this once and drops all
+ * Changes (`append`, `truncate`, `reset`) are visible in memory immediately, and reach the disk
+ * later in call order. Only one disk write is in flight at a time. Changes that are made during a
+ * write go into the next write. After each sync, the log calls its listener's `persisted` method
+ * once.
+ *
+ * If a write or sync fails, the log fails permanently. It reports the failure once and drops all
  * later changes.
  */
 import { offset, type Offset, type Term } from '../model/branded-id-and-offset-types.ts';
@@ -30,7 +32,10 @@ export interface LogListener {
    */
   baseMoved(base: LogBase, logStartOffset: Offset): void;
   failed(reason: string, isDamaged: boolean): void;
-  /** The log has data to write but the disk is full; see `obstacle`. It keeps retrying. */
+  /**
+   * Called when the log has data to write but the disk is full. The log keeps retrying the write,
+   * and `Log.obstacle` describes the problem.
+   */
   isOutOfSpace?(): void;
 }
 
@@ -42,11 +47,15 @@ export interface Log {
   readonly syncedPosition: Position;
   readonly logStartOffset: Offset;
   /**
-   * The state that is stored with the start position (base) of the log, or was passed to `reset`.
-   * It is either a state machine snapshot, or the producer state as of the base or a later offset.
+   * A snapshot that stands in for the records before the start of the log (`base`). It holds either
+   * the state of the state machine or the producer state. The producer state may also include
+   * batches after `base`. Calling `reset` replaces the snapshot.
    */
   readonly baseState: Uint8Array;
-  /** The state from the last `storeCheckpoint` before `open`. Undefined if there is none or it is damaged. */
+  /**
+   * The checkpoint that was found on disk when the log was opened (see `storeCheckpoint`).
+   * Undefined if there was none, or if it was damaged.
+   */
   readonly checkpoint: Uint8Array | undefined;
   readonly sizeBytes: number;
   /** The size of entries that are not durable yet and are kept in memory. */
@@ -72,8 +81,9 @@ export interface Log {
   reset(base: LogBase, logStartOffset: Offset, state: Uint8Array): void;
 
   /**
-   * This function and `boundaryAfter` implement `LogIndex` (raft/log-entry-boundary-lookup-interface.ts), with which the Raft
-   * core finds the boundaries between log entries.
+   * Returns the last known boundary between log entries that is at or before `position`. The Raft
+   * core calls this method and `boundaryAfter` through `LogIndex`
+   * (raft/log-entry-boundary-lookup-interface.ts).
    */
   boundaryAtOrBefore(position: Position): Position;
   boundaryAfter(
@@ -90,11 +100,14 @@ export interface Log {
    */
   readEntries(from: Position, upTo: Position): readonly LogEntry[] | Promise<readonly LogEntry[]>;
   /**
-   * Returns the whole batches with offsets in `[from, before)`, without Raft's own entries. The
-   * first batch is returned regardless of its size. Further batches are added while the total fits
-   * in `bytesMax`, but may be omitted if they would cost another disk read. The first batch may
-   * start after `from` if compaction has left a gap there. If there is no batch, the whole range is
-   * such a gap. `from` must be in [logStartOffset, before].
+   * Returns the record batches with offsets in `[from, before)`, without Raft's control entries.
+   * `from` must be in [logStartOffset, before].
+   *
+   * The first batch is returned even if it exceeds `bytesMax`. More batches are added while the
+   * total fits in `bytesMax`, but the read might stop earlier to avoid another disk access.
+   *
+   * If compaction has removed offsets, the first batch can start after `from`. An empty result
+   * means that compaction removed the whole range.
    */
   readBatches(
     from: Offset,
@@ -112,20 +125,23 @@ export interface Log {
     { readonly offset: Offset; readonly timestampMs: number; readonly term: Term } | undefined
   >;
   /**
-   * Returns the greatest leader epoch up to `epoch` that has records, and the end offset of those
-   * records. If the log starts after all such epochs, returns `epoch` and the log start offset,
-   * because a reader at the log start has missed nothing.
+   * Returns the end offset of the leader epoch `epoch`. If that epoch has no records, returns the
+   * nearest earlier epoch that has some, with its end offset.
+   *
+   * If the log has no records from `epoch` or earlier, returns `epoch` and the log start offset. A
+   * reader whose position is the log start has then missed nothing.
    */
   endOfEpoch(epoch: Term): { readonly epoch: Term; readonly endOffset: Offset };
 
   /**
-   * Deletes whole old segments according to the retention settings, but nothing after `committed`.
-   * Before it deletes them, it syncs a checkpoint that holds the new log start position and the
-   * result of `stateAtBase()`. That state could not be rebuilt once the segments are gone.
+   * Deletes old segments according to the retention settings, but nothing after `committed`. If
+   * `retention` is given, it overrides those settings.
    *
-   * `skippedSince(dateMs)` returns how far the wall clock has jumped forward since `dateMs`. That
-   * time does not count toward the age of a segment. `retention` overrides the settings for this
-   * call.
+   * `stateAtBase()` returns state that cannot be rebuilt once the segments are gone. That state and
+   * the new log start position are synced to a checkpoint before anything is deleted.
+   *
+   * `skippedSince(dateMs)` returns how far the wall clock has jumped forward since `dateMs`. Such
+   * jumps do not count toward a segment's age.
    */
   enforceRetention(
     nowMs: number,
@@ -153,8 +169,9 @@ export interface Log {
    */
   compactTo(base: LogBase, state: Uint8Array): Promise<void>;
   /**
-   * The configuration in effect at `position`, which must be in the log. A later configuration may
-   * still be truncated.
+   * Returns the Raft membership configuration that was in effect at `position`, which must be in
+   * the log. Later configurations are ignored, because they might be uncommitted and could still be
+   * truncated.
    */
   configurationAt(position: Position): Configuration;
   /** The settings apply from the next append or retention run on. */
@@ -190,10 +207,13 @@ export interface Repairer {
   /** Reads a range, skipping damaged entries. */
   readableOf(range: LogRange): Promise<readonly LogEntry[]>;
   /**
-   * Rewrites an unreadable range. `entries` are all of its entries, collected from this or other
-   * replicas. If their size differs from that of the range on disk, the whole segment is rewritten,
-   * and `fetch` supplies the segment's other unreadable ranges. Rejects with LogDamage if the
-   * entries do not match this log, and with a DiskFault if the write fails.
+   * Overwrites an unreadable range with `entries`, which must cover the whole range.
+   *
+   * If the entries do not have the same size as the range on disk, the whole segment is rewritten.
+   * `fetch` is then called for any other unreadable range in that segment.
+   *
+   * Rejects with LogDamage if the entries do not match this log, and with a DiskFault if the write
+   * fails.
    */
   repair(entries: readonly LogEntry[], fetch: FetchEntries): Promise<void>;
 }
@@ -225,15 +245,15 @@ export interface SegmentView extends LogRange {
 }
 
 /**
- * The compaction progress of a log. A new log, or one that has lost its progress, has
- * `NOT_COMPACTED`.
+ * The compaction progress of a log. The value is the constant `NOT_COMPACTED` for a new log, and
+ * for a log whose stored progress was lost.
  */
 export interface Compacted {
   /** Compaction passes have covered everything below this offset. */
   readonly passedTo: Offset;
   /**
-   * Below this offset, the log has at most one record per key. It is never greater than `passedTo`,
-   * the offset that compaction passes have reached.
+   * Below this offset, the log has at most one record per key. This offset is never greater than
+   * `passedTo`.
    */
   readonly cleanEnd: Offset;
   /** The wall clock time at which the last compaction pass ended, or 0 if there was none. */
@@ -241,8 +261,8 @@ export interface Compacted {
   /** The offset of the last tombstone that a compaction pass has kept, or -1 if there is none. */
   readonly lastDeletion: number;
   /**
-   * The time at which the tombstones need another compaction pass, either to set their delete
-   * horizon or to remove them.
+   * The time at which the next compaction pass over the tombstones is due. That pass either sets
+   * their delete horizon or, if the horizon has passed, removes them.
    */
   readonly horizonMs: number;
 }
@@ -283,11 +303,15 @@ export interface Rewriter {
     to: Position,
   ): Promise<{ readonly batches: readonly Uint8Array[]; readonly next: Offset }>;
   /**
-   * Takes a range returned by `next`, and replaces as many of its first segments as fit into one
-   * new segment. The new segment contains the entries that `keptOf` returns. Resolves with the end
-   * of the last replaced segment, or with undefined if the segments changed in the meantime and
-   * nothing was done. Rejects with LogDamage if the segments cannot be read, and with a DiskFault
-   * if the disk has too little space.
+   * Compacts several segments into one. Starting at the beginning of `range` (a result of `next`),
+   * it merges as many segments as fit into one new segment. Each batch is filtered through
+   * `keptOf`.
+   *
+   * Resolves with the end position of the last merged segment. Resolves with undefined, and
+   * replaces nothing, if the segments changed while they were being copied.
+   *
+   * Rejects with LogDamage if the segments cannot be read, and with a DiskFault if the disk has too
+   * little space.
    */
   rewrite(range: LogRange, keptOf: BatchFilter, pace?: CopyPace): Promise<Position | undefined>;
 }

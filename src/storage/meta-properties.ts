@@ -24,15 +24,15 @@ export const HARD_STATE = 'hard-state';
 export const PENDING_DIRECTORY_ID = 'pending-directory-id';
 export const FORMAT_REJECTED = 'format-rejected';
 /**
- * The version of the data directory format that this release writes. This release also reads all
- * earlier formats. A directory in an earlier format remains usable by older releases
+ * The newest data directory format that this release supports. It also reads all earlier formats.
+ * An existing directory keeps its earlier format for as long as the cluster can still be downgraded
  * (data-directory-format-version.ts).
  */
 export const FORMAT_VERSION = 5;
 /**
- * This number is added to the stored format version while the directory still has per-thread
- * journals from an earlier release. A release that would overlook those journals then sees an
- * unknown version and rejects the directory.
+ * Added to the format version in the file while the directory still contains legacy per-thread
+ * journals. For example, version 5 is written as 1005. A release that does not know about these
+ * journals then refuses to start, instead of ignoring the records in them.
  */
 const WITH_JOURNALS = 1000;
 const PORT_MAX = 65_535;
@@ -291,9 +291,9 @@ export function checkVoter(voter: MetaContact): void {
 }
 
 /**
- * True if the hard state file, which stores Raft terms and votes, has any entries. An interrupted
- * format leaves this file empty. Entries therefore mean that a broker has used the directory and
- * has lost its `meta.properties`.
+ * True if the hard state file contains any Raft term or vote. This tells apart two reasons for a
+ * missing `meta.properties`. If formatting was interrupted, the hard state file is empty. If a
+ * broker has used the directory and then lost `meta.properties`, it has entries.
  */
 async function hasVotes(disk: Disk, directory: string): Promise<boolean> {
   const path = `${directory}/${HARD_STATE}`;

@@ -40,10 +40,12 @@ export function segmentsToDrop(segments: readonly Segment[], query: RetentionInp
 }
 
 /**
- * Returns how many of the oldest segments end before `startOffset`. A segment that ends exactly at
- * `startOffset` is not counted, and is left for retention to delete. While that segment exists, a
- * restarted broker can tell that the records below `startOffset` were deleted on request and not by
- * retention.
+ * Returns how many of the oldest segments to delete when DeleteRecords moves the log start to
+ * `startOffset`.
+ *
+ * A segment that ends exactly at `startOffset` is kept until retention deletes it. The log start
+ * then lies after the start of the first segment, which tells a restarted broker that DeleteRecords
+ * moved it rather than retention.
  */
 export function segmentsBelow(
   segments: readonly Segment[],

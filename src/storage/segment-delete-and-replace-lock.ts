@@ -9,9 +9,11 @@ export class LayoutLock {
   private failure: { readonly error: unknown } | undefined;
 
   /**
-   * Runs `change` while holding the lock. A change that fails may be half done, and only recovery
-   * can finish it, so all later changes reject with the same error. The exception is a full disk,
-   * because a change that runs out of space leaves the files as they were.
+   * Runs `change` while holding the lock.
+   *
+   * If a change fails, it might be half done, and only log recovery can finish it. All later
+   * changes therefore fail with the same error. This does not apply to an out-of-space error, which
+   * leaves the files unchanged.
    */
   async run<T>(change: () => Promise<T>): Promise<T> {
     while (this.holder !== undefined) await this.holder.catch(() => undefined);

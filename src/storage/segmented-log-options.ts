@@ -16,7 +16,11 @@ export interface SegmentedLogOptions {
   readonly clock: Clock;
   readonly directory: string;
   readonly id: PartitionId;
-  /** The generation of this replica (model/recreated-replica-directory-id.ts). Default: 0, the first one. */
+  /**
+   * A number that distinguishes this replica from earlier replicas of the same partition on this
+   * broker (model/recreated-replica-directory-id.ts). The default is 0, which means the first
+   * replica.
+   */
   readonly generation?: number;
   /** The initial Raft configuration, which is used if the log directory is new. */
   readonly bootstrap: Configuration;
@@ -29,11 +33,14 @@ export interface SegmentedLogOptions {
   readonly cacheBudget?: CacheBudget;
   readonly indexIntervalBytes?: number;
   /**
-   * True if older versions cannot use the data directory, so the log may write data that they would
-   * misread.
+   * True if older Flotilla versions can no longer start on this data directory. It is then safe for
+   * the log to write files that those versions would misread.
    */
   readonly isClosedToOlder?: boolean;
-  /** If set, the state machine decides which entries to delete, by calling `compactTo`. */
+  /**
+   * True if the log backs a state machine. Retention and key compaction then do not apply. Old
+   * entries are deleted only when a snapshot of the state machine is passed to `compactTo`.
+   */
   readonly hasStateMachine?: boolean;
   /**
    * The write-ahead journal that all logs of a broker share. Without it, each write goes directly
@@ -41,8 +48,8 @@ export interface SegmentedLogOptions {
    */
   readonly journal?: Journal;
   /**
-   * Disk space that is set aside for operations that free space, such as retention. It is shared by
-   * all logs whose writes wait while the disk is full.
+   * Disk space that is set aside so that operations that free space, such as retention, can run
+   * even when the disk is full. The logs of a broker share this reserve.
    */
   readonly reserve?: SpaceReserve;
   /**

@@ -198,10 +198,11 @@ export class SegmentedLog implements Log {
   }
 
   /**
-   * Called by the shared journal when this log should copy its entries from the journal to its own
-   * segment files. The log does that before it runs any queued task, so queuing an empty task is
-   * enough. On a full disk no task is queued, because it could not run. The journal then calls
-   * again later.
+   * Makes this log copy its entries from the shared journal to its own segment files. The log does
+   * that before every queued task, so it is enough to queue an empty task.
+   *
+   * This does nothing while the disk is full, because the task could not run. The journal calls
+   * this method again later.
    */
   private settleSoon(): void {
     if (!this.space.isPriorityOnly) this.work(() => Promise.resolve()).catch(() => undefined);
@@ -432,13 +433,16 @@ export class SegmentedLog implements Log {
     return this.work(() => this.files.lock.run(change), order);
   }
 
-  /** Bypasses the queue, so that appends do not wait for the change. */
+  /**
+   * Runs `change` without putting it in the log's write queue, so that appends do not have to wait
+   * for it.
+   */
   private async runOutsideQueue(change: () => Promise<void>): Promise<void> {
     try {
       await this.files.lock.run(async () => (this.isClosedOrFailed ? undefined : change()));
     } catch (error) {
-      // Report the error through the queue, because the log may only be marked as failed between
-      // two writes.
+      // Mark the log as failed by queueing a task that throws this error. The queue ensures that
+      // this happens between two writes, and never during one.
       if (!isOutOfSpace(error)) await this.work(() => Promise.reject(error), BEFORE_OTHERS);
       throw error;
     }
@@ -513,8 +517,9 @@ export class SegmentedLog implements Log {
     }
     if (change.kind === 'work') {
       await this.writer.settleBefore(change.work);
-      // The task may have left the queue in the meantime: a log reset drops it, and on a full disk
-      // it may already have run ahead of a waiting write.
+      // Check that the task is still first in the queue after the `await`. A log reset may have
+      // dropped it. Or, if the disk is full, the task may already have been run ahead of a blocked
+      // write.
       return this.queue.first === change ? this.executeWork(change.work) : undefined;
     }
     this.queue.shift();
@@ -558,8 +563,8 @@ export class SegmentedLog implements Log {
 
   /**
    * Called when more entries have been written to the log's files. If the log has no readers, the
-   * entries are evicted from memory immediately. A batch that stayed in memory for a while could
-   * only be freed by a full garbage collection.
+   * entries are evicted from memory immediately. If they stayed longer, V8 would move them to the
+   * old generation, where only a full garbage collection frees them.
    */
   private onWrittenToFiles(): void {
     if (!this.recent.hasReader(this.tailCacheBytes)) this.keepRecent(0);

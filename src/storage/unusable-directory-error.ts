@@ -1,6 +1,6 @@
 /**
- * A data directory that must not be used. The message is one sentence for the operator and includes
- * the next step.
+ * Thrown when the broker must not use its data directory. The message is one sentence that tells
+ * the operator what is wrong and what to do.
  */
 export class StorageRefused extends Error {
   override readonly name = 'StorageRefused';

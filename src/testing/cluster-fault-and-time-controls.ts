@@ -29,9 +29,11 @@ export type Direction = 'both' | 'a-to-b';
 
 export interface CrashOptions {
   /**
-   * Tears unsynced writes: some of their sectors reach the disk and others do not, and the same
-   * applies to new directory entries. Without this option, they are lost completely. An in-memory
-   * disk syncs immediately unless `slowDisk` slows it down.
+   * If true, the crash keeps only part of the unsynced data: some sectors and some new directory
+   * entries survive, and others do not. By default, all unsynced data is lost.
+   *
+   * An in-memory disk syncs immediately, so call `slowDisk` first to have unsynced data at the time
+   * of the crash.
    */
   readonly tornWrite?: boolean;
 }
@@ -43,7 +45,10 @@ export interface ClientOptions {
   readonly broker?: number;
   /** The name under which this client appears in the broker's log. */
   readonly clientName?: string;
-  /** How long a response may take, in addition to the time that the request itself allows. */
+  /**
+   * How long to wait for a response. If a request has its own wait time, such as a fetch's maximum
+   * wait, that time is added.
+   */
   readonly requestTimeoutMs?: number;
 }
 
@@ -61,11 +66,17 @@ export interface ControlsModules {
 }
 
 const WAIT_MS_MAX = 10_000;
-/** A little more than offsets.retention.check.interval.ms. */
+/**
+ * How far to advance the clock so that brokers check for expired offsets. It is one second more
+ * than the default of `offsets.retention.check.interval.ms`.
+ */
 const EXPIRY_CHECK_MS = 601_000;
 
 export abstract class ClusterControls {
-  /** The clock of the brokers and clients, for the application under test. `advance` moves it. */
+  /**
+   * The clock that the brokers and clients use. The application under test can use it too. Call
+   * `advance` to move it forward.
+   */
   readonly clock: ClusterClock;
   private readonly allSlots: readonly Slot[];
   private readonly links: Links;

@@ -10,9 +10,9 @@ export interface View {
 }
 
 /**
- * Returns the topic's description from the first running broker that knows the topic. Throws if all
- * brokers that respond report an unknown topic, and otherwise returns undefined if none can
- * describe it.
+ * Asks each running broker to describe the topic, and returns the first description. Throws if at
+ * least one broker responds and every response says that the topic is unknown. Returns undefined if
+ * no broker is running, or if the requests fail for another reason.
  */
 export async function describe(
   { slots }: View,
@@ -31,7 +31,10 @@ export async function describe(
 
 const UNKNOWN = 'UNKNOWN_TOPIC_OR_PARTITION';
 
-/** Finds a leader that can commit. A leader that was cut off does not count, even if it does not know it yet. */
+/**
+ * Returns the id of the broker that leads the partition and can reach a majority of its replicas.
+ * An isolated broker is ignored, even if it still believes that it is the leader.
+ */
 export function leaderOf(
   view: View,
   { topicId, partitions }: TopicDescription,
@@ -48,7 +51,10 @@ export function leaderOf(
   return leaders.toSorted((a, b) => termOf(b) - termOf(a))[0]?.id;
 }
 
-/** Whether the broker reaches, and is reached by, more than half of these brokers, itself included. */
+/**
+ * Returns true if the broker `from` can communicate in both directions with a majority of
+ * `brokers`. It counts itself if it is in the list.
+ */
 export function reachesMajority(
   { slots, links }: View,
   from: number,

@@ -8,7 +8,7 @@ export interface LocalConnectionOptions {
    * connection.
    */
   readonly isCut: () => boolean;
-  /** Called when no data is in transit to this end of the connection and no more will be sent. */
+  /** Called when this end of the connection has closed and has no more data to deliver. */
   readonly gone: () => void;
 }
 

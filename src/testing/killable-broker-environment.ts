@@ -91,7 +91,10 @@ export class Incarnation {
     };
   }
 
-  /** During the delay, the data has not reached the disk, so a power failure loses it. */
+  /**
+   * Runs a sync after the injected delay. The delay comes first, so a power failure during it loses
+   * the unsynced data.
+   */
   private async sync(operation: () => Promise<void>): Promise<void> {
     const delayMs = this.syncDelayMs();
     if (delayMs > 0) await sleep(this.clock, delayMs);

@@ -36,7 +36,10 @@ export interface TestBroker {
   readonly isRunning: boolean;
 }
 
-/** The ports stay open when the broker dies. @internal */
+/**
+ * The ports of a test broker. They stay bound while the broker is down, so that no other program
+ * can take them. @internal
+ */
 export interface BrokerPorts {
   readonly http: HeldPort;
   readonly kafka: HeldPort;

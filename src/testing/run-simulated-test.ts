@@ -127,7 +127,8 @@ function withSeed(error: unknown, seed: number): Error {
   // Use `defineProperty`, because assigning to `message` throws if the error is a DOMException. The
   // reason of an aborted signal can be one.
   Object.defineProperty(failure, 'message', { value: message, configurable: true, writable: true });
-  // Some test runners print only the stack, which contains a copy of the message.
+  // Update the copy of the message in the stack too, because some test runners print only the
+  // stack.
   if (failure.stack !== undefined) failure.stack = failure.stack.replace(was, () => message);
   return failure;
 }

@@ -149,7 +149,7 @@ function metasOf(count: number, random: Random): MetaProperties[] {
   }));
 }
 
-/** Waits until every broker is registered, because a topic needs them for its replicas. */
+/** Waits until every broker is registered, so that new topics can place replicas on all of them. */
 async function untilJoined(slots: readonly BrokerSlot[]): Promise<void> {
   const hasJoined = await until(new NodeClock(), READY_MS_MAX, async () => {
     for (const { node } of slots) {

@@ -130,7 +130,10 @@ export function verify(
   );
 }
 
-/** Commits or aborts the transaction. The result is the producer's identity for the next one. */
+/**
+ * Commits or aborts the transaction. The response has the producer id and epoch that the producer
+ * must use for its next transaction.
+ */
 export function end(
   known: TransactionState | undefined,
   request: EndRequest,
@@ -159,8 +162,8 @@ export function end(
 }
 
 /**
- * Handles an EndTxn request with the previous epoch. Its producer either lost the response, or does
- * not know that its transaction timed out.
+ * Handles an EndTxn request that has the producer's previous epoch. Either the producer is retrying
+ * because the response was lost, or it does not know yet that its transaction has timed out.
  */
 function endAgain(
   state: TransactionState,
@@ -197,8 +200,9 @@ export function terminate(state: TransactionState | undefined, { nowMs }: Contex
 }
 
 /**
- * Aborts a transaction that has timed out, and bumps the producer epoch. The producer may still
- * send its own abort with the old epoch, and then continue with the new epoch.
+ * Aborts a transaction that has timed out, and bumps the producer epoch. The producer is not
+ * fenced. It can recover by sending an abort with its old epoch, and the response gives it the new
+ * epoch.
  */
 export function expired(state: TransactionState, nowMs: number): TransactionState {
   return { ...prepared(state, 'abort', nowMs), ...raised(state, state), hasTimedOut: true };
@@ -229,8 +233,8 @@ function prepared(
 }
 
 /**
- * Bumps the producer epoch. `previous` is the id and epoch of the producer that may continue with
- * the new epoch. If `previous` is undefined, the current producer is fenced.
+ * Bumps the producer epoch. To let the current producer recover and continue with the new epoch,
+ * pass its id and old epoch as `previous`. To fence it, pass undefined.
  */
 function raised(
   { producerEpoch }: TransactionState,

@@ -2,10 +2,13 @@
  * A coordinator's state for one transactional id. Each change replaces the whole state and is
  * written as one record.
  *
- *   Empty --first partition--> Ongoing --end, timeout, takeover--> Prepare… --last marker--> Complete… --> Ongoing, Empty
+ * The first partition that is added moves the state from Empty to Ongoing. EndTxn, a timeout or a
+ * new producer with the same id then moves it to PrepareCommit or PrepareAbort. Once all markers
+ * are written, it becomes CompleteCommit or CompleteAbort. From there it returns to Ongoing or
+ * Empty.
  *
- * The outcome is final once a Prepare record is committed. Nothing turns one Prepare state into the
- * other.
+ * The outcome is final once the Prepare record is committed. PrepareCommit never changes to
+ * PrepareAbort, or the reverse.
  */
 import type { ProducerIdentity, TransactionOutcome } from '../model/transaction-types.ts';
 import type { TransactionPartition, TransactionPhase } from '../api/transaction/requests.ts';
@@ -19,7 +22,10 @@ export interface TransactionState extends ProducerIdentity {
   readonly previous: ProducerIdentity | undefined;
   /** True if the coordinator aborted the last transaction because it timed out. */
   readonly hasTimedOut: boolean;
-  /** The number of the open or last transaction. 0 before the first one. */
+  /**
+   * A counter that increases by one whenever this transactional id starts a transaction. 0 before
+   * the first transaction.
+   */
   readonly transactionNumber: number;
   /** The partitions in the current transaction. Empty unless a transaction is open or ending. */
   readonly partitions: readonly TransactionPartition[];

@@ -76,7 +76,8 @@ function idOf(bytes: Buffer): string {
     numbers.push(number);
     number = 0;
   }
-  // The first number encodes two components of the OID.
+  // The first two components of an OID are stored as one number: 40 * first + second. For example,
+  // 2.5 is stored as 85.
   const [both = 0, ...others] = numbers;
   const first = Math.min(2, Math.floor(both / 40));
   return [first, both - 40 * first, ...others].join('.');

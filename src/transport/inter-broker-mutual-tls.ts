@@ -1,10 +1,11 @@
 /**
  * Mutual TLS between brokers. Each side presents a certificate from a trusted CA. The connecting
  * broker checks that the certificate names the host that it dialed, like any TLS client. The
- * accepting broker does not know its caller's host, so it requires a broker certificate instead
- * (verify-broker-certificate.ts).
+ * accepting broker has no expected host name to compare, so it checks that the certificate belongs
+ * to a broker (verify-broker-certificate.ts).
  *
- * While a cluster migrates to TLS (`accept`), brokers try TLS first and fall back to plaintext.
+ * While a cluster migrates to TLS (`peer.ssl: accept`), brokers try TLS first and fall back to
+ * plaintext.
  */
 import { createServer, isIP, type Server, type Socket } from 'node:net';
 import { connect as connectTls, createServer as createTlsServer, type TLSSocket } from 'node:tls';
@@ -17,7 +18,10 @@ import { faultOf, listenOn, SOCKET_OPTIONS, type TcpNetwork } from './tcp-networ
 import type { TlsFiles } from './pem-file-watcher.ts';
 
 export interface PeerNetworkModules {
-  /** Creates plaintext connections, and provides the framing for all connections. */
+  /**
+   * The plaintext TCP network. It is also used to wrap TLS sockets in connections that send and
+   * receive frames.
+   */
   readonly plain: TcpNetwork;
   readonly tls: ServerTls;
   readonly files: TlsFiles;
@@ -27,7 +31,10 @@ export interface PeerNetworkModules {
    * TLS layer (`tls`) has already checked the name in the peer's certificate.
    */
   readonly hasNames: boolean;
-  /** Reports a rejected incoming connection. Any remote host can trigger this repeatedly. */
+  /**
+   * Called when an incoming connection is rejected. Any remote host can cause rejections, so the
+   * callback should rate-limit its logging.
+   */
   readonly refused: (remote: string | undefined, reason: string) => void;
 }
 
@@ -70,8 +77,8 @@ export class PeerNetwork implements Network {
     } catch (error) {
       const { kind, message } = error as NetworkFault;
       if (this.mode === 'required' || kind !== 'not-secured') throw error;
-      // Warn only once for each reason. Every client that is tunneled to this peer opens another
-      // connection, which would repeat the warning.
+      // Do not repeat the same warning for the same peer. This broker opens a separate connection
+      // for every client that it relays to the peer, so the warnings could flood the log.
       if (this.withoutTls.get(at) !== message) {
         this.modules.logger.warn('peer-without-tls', { peer: at, reason: message });
       }
@@ -155,8 +162,9 @@ export class PeerNetwork implements Network {
 }
 
 /**
- * `reached` means that the TCP connection is open. `known` means that the peer's certificate is
- * valid and the peer is checking ours.
+ * How far a connection attempt has progressed. `reached` means that the TCP connection is open.
+ * `known` means that this broker has verified the peer's certificate and is waiting for the peer to
+ * accept this broker's certificate.
  */
 type Progress = 'calling' | 'reached' | 'known';
 

@@ -30,7 +30,10 @@ export class TlsFilesFault extends Error {
 
 export interface TlsFilesModules {
   readonly logger: Logger;
-  /** An additional check. Returns the reason if the certificate fails it. */
+  /**
+   * An optional extra validation of the broker's certificate. Returns an error message if the
+   * certificate is unacceptable.
+   */
   readonly examine?: ((certificate: X509Certificate) => string | undefined) | undefined;
   /**
    * True if the certificate is also used between brokers, so it must be acceptable to peers that
@@ -42,14 +45,15 @@ export interface TlsFilesModules {
 const POLL_MS = 2000;
 const EXPIRY_WARNING_MS = 14 * 24 * 3600 * 1000;
 /**
- * The expiry warning is only logged within this last fraction of a certificate's lifetime, because
- * short-lived certificates are normally renewed shortly before they expire.
+ * Warn about expiry only in the last 20% of a certificate's lifetime. Otherwise a short-lived
+ * certificate would always be within EXPIRY_WARNING_MS of expiring, and would cause constant
+ * warnings.
  */
 const EXPIRY_WARNING_FRACTION = 0.2;
 const WARN_INTERVAL_MS = 24 * 3600 * 1000;
 
 export class TlsFiles {
-  /** The material that is currently in use. */
+  /** The certificate, private key and trusted CAs that are currently in use. */
   material: TlsMaterial;
   private readonly paths: TlsPaths;
   private readonly modules: TlsFilesModules;
@@ -57,8 +61,9 @@ export class TlsFiles {
   /** The result of the last poll: the file contents or an error message. */
   private seen: TlsMaterial | string;
   /**
-   * The TLS files that were most recently rejected. If the certificate was not valid yet, it is
-   * checked again once it becomes valid.
+   * The contents (or the read error) of the TLS files that were last rejected. `wasValid` is true
+   * if the certificate was within its validity period at the time. The same files are checked again
+   * only when that changes, for example when a future certificate becomes valid.
    */
   private refused: { readonly found: TlsMaterial | string; readonly wasValid: boolean } | undefined;
   private lastWarning = { event: '', atMs: 0 };
@@ -116,7 +121,8 @@ export class TlsFiles {
     this.warnOfExpiry();
     const isSettled = isSame(found, this.seen);
     this.seen = found;
-    // Wait until two polls agree, because the files are not replaced atomically.
+    // Use the new files only after two consecutive polls have read the same contents. A renewal
+    // tool replaces the files one at a time, so a single poll could see a mix of old and new files.
     if (!isSettled || isSame(found, this.material)) return;
     const wasValid = isValidNow(found);
     const { refused } = this;

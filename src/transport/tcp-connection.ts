@@ -22,7 +22,10 @@ export interface TcpConnectionOptions extends CertifiedIdentity {
   readonly frameBytesMax: number;
   /** The size limit for outgoing frames. Defaults to the limit for incoming frames. */
   readonly sentFrameBytesMax?: number;
-  /** The time within which a frame must be complete or make progress. Default: no limit. */
+  /**
+   * The timeout for a partly received frame. It starts over if enough of the frame has arrived in
+   * the meantime. Default: no limit.
+   */
   readonly frameMsMax?: number;
   /**
    * Memory that the large frames of several connections share. Only used together with
@@ -153,7 +156,10 @@ export class TcpConnection implements Connection {
     });
   }
 
-  /** Bytes that were already sent are still delivered if the peer reads them soon. */
+  /**
+   * Closes the connection gracefully. The peer has `LINGER_MS` to read any buffered data before the
+   * socket is destroyed.
+   */
   close(reason: string): void {
     if (this.closeReason !== undefined) return;
     this.flush();

@@ -159,8 +159,11 @@ function evictPendingHandshakes(server: Server): void {
 }
 
 /**
- * Formats the certificate's subject, such as `CN=alice,O=Example`. This is mostly the same as
- * Kafka's format (certificate-subject-to-principal.ts). Node returns one component per line, the most general first.
+ * Formats the certificate's subject as a distinguished name, such as `CN=alice,O=Example`. Node
+ * lists the components one per line and in the opposite order, so they are reversed here.
+ *
+ * The result usually matches Kafka's format. certificate-subject-to-principal.ts implements Kafka's
+ * own rules.
  */
 function distinguishedName({ subject }: X509Certificate): string {
   return (subject ?? '')

@@ -1,7 +1,7 @@
 /**
- * Decides which certificates identify a broker. A CA also issues certificates to users and other
- * servers, and some CAs give every certificate both client and server usage. So a broker's
- * certificate must also name a host of the cluster.
+ * Decides whether a certificate belongs to a broker. A broker's certificate must allow both TLS
+ * client and TLS server usage. That alone is not enough, because some CAs give both usages to every
+ * certificate, including those of users. So the certificate must also name a host of the cluster.
  */
 import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';

@@ -255,7 +255,7 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
       expect(consumer.paused()).toEqual([]);
     });
 
-    it('applies a seek that was called before any partitions were assigned', async () => {
+    it('a consumer applies a seek that was requested before it was assigned any partitions', async () => {
       await newTopic(1);
       await send(0, 4);
       const heard = hearing(1);
@@ -309,7 +309,7 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
       expect(heard).toEqual(['0', '1', '1', '2']);
     });
 
-    it('has no paused partitions after a crash and restart, and reads the previously paused partition again', async () => {
+    it('resumes a paused partition when it restarts after a crash', async () => {
       await newTopic(2);
       await send(0, 1, 0);
       const consumer = client.consumer({
@@ -358,7 +358,7 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
     });
 
     it.each(['reads', 'is away'])(
-      'starts at the log end, but reads a partition that was added later from the beginning (here it is added while the consumer %s)',
+      'that starts at the log end still reads a new partition from the beginning, if it is added while the consumer %s',
       async (doing) => {
         await newTopic(1);
         await send(0, 5);
@@ -399,7 +399,7 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
       expect(await after.all).toEqual(numbers(2, 4));
     });
 
-    it('can describe the group that it belongs to', async () => {
+    it('a consumer can describe the group that it belongs to', async () => {
       await newTopic(1);
       const consumer = await consume({ eachMessage: async () => undefined });
       const group = await consumer.describeGroup();

@@ -74,7 +74,7 @@ export function transactionCases(rig: ContractRig): void {
       await expect.poll(() => rig.committed(consumerGroupId, topic)).toBe('3');
     });
 
-    it('needs a transactional id, cannot overlap another transaction of the same producer, and ends only once', async () => {
+    it('is rejected without a transactional id or while another is open, and cannot be ended twice', async () => {
       const misuse = { name: 'KafkaJSNonRetriableError' };
       await expect((await rig.newProducer()).transaction()).rejects.toMatchObject(misuse);
       const producer = await newProducer();

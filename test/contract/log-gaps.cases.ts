@@ -88,7 +88,7 @@ export function gapCases(name: string, fixture: LogFixture): void {
       }
     });
 
-    it('finds the nearest entry boundaries around any position in a compacted log, and stepping from one boundary to the next always reaches the log end', async () => {
+    it('finds an entry boundary before and after any position in a compacted log', async () => {
       const { entries } = mixture();
       const log = await filled(fixture, entries);
       for (const from of positionsOf(entries)) {
@@ -105,7 +105,7 @@ export function gapCases(name: string, fixture: LogFixture): void {
       }
     });
 
-    it('can be truncated in the middle of an offset gap left by compaction, which shortens the gap, and then appends new entries at the truncation point', async () => {
+    it('can be truncated in the middle of an offset gap left by compaction, and then accepts new entries at that point', async () => {
       const { entries } = mixture();
       for (const to of positionsOf(entries).filter((_, i) => i % 3 === 1)) {
         let log = await filled(fixture, entries);
@@ -121,7 +121,7 @@ export function gapCases(name: string, fixture: LogFixture): void {
       }
     });
 
-    it('can be truncated inside a compaction gap that is still being written, and reports only the remaining part as persisted', async () => {
+    it('does not report truncated offsets as persisted if it is truncated inside a compacted range that is still being written', async () => {
       const log = await fixture.open();
       const recorder = new LogRecorder(log);
       const maker = new EntryMaker();
@@ -152,7 +152,7 @@ export function gapCases(name: string, fixture: LogFixture): void {
       expect(log.endOfEpoch(term(2))).toEqual({ epoch: 2, endOffset: BIG + 12 });
     });
 
-    it('can have its log start inside a compaction gap after the earlier records are deleted', async () => {
+    it('allows the log start offset to be moved into a gap that compaction left', async () => {
       const { entries } = mixture();
       const log = await filled(fixture, entries);
       await log.deleteBefore(offset(BIG), log.lastPosition, () => new Uint8Array());

@@ -141,7 +141,7 @@ export function logCases(name: string, fixture: LogFixture): void {
       await log.close();
     });
 
-    it('boundaryAtOrBefore and boundaryAfter return only positions between entries, and boundaryAfter always moves forward', async () => {
+    it('boundaryAtOrBefore and boundaryAfter never return a position inside a log entry', async () => {
       const { log, recorder } = await start(fixture);
       const { entries, maker } = mixture();
       log.append(entries);

@@ -172,7 +172,7 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
     },
   );
 
-  it('pausing inside a frame handler holds back the next frame', async () => {
+  it('calling pause() inside the frame handler stops further frames until resume() is called', async () => {
     const world = makeWorld();
     await world.run(async () => {
       const seen: string[] = [];

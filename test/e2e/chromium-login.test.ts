@@ -144,7 +144,7 @@ describe.skipIf(chromiumPath === undefined)('a web page whose token expires', ()
     expect(values).toEqual(sent);
   });
 
-  it("can also authenticate with a login cookie that the page's scripts cannot read", async () => {
+  it('can log in with a cookie that its scripts cannot read', async () => {
     const page = await openPage();
     const seen = await page.evaluate(async (url) => {
       const { connect } = (globalThis as unknown as { flotilla: typeof Full }).flotilla;

@@ -151,7 +151,7 @@ describe('a broker that is not the leader', () => {
     expect([shares.errorCode, shares.nodeId]).toEqual([42, -1]);
   });
 
-  it('handles group admin requests for any coordinator, because kafkajs keeps retrying the same broker', async () => {
+  it("serves group admin requests even if another broker is the group's coordinator", async () => {
     const found = await clients.get(1)!.ask('FindCoordinator', 2, { key: 'g', keyType: 0 });
     const partitions = [{ partitionIndex: 0, committedOffset: 1, committedMetadata: null }];
     await clients.get(found.nodeId)!.ask('OffsetCommit', 2, {
@@ -350,7 +350,7 @@ describe('timestamp lookups', () => {
     ]);
   });
 
-  it('return no offset for the special tiered storage timestamps, or UNSUPPORTED_VERSION if the ListOffsets version predates them', async () => {
+  it('return no offset for a tiered storage timestamp, or an error if the ListOffsets version is too old for it', async () => {
     const [nothing, unknown] = [
       [0, -1, -1],
       [35, -1, -1],
@@ -374,7 +374,7 @@ describe('timestamp lookups', () => {
     },
   );
 
-  it('fall back to the start of a batch whose records are unreadable', async () => {
+  it("return the first offset of a batch if the batch's records cannot be decoded", async () => {
     const sound = goldenBytes('compressed/java-lz4');
     // Not valid records, but long enough to pass the broker's minimum size check.
     const broken = replaceRecords(sound, gzipSync(new Uint8Array(17 * 1024 * 1024)), 1);

@@ -172,7 +172,7 @@ describe('a Kafka client', () => {
     }
   });
 
-  it('removes a broker permanently once it has no replicas', async () => {
+  it('can remove a broker with UnregisterBroker only once that broker has no replicas', async () => {
     const remove = (brokerId: number) => client.ask('UnregisterBroker', 0, { brokerId });
     expect(await remove(1)).toMatchObject({
       errorCode: 44,

@@ -244,7 +244,7 @@ describe('topic configs that control writes', () => {
     },
   );
 
-  it("include compression.type, which rejects an unknown codec and does not make the broker recompress a producer's batch", async () => {
+  it("include compression.type, which does not make the broker recompress a producer's batch", async () => {
     const topic = 'compressed';
     await gateway.create(topic, { 'compression.type': 'lz4' });
     const sent = gateway.batch({ bytes: 1000, compression: GZIP });
@@ -284,7 +284,7 @@ describe('topic configs that control writes', () => {
     expect(await change('retention.ms', APPEND, '5')).toContain('retention.ms is not a list');
   });
 
-  it('can be copied from the full config of another topic, as mirroring tools do, and configs that have no effect are marked as ignored', async () => {
+  it('can all be copied from one topic to another, as mirroring tools do', async () => {
     await gateway.create('original', { 'flush.ms': '1', 'retention.ms': '1000' });
     const described = await gateway.describe('original');
     const configs = Object.fromEntries(described.map(({ name, value }) => [name, value]));
@@ -312,7 +312,7 @@ describe('topic configs that control writes', () => {
     expect(await gateway.alter('spelt', { 'retention.sm': '1' })).toEqual(refusal);
   });
 
-  it("can be changed by a request that also deletes unknown configs, as MirrorMaker's requests do", async () => {
+  it('can be changed even if the same request resets configs that the broker does not know', async () => {
     await gateway.create('mirrored');
     const accepted = { error: 'NONE', message: null };
     const defaults = { 'message.format.version': null, 'added.by.kafka.5': null };
@@ -400,7 +400,7 @@ describe('topic configs that control retention', () => {
     });
   });
 
-  it('include segment.ms, which sets the age at which the log rolls a segment, so that retention.ms can delete the old segment', async () => {
+  it('include segment.ms, which rolls an old segment so that retention can delete it', async () => {
     await withGateway(async (gateway) => {
       const kept = { 'retention.ms': String(DAY_MS) };
       await gateway.create('together', kept);

@@ -92,7 +92,7 @@ describe('the WebSocket upgrade', () => {
     }
   });
 
-  it('with a non-numeric broker id, or at another path, is rejected', async () => {
+  it('is rejected if the URL has an invalid broker id or the wrong path', async () => {
     for (const broker of ['-1', '1.5', 'one', '', '99999999999']) {
       expect(await attempt(`/?broker=${broker}`)).toBe(`400 "${broker}" is not a node id.`);
     }

@@ -88,7 +88,7 @@ afterAll(async () => {
 });
 
 describe('kafkajs connected through a single WebSocket URL', () => {
-  it('sends requests of more than 8 MiB, both to the broker at that URL and to the other brokers, which it reaches through that broker', async () => {
+  it('can send requests larger than 8 MiB to every broker in the cluster', async () => {
     const topic = 'many-rows';
     await admin.createTopics({ topics: [{ topic, numPartitions: 60, replicationFactor: 1 }] });
     const messages = Array.from({ length: 30_000 }, () => ({ value: 'x'.repeat(1000) }));
@@ -181,7 +181,7 @@ describe('kafkajs connected through a single WebSocket URL', () => {
     ['goes through', 1],
     ['goes to', 2],
   ])(
-    'loses and duplicates no records when a broker shuts down gracefully (case: every send %s that broker)',
+    'writes each record exactly once when its traffic %s a broker that shuts down gracefully',
     async (_, id) => {
       const topic = await newTopic();
       await leadBy(topic, 2);

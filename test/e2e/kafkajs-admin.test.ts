@@ -428,7 +428,7 @@ function typeIn(error: unknown): string | undefined {
 }
 
 describe('a kafkajs admin call succeeds', () => {
-  it.each(WORKS)('and returns the expected result: %s', async (_, ask, answer) => {
+  it.each(WORKS)('with the expected result (call: %s)', async (_, ask, answer) => {
     expect(await ask(admin)).toEqual(answer);
   });
 });

@@ -62,12 +62,12 @@ async function answerOf(path: string, { topic, group }: Names): Promise<[number,
 }
 
 describe('an HTTP client without permissions', () => {
-  it('has an expected outcome listed for every HTTP route, so that no route goes untested', () => {
+  it('is tested against every HTTP route', () => {
     expect(Object.keys(OUTCOMES).toSorted()).toEqual(PATHS.toSorted());
   });
 
   it.each(Object.entries(OUTCOMES))(
-    'cannot tell from %s whether a resource exists (expected outcome: %s)',
+    'gets the same response from %s whether or not the resource exists (%s)',
     async (path, outcome) => {
       const [status, text] = await answerOf(path, HIDDEN);
       const other = await answerOf(path, NOWHERE);

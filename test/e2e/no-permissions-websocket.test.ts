@@ -396,7 +396,7 @@ async function answerOf(ask: Ask, names: Names): Promise<string> {
 const EMPTY_LIST = '{"kind":"list","groups":[]}';
 
 describe('a WebSocket client without permissions', () => {
-  it('is covered by a test case for every request type, so that no request type goes unchecked', () => {
+  it('is tested with every request type', () => {
     expect(Object.keys(FRAMES).toSorted()).toEqual(REQUEST_KINDS.toSorted());
   });
 

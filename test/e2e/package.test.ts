@@ -26,7 +26,7 @@ copySync(join(ROOT, 'test/packages/projects/node'), project);
 
 afterAll(() => removeSync(project));
 
-it('require and import load the same copy of each class, and require loads no ES modules', async () => {
+it('require() and import return the same class objects, even if Node cannot require ES modules', async () => {
   const args = ['--no-experimental-require-module', 'main.mjs'];
   const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: project });
   expect(stdout).toBe('ok\n');

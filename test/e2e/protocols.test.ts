@@ -94,7 +94,7 @@ describe('the HTTP and WebSocket port', () => {
     { request: 'GET /v1/partitions/nowhere/0', status: 404 },
     { request: 'POST /livez', status: 405 },
     { request: 'GET /livez', host: 'evil.example', status: 403 },
-  ])('the request $request gets HTTP status $status', async ({ request, host = HOST, status }) => {
+  ])('responds to $request with HTTP status $status', async ({ request, host = HOST, status }) => {
     const lines = [`${request} HTTP/1.1`, `Host: ${host}`, 'Connection: close', '', ''];
     const bytes = Buffer.from(lines.join('\r\n'));
     const { text } = await sendRaw(cluster.place(1).httpPort, bytes);

@@ -188,7 +188,7 @@ it('a reader gets the text written so far and then an error if the writer dies',
   expect(await textOf(await newContext().resumeExistingStream('dead'))).toBe('one[WRITER_LOST]');
 });
 
-it('one reader can take over writing a stream whose writer has died, and the old writer is fenced', async () => {
+it('when the writer of a stream hangs, exactly one reader becomes the new writer and the old writer is fenced', async () => {
   const old = await frozenWriter('takeover', 'one ');
   loseFirstResponses();
   const rest = newSource('two ');
@@ -208,7 +208,7 @@ it('one reader can take over writing a stream whose writer has died, and the old
   expect(continueStream.mock.calls).toEqual([['takeover', 'one ']]);
 });
 
-it('a reader can take over writing a stalled stream even if its first write is retried and then reported as a duplicate', async () => {
+it('a reader that takes over from a stalled writer completes the stream, even if its first write is delivered twice', async () => {
   await frozenWriter('duplicate', 'one ');
   // A broker repeats a forwarded write after a failover, and the client sees only the last response.
   vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {

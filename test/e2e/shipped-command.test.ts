@@ -21,7 +21,7 @@ it('the bundled CLI is executable, and has its helper scripts next to it', () =>
   );
 });
 
-it('includes the licenses of bundled packages and of their dependencies', () => {
+it('the bundled CLI ships with the licenses of the packages that it contains', () => {
   const titles = ['LICENSES', '../library/LICENSES'].flatMap((name) =>
     readFileSync(join(directory, name), 'utf8').split('\n'),
   );

@@ -106,7 +106,7 @@ it('a web page with a token for one customer can read only the records of that c
   );
 });
 
-it('scripts send the token in a header, and CLI commands read it from a file', async () => {
+it('a token is accepted in an HTTP Authorization header and through the CLI option --token-file', async () => {
   const valid = await token();
   const topics = `${url.replace('ws:', 'http:')}/v1/topics`;
   const answer = await fetch(topics, { headers: { authorization: `Bearer ${valid}` } });

@@ -18,7 +18,7 @@ test('the record keys in the internal topic that stores scheduled records keep t
   expect(Buffer.from(claimKey(TOPIC_ID, 12)).toString()).toBe(`c:${TOPIC_ID}:12`);
 });
 
-test('a scheduled record that awaits delivery keeps its stored byte format', () => {
+test('a pending scheduled record is encoded to the expected bytes and decoded back', () => {
   const bytes = bytesOf('08e807 1002 1a0174 2203722f30 2a0f 0a0161 1002 1a00 220107 2a030a0168');
   const fields = { dueMs: 1000, topic: 't', token: 'r/0' };
   const headers = [{ key: 'h', value: null }];
@@ -28,7 +28,7 @@ test('a scheduled record that awaits delivery keeps its stored byte format', () 
   expect(messageOf(decodeStored(bytes))).toEqual(message);
 });
 
-test('the record that marks the delivery of scheduled records as in progress keeps its byte format', () => {
+test('the byte format of the record that marks scheduled records as being delivered does not change', () => {
   const bytes = bytesOf('0a0174 1002 1809 2202abcd');
   const claim = { topic: 't', partition: 2, fromOffset: 9, batch: bytesOf('abcd') };
   expect(new Uint8Array(encodeClaim(claim))).toEqual(bytes);

@@ -192,7 +192,7 @@ describe('4.2.3 leader stickiness (servers ignore vote requests while they have 
     expect(server.tick(15)).toContain('3: PreVote term 2 log (0,0)^0');
   });
 
-  it('a follower whose connection to the leader closed does not campaign early if it receives another AppendEntries from the leader', () => {
+  it("a follower that loses its connection to the leader cancels its early election when the leader's next AppendEntries arrives", () => {
     const server = new LoneServer({ term: 1 });
     server.receive(2, appendEntries({ term: 1 }));
     server.world.step(1, { kind: 'peer-disconnected', peer: nodeId(2) });
@@ -225,7 +225,7 @@ describe('9.6 PreVote', () => {
     expect(server.raft).toMatchObject({ role: 'follower', currentTerm: 4, votedFor: undefined });
   });
 
-  it('a rejected pre-vote changes no term, but a pre-candidate adopts a higher term from the rejection', () => {
+  it('a pre-candidate becomes a follower in the higher term when its pre-vote is rejected with that term', () => {
     const voter = new LoneServer({ term: 6, log: '6' });
     expect(voter.receive(2, requestVote(5, '(9,0)^4', { isPreVote: true }))).toEqual([
       '2: PreVote refused, term 6',
@@ -274,7 +274,7 @@ describe('9.6 PreVote', () => {
     for (const id of [1, 2, 3]) expect(world.raft(id).leader).toBe(leaderId);
   });
 
-  it('the leader and the term stay the same when the leader cannot reach one follower but the other follower can reach both', () => {
+  it('a follower that loses its connection to the leader, but not to the other follower, does not depose the leader', () => {
     const world = new RaftWorld({ servers: 3 });
     world.elect(1);
     // 1 and 3 cannot talk to each other; 2 can talk to both.

@@ -128,7 +128,7 @@ describe('5.3 log replication: the leader', () => {
     expect(showPosition(server.raft.followers()[0]!.match)).toBe('(0,1)');
   });
 
-  it('Leader Append-Only (Figure 3): a leader throws an error instead of accepting entries from another leader of the same term', () => {
+  it('throws if it receives entries from another leader of the same term (Leader Append-Only, Figure 3)', () => {
     const server = activeLeader();
     expect(() => server.receive(3, appendEntries({ term: 1, entries: 's1' }))).toThrow(
       'a term has one leader',

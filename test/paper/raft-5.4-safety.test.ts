@@ -35,7 +35,7 @@ describe('5.4.1 election restriction', () => {
     },
   );
 
-  it('(!) a voter includes Raft control entries when it compares logs, although they have no offset: logs with the same end offset and last term can still differ', () => {
+  it('(!) a voter rejects a candidate that has the same end offset and last term but lacks a Raft control entry', () => {
     const server = new LoneServer({ term: 2, log: '1 s2 c2:1,2,3' });
     expect(server.receive(2, requestVote(3, '(1,1)^2'))).toEqual([
       '2: RequestVote refused, term 3',
@@ -45,7 +45,7 @@ describe('5.4.1 election restriction', () => {
     ]);
   });
 
-  it('an empty log ends at its snapshot position, with the term of the snapshot', () => {
+  it("a server with an empty log compares a candidate's log against the position and term of its own snapshot", () => {
     const server = new LoneServer({ term: 2, base: '(7,1)^2' });
     expect(server.receive(2, requestVote(3, '(7,0)^2'))).toEqual([
       '2: RequestVote refused, term 3',

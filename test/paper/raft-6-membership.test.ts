@@ -130,7 +130,7 @@ describe('6 joint consensus', () => {
     { granted: [4, 5], role: 'candidate' },
     { granted: [2, 4, 5], role: 'leader' },
   ])(
-    '"agreement (for elections and entry commitment) requires separate majorities from both the old and new configurations" (1,2,3 -> 3,4,5, elected by 1 and $granted: $role)',
+    '"agreement (for elections and entry commitment) requires separate majorities from both the old and new configurations": while voters 1,2,3 change to 3,4,5, server 1 with votes from $granted is a $role',
     ({ granted, role }) => {
       const server = new LoneServer({ term: 1, log: 's1 c1:1,2,3>3,4,5' });
       server.world.step(1, { kind: 'campaign-requested' });
@@ -197,7 +197,7 @@ describe('6 joint consensus', () => {
     expect(canWin(world, 4, 3, 5)).toBe(false);
   });
 
-  it('"only servers with the C_old,new log entry can be elected as leader" once it is committed', () => {
+  it('prevents a server without the C_old,new entry from being elected once that entry is committed', () => {
     const world = ledBy1('1,2,3+4');
     change(world, '1,2,4');
     world.stabilize(({ to }) => to !== 3);
@@ -250,7 +250,7 @@ describe('6 new servers', () => {
     expect(world.raft(1).commitIndex.nextOffset).toBe(1);
   });
 
-  it('"once the new servers have caught up with the rest of the cluster, the reconfiguration can proceed", and it is blocked until then', () => {
+  it('a new server cannot become a voter until it has caught up with the rest of the cluster', () => {
     const world = ledBy1('1,2,3');
     const next = voters(1, 2, 3, 4);
     expect(world.raft(1).membershipBlocker(next)).toBe('not-caught-up');
@@ -316,7 +316,7 @@ describe('6 a leader that is not part of the new configuration', () => {
     expect(world.leader).toBe(2);
   });
 
-  it('(!) may still campaign while its removal is uncommitted, but does not count its own vote toward the majority', () => {
+  it('(!) can campaign until its removal is committed, but does not count its own vote', () => {
     const server = new LoneServer({ term: 1, log: 's1 c1:1,2,3>2,3 c1:2,3' });
     server.world.step(1, { kind: 'campaign-requested' });
     server.receive(2, vote(2, true, true));

@@ -101,7 +101,7 @@ describe('7 log compaction: the leader', () => {
 });
 
 describe('7 log compaction: the follower', () => {
-  it('"discard the entire log", restart at the snapshot position, and respond when that is durable', () => {
+  it('on installing a snapshot, "discard the entire log", and respond once the snapshot is durable', () => {
     const server = resettingServer();
     expect(server.raft.describe().resettingTo?.position).toEqual(positionFrom('(9,0)'));
     server.world.release(1);
@@ -130,7 +130,7 @@ describe('7 log compaction: the follower', () => {
     ]);
   });
 
-  it('ignores `persisted` events while it is replacing its log with a snapshot, because they refer to the old log', () => {
+  it('ignores a late notification that old entries are durable while it is replacing its log with a snapshot', () => {
     const server = new LoneServer({ term: 4, log: '1 2' });
     server.world.hold(1);
     server.receive(2, appendEntries({ term: 4, prev: '(2,0)^2', entries: '4' }));
@@ -185,7 +185,7 @@ describe('7 log compaction: the follower', () => {
     ]);
   });
 
-  it('accepts AppendEntries without comparing terms if prevLogIndex is below its commit index, even if that index precedes its snapshot', () => {
+  it('accepts AppendEntries whose prevLogIndex lies before its snapshot, without checking prevLogTerm', () => {
     const server = new LoneServer({ term: 4, base: '(9,0)^4' });
     expect(
       server.receive(2, appendEntries({ term: 4, prev: '(0,0)^0', entries: '1*5 4*4 4' })),

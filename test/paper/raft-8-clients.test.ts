@@ -54,7 +54,7 @@ describe('8 client interaction, and dissertation 6.4: ReadIndex', () => {
     expect(answers(server)).toMatchObject([{ readIndex: positionFrom('(0,1)') }]);
   });
 
-  it('a read that arrives after a heartbeat round started waits for the next round, and a completed later round also confirms the reads of earlier rounds', () => {
+  it('reads that arrive during a heartbeat round are confirmed by the next round, which also confirms earlier reads', () => {
     const server = leader();
     server.receive(2, success(1, '(0,1)'));
     read(server, 1);
@@ -65,7 +65,7 @@ describe('8 client interaction, and dissertation 6.4: ReadIndex', () => {
     expect(answers(server)).toMatchObject([{ ids: [1] }, { ids: [2, 3] }]);
   });
 
-  it('a response to an earlier heartbeat round does not confirm a later round', () => {
+  it('a read is not confirmed by the response to a heartbeat that was sent before the read arrived', () => {
     const server = leader();
     server.receive(2, success(1, '(0,1)'));
     read(server, 1);
@@ -85,7 +85,7 @@ describe('8 client interaction, and dissertation 6.4: ReadIndex', () => {
     expect(read(server, 3)).toContainEqual({ kind: 'read-refused', ids: [3] });
   });
 
-  it('a lost round of leadership confirmation is repeated with the heartbeats', () => {
+  it('if the messages that confirm leadership for a read are lost, the next heartbeat repeats the request', () => {
     const server = leader();
     server.receive(2, success(1, '(0,1)'));
     read(server, 1);

@@ -35,7 +35,7 @@ async function cutAll({ simulation, cluster }: World, ms: number): Promise<void>
 }
 
 describe('a wrong advertised peer port', () => {
-  test('does not prevent brokers from connecting to each other if their data directories were formatted with the correct addresses', async () => {
+  test('does not stop brokers from reconnecting if they were formatted with the correct peer addresses', async () => {
     const settings = { 'advertised.peer.port': 9999 };
     await inWorld({ brokers: 3, settings }, async (world) => {
       await pause(world.simulation, 1000);

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { SeededPods } from '../support/seeded-pods.ts';
 
-it('the cluster assigns a new node id to a joining broker that was removed before it formatted its data directory', () => {
+it('a broker that is removed from the cluster partway through joining gets a new node id when it tries again', () => {
   const world = new SeededPods(1, 3);
   return world.run(async () => {
     world.start(...world.pods);

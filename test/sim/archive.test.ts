@@ -186,7 +186,7 @@ describe('the backup to object storage', () => {
       await world.until('the old objects are gone', () => orphansIn(world.bucket).length === 0);
     }));
 
-  test('does not keep a deleted key if compaction removed its tombstone from the local log while the object store was unavailable', () =>
+  test('drops a deleted key even if its tombstone was compacted away during an object store outage', () =>
     withArchive({}, async (world) => {
       await world.create('table', COMPACTED);
       await world.write('table', 'gone', 'value');
@@ -243,7 +243,7 @@ describe('the backup to object storage', () => {
       expect(await world.archived('orders')).toHaveLength(6);
     }));
 
-  test('waits for a grace period before it deletes old metadata backups or the objects of a deleted topic, and never deletes objects under an unknown key prefix', () =>
+  test('keeps a deleted topic restorable for a grace period, and then deletes its objects but no unknown objects', () =>
     withArchive({}, async (world) => {
       const { broker, bucket } = world;
       await world.create('orders', { 'max.message.bytes': '5000' });
@@ -345,7 +345,7 @@ describe('a restore from the archive in object storage', () => {
     });
   });
 
-  test('rewinds a committed offset that is beyond the archived records, and redelivers a scheduled record whose delivery was not archived', async () => {
+  test('rewinds a committed offset to the end of the archive, and repeats a scheduled delivery that was not archived', async () => {
     const bucket = new MemoryBucket();
     await withArchive({ bucket }, async (world) => {
       for (const topic of ['orders', 'invoices']) await world.create(topic);
@@ -395,7 +395,7 @@ describe('a restore from the archive in object storage', () => {
       expect(await committed(world, 'billing')).toBe(7);
     }));
 
-  test('works for a compacted topic on which remote.storage.enable=true was set but had no effect', async () => {
+  test('works for a compacted topic that was created with remote.storage.enable=true', async () => {
     const bucket = new MemoryBucket();
     bucket.faultOf = () => 'fail';
     await withArchive({ bucket }, async (world) => {
@@ -531,7 +531,7 @@ describe('a tiered topic', () => {
       expect(await world.read('orders')).toHaveLength(120);
     }));
 
-  test('neither delays fetches from other partitions nor skips records while its new leader cannot reach the bucket', () =>
+  test('does not delay a fetch from another topic while its new leader cannot reach the archive bucket', () =>
     withArchive({ brokers: 3 }, async (world) => {
       await tier(world);
       await world.create('other');
@@ -616,7 +616,7 @@ describe('a tiered topic', () => {
       expect(await world.offset('orders', 'earliest')).toBe(world.localStart('orders'));
     }));
 
-  test('is restored under a new name only as fast as the copy can be archived: the restore pauses while uploads fail, and completes once they succeed again', () =>
+  test('that is being restored under a new name pauses while uploads to the archive fail, and completes once they succeed', () =>
     withArchive({}, async (world) => {
       await tier(world, 300);
       world.bucket.faultOf = (method) => (method === 'put' ? 'fail' : undefined);
@@ -628,7 +628,7 @@ describe('a tiered topic', () => {
       expect(await world.read('copy')).toEqual(await world.read('orders'));
     }));
 
-  test('applies retention and DeleteRecords to the archive, and counts a record only once toward retention.bytes if it is both local and archived', () =>
+  test('deletes archived records according to DeleteRecords, retention.bytes and retention.ms', () =>
     withArchive({}, async (world) => {
       await tier(world, 100, { 'local.retention.bytes': '4000' });
       expect(await world.broker.deleteRecords({ ...ORDERS, beforeOffset: 13 })).toBe(13);

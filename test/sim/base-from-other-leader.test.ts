@@ -103,7 +103,7 @@ test.each([
   },
 );
 
-test("compaction keeps a transaction's marker on all replicas as long as any replica's log starts in the middle of that transaction", () =>
+test("compaction keeps a commit marker on every replica while any replica's log start is inside that transaction", () =>
   inWorld(OPTIONS, async (world) => {
     const { cluster, simulation } = world;
     const replica = await begin(world, [1, 2, 3], CONFIGS);

@@ -71,7 +71,7 @@ it('a restarted broker reports ready only after it has replicated the records th
     expect(replicaOf(stopped)!.highWatermark).toBe(81);
   }));
 
-it("the broker readiness probe reports not ready while the broker cannot reach a partition's leader, instead of assuming that the partition has lost its majority", () =>
+it('the readiness probe reports not ready while a restarted broker cannot reach the leader of one of its partitions', () =>
   withStoppedBroker(3, async (world, leader, stopped) => {
     const { broker } = leader.node!;
     await broker.transferLeadership({ topic: METADATA_TOPIC, partition: 0 }, nodeId(2));

@@ -62,7 +62,7 @@ describe('any broker accepts any request', () => {
     });
   });
 
-  test('leaders and replicas are spread evenly', async () => {
+  test('a topic created through any broker has its leaders and replicas spread evenly', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       await cluster.broker(1).createTopic({ name: TOPIC, partitionCount: 9, replicationFactor: 3 });
       await pause(simulation, 1000);
@@ -191,7 +191,7 @@ describe('when brokers crash or are isolated by a network partition', () => {
     });
   });
 
-  test('a new leader accepts writes before it has heard from its followers if min.insync.replicas does not exceed a majority', async () => {
+  test('with min.insync.replicas=2 and three replicas, a new leader accepts writes before it has heard from its followers', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       const configs = { 'min.insync.replicas': '2' };
       await cluster
@@ -207,7 +207,7 @@ describe('when brokers crash or are isolated by a network partition', () => {
     });
   });
 
-  test('leadership is transferred on request, without losing a record or using up an offset', async () => {
+  test('a requested leadership transfer moves the leader and leaves no gap in the offsets', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       await cluster.broker(1).createTopic({ name: TOPIC, partitionCount: 1, replicationFactor: 3 });
       await pause(simulation, 500);

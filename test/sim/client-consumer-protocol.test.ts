@@ -125,7 +125,7 @@ it("a consumer continues to consume while a handler is stuck on a revoked partit
     expect([await committed(cluster), first.crashes]).toEqual([[2, 2, 2, 2], []]);
   }));
 
-it('a seek stays pending until the consumer is assigned the partition, and a pause is remembered while another member owns the partition', () =>
+it('a seek made before the partition is assigned still applies, and a pause survives a rebalance', () =>
   inCluster(async (cluster) => {
     await send(cluster, 3);
     const first = await new Member(cluster).run();
@@ -249,7 +249,7 @@ it.each([
   ['all of their work is committed', true, 'sent'],
   ['the transaction may hold work on them', false, 'REBALANCE_IN_PROGRESS'],
 ])(
-  'after a consumer has lost partitions in a rebalance, an open transaction can send offsets for a retained partition only if it cannot contain work on the lost partitions (for the lost partitions, %s)',
+  'after a rebalance revokes partitions, a transaction can send offsets only if it holds no work from those partitions (case: %s)',
   (_, autoCommit, outcome) =>
     inCluster(async (cluster) => {
       await send(cluster);

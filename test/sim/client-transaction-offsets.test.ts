@@ -196,7 +196,7 @@ async function rejoin(world: TransactionWorld, consumer: Consumer): Promise<void
   await joined.promise;
 }
 
-test('a handler that outlives its generation cannot send offsets as part of the next generation', () =>
+test('a message handler that is still running after a rebalance cannot commit offsets in a transaction under the new group generation', () =>
   withTopics(async (world) => {
     const producer = await producerOf(world.kafka);
     await producer.send(to(IN, 'a'));
@@ -242,7 +242,7 @@ test('sendOffsets is rejected for a consumer that processes records concurrently
   }, ONE));
 
 test.each(['a rebalance', 'a restart'])(
-  "a transaction that began before the consumer started cannot send offsets after %s has ended the consumer's first generation",
+  'sendOffsets fails after %s of the consumer, even if the transaction began before the consumer started',
   (cause) =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka);
@@ -264,7 +264,7 @@ test.each(['a rebalance', 'a restart'])(
     }, ONE),
 );
 
-test("a transaction that began before its consumer started can send offsets in the consumer's first generation", () =>
+test("a transaction can send a consumer's offsets even if it began before that consumer joined the group", () =>
   withTopics(async (world) => {
     const producer = await producerOf(world.kafka);
     const transaction = await producer.transaction();
@@ -302,7 +302,7 @@ test('code that iterates over consumer.stream() cannot send offsets in a transac
     expect(await committed(world)).toBe(2);
   }, ONE));
 
-test('a handler that outlives its consumer cannot send offsets, but a handler of the restarted consumer can', () =>
+test('a handler that is still running after its consumer has stopped cannot add offsets to a transaction', () =>
   withTopics(
     async (world) => {
       const producer = await producerOf(world.kafka);

@@ -105,7 +105,7 @@ test('readUncommitted returns open and aborted records, but no markers', () =>
     expect(seen).toEqual(['kept', 'aborted', 'open', 'plain']);
   }, ONE));
 
-test('a consumer that starts at the end gets all records of a transaction that is still open', () =>
+test('a consumer that starts at the latest offset during an open transaction gets all of its records after the commit', () =>
   withTopics(async (world) => {
     const open = await withOpenTransaction(world);
     const consumer = world.kafka.consumer({ groupId: 'g' });

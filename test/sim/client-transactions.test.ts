@@ -151,7 +151,7 @@ describe('a transaction', () => {
       expect(await written(world)).toEqual(values);
     }, ONE));
 
-  test('is aborted by disconnect(), and the promise of a callback-style transaction then rejects', () =>
+  test('is aborted if its callback calls disconnect(), and its promise rejects', () =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka);
       const interrupted = producer.transaction(async ({ send }) => {

@@ -142,7 +142,7 @@ describe('a Kafka client', () => {
     );
   });
 
-  test('that fetches from a range of batches that compaction has emptied receives the next batch that has records, and none of the empty batches before it', async () => {
+  test('skips batches that compaction has emptied, and receives the next batch that has records', async () => {
     await withTable(
       (batch) => (baseOffsetAt(batch) === 27 ? batch : headerOnly(batch)),
       async (world) => {
@@ -158,7 +158,7 @@ describe('a Kafka client', () => {
     );
   });
 
-  test('that sends no software name, such as aiokafka or kafka-go, skips the offsets that compaction removed from the end of the log, and receives no placeholder record for them', async () => {
+  test("that does not report its software name (such as aiokafka) receives no placeholder record when compaction has removed the log's tail", async () => {
     await withTable(
       (batch) => (baseOffsetAt(batch) === 0 ? batch : undefined),
       async (world) => {
@@ -176,7 +176,7 @@ describe('a Kafka client', () => {
     );
   });
 
-  test('can advance past the end of a log whose last records were compacted away: kafkajs gets a control record, and kafka-python 2.0 gets an earlier record', async () => {
+  test('reaches the log end offset even if compaction has removed the last records', async () => {
     await withTable(
       (batch) => (baseOffsetAt(batch) === 0 ? batch : undefined),
       async (world) => {
@@ -353,7 +353,7 @@ test('kafka.read() with until: "now" finishes even if compaction has removed the
 });
 
 describe('a subscription', () => {
-  test('receives a single batch that advances it to the log end if compaction has removed the last records, and gets no further pushes while the log is idle', async () => {
+  test('is advanced to the log end by a single batch if compaction has removed the last records', async () => {
     await withTable(
       (batch) => (baseOffsetAt(batch) === 0 ? batch : undefined),
       async (world) => {

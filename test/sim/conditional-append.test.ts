@@ -33,7 +33,7 @@ test('if several conditional appends expect the same log end offset concurrently
     expect(await readAll(cluster.broker(1), 'orders')).toEqual(['0', '1', '2', '3']);
   }));
 
-test('a conditional append is rejected until the upgrade is finalized', () =>
+test('a conditional append is rejected until the cluster is upgraded to a metadata level that supports it', () =>
   inWorld({ brokers: 1, metadataLevel: CONDITIONAL_APPEND_LEVEL - 1 }, async ({ cluster }) => {
     const broker = cluster.broker(1);
     await broker.createTopic({ ...TOPIC, replicationFactor: 1 });

@@ -64,7 +64,7 @@ async function write(stage: Stage, said: Record<string, string>, value: string):
   await stage.broker.produce({ ...LETTERS, acks: -1, timeoutMs: 5000, records: builder.finish() });
 }
 
-it('requeuing writes a record back only once even if its dead letter was written twice, and ignores the dead letters of other groups', () =>
+it('requeuing a record that was dead-lettered twice writes it back to its topic only once', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     const member = await rejectAll(queue, stage, 3);
@@ -84,7 +84,7 @@ it('requeuing writes a record back only once even if its dead letter was written
     await stage.until(ids, ['orders/0/2', 'orders/0/3']);
   }));
 
-it("a producer cannot forge a record header that marks another group's dead letter as requeued", () =>
+it("a producer cannot mark another group's dead letter as resolved by forging a record header", () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     await write(stage, { group: 'other' }, 'must stay');
@@ -115,7 +115,7 @@ it('two dead letters with the same source topic, partition and offset but differ
   }));
 
 it.each([false, true])(
-  'a forged dead letter that does not match the source record is never requeued, even if the operator trusts the record copies in dead letters (trustsCopies: %s)',
+  'a forged dead letter that differs from its source record is never requeued (trustsCopies: %s)',
   (trustsCopies) =>
     onShareStage({}, async (queue, stage) => {
       await queue.useDeadLetters();
@@ -156,7 +156,7 @@ it('a dead letter is written for each rejected record, even if the dead letters 
     await stage.until(async () => (await open(stage)).length, 3);
   }));
 
-it('requeuing reads the record from its source topic if the dead letter has no copy, and keeps the dead letter if the record is gone', () =>
+it('requeuing a dead letter without a copy of its record reads the source topic, and is skipped if the record was deleted there', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     await queue.configure({ 'errors.deadletterqueue.copy.record.enable': 'false' });

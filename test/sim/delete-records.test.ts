@@ -113,7 +113,7 @@ describe('deleted records', () => {
     });
   });
 
-  test('do not affect a recreated topic with the same name, even on a replica that was down during the deletion', async () => {
+  test('do not move the log start of a recreated topic, even on a replica that was down when they were deleted', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
       const { leader, away } = await withRecords(world);
@@ -183,7 +183,7 @@ describe('records that were acknowledged with acks=1 but are not replicated yet'
     });
   });
 
-  test('make a DeleteRecords request time out if they are not committed in time, but a request for an offset beyond the log end is rejected immediately', async () => {
+  test('make DeleteRecords time out while they remain uncommitted, whereas an offset beyond the log end fails with OFFSET_OUT_OF_RANGE', async () => {
     await withUncommitted(6000, async ({ cluster, simulation }, leader) => {
       const { own } = cluster.broker(leader);
       expect(await errorOf(own.deleteRecords({ ...TP, beforeOffset: 12 }))).toBe(

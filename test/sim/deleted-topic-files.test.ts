@@ -104,7 +104,7 @@ describe('the files of a deleted topic', () => {
     });
   });
 
-  test('are still identified as orphaned if a topic with the same name was created and its replica failed to open', async () => {
+  test('are still recognized as orphaned after a new topic with the same name has failed to open its replica', async () => {
     await inWorld({ brokers: 3, limits }, async (world) => {
       await create(world, 1);
       const [old] = world.cluster.replicas(3).filter(({ key }) => key !== METADATA_KEY);
@@ -140,7 +140,7 @@ test('the files of a partition that moved away are removed even if the broker wa
 });
 
 describe('the cleanup of orphaned files', () => {
-  test('keeps the files of a topic that is missing from the metadata because the other brokers were restored from older backups', async () => {
+  test('keeps the files of a topic that vanished from the metadata when other brokers were restored from backups', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
       const places = ALL_THREE.map((id) => ({ disk: simulation.disk(hostOf(id)), path: '/data' }));

@@ -100,7 +100,7 @@ it.each(SEEDS)(
 );
 
 describe.each([true, false])(
-  'a producer keeps retrying through an outage, and its record is written exactly once (idempotent: %s)',
+  'a producer (idempotent: %s) writes its record exactly once if it has to keep retrying',
   (isIdempotent) => {
     it('while both followers are down', async () => {
       await simulate({ topics: { orders: 1 }, seed: 1 }, async (cluster) => {
@@ -114,7 +114,7 @@ describe.each([true, false])(
       });
     });
 
-    it('while the leader is cut off from followers that have already received the record', async () => {
+    it('just before the leader is cut off, but in time for the followers to receive it', async () => {
       await simulate({ topics: { orders: 1 }, seed: 1 }, async (cluster) => {
         const { leader, others, send } = await sending(cluster, isIdempotent);
         const sent = send();
@@ -127,7 +127,7 @@ describe.each([true, false])(
       });
     });
 
-    it('while the disk of the only broker hangs', async () => {
+    it("when the outage is a stalled disk on the cluster's only broker", async () => {
       await simulate({ brokers: 1, topics: { orders: 1 }, seed: 1 }, async (cluster) => {
         const { leader, send } = await sending(cluster, isIdempotent);
         cluster.slowDisk(leader, OUTAGE_MS);

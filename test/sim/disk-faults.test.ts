@@ -107,7 +107,7 @@ describe('unreadable ranges in old segments', () => {
     });
   });
 
-  test('make a leader transfer its leadership if it cannot repair them from other replicas', async () => {
+  test('cause the leader to hand over leadership if it cannot repair them from other replicas', async () => {
     await inWorld({ brokers: 3, settings }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2, 3]] });
@@ -124,7 +124,7 @@ describe('unreadable ranges in old segments', () => {
     });
   });
 
-  test('of the metadata log do not prevent a broker from starting, because it fetches the entries from other brokers', async () => {
+  test('do not prevent a broker from starting when they are in its metadata log', async () => {
     await inWorld({ brokers: 3, settings }, async (world) => {
       const { cluster, simulation } = world;
       for (let n = 0; n < 30; n += 1) {
@@ -174,7 +174,7 @@ describe('a log that had one failed write', () => {
     });
   }
 
-  test('is reopened if it is the metadata log, and the broker then catches up on the metadata', async () => {
+  test('is reopened and catches up if it is the metadata log', async () => {
     await inWorld({ brokers: 3, virtualMsMax: 600_000 }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2, 3]] });
@@ -214,7 +214,7 @@ describe('a log that had one failed write', () => {
     });
   });
 
-  test('does not bring back a deleted topic if it is the metadata log and a read that started before the failure completes after the deletion', async () => {
+  test('does not bring back a deleted topic when a slow read of the metadata log completes after the deletion', async () => {
     const settings = { 'journal.bytes': 0 };
     await inWorld({ brokers: 3, settings }, async (world) => {
       const { cluster, simulation } = world;

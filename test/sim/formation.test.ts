@@ -77,7 +77,7 @@ describe('forming a new cluster', () => {
       }),
   );
 
-  it('assigns a new broker id to an initial broker that lost its disk before it ever started', () =>
+  it('assigns a new id to one of the initial brokers if its disk is wiped while the cluster is forming', () =>
     withEmptyPods(async (world, a, _b, c) => {
       // The wiped broker returns with the same settings and host name, as in a StatefulSet.
       c.settings['advertised.host'] = c.name;
@@ -88,7 +88,7 @@ describe('forming a new cluster', () => {
       expect(idsOf(world)).toEqual([1, 2, 4]);
     }));
 
-  it('succeeds even if the first broker is wiped right after it creates the cluster, and the other brokers act late on its outdated status response', () =>
+  it('succeeds even if the first broker is wiped right after creating the cluster, while the other brokers still hold its outdated status', () =>
     withEmptyPods(async (world, a) => {
       a.onFormatted = () => {
         a.onFormatted = undefined;
@@ -109,7 +109,7 @@ describe('forming a new cluster', () => {
 });
 
 describe('a running cluster', () => {
-  it('admits a wiped broker under a new id, and that broker becomes ready only once it has copied its replicas and is a voter', () =>
+  it('lets a broker whose disk was wiped rejoin under a new id, and reports it ready only once it is a caught-up voter', () =>
     withCluster(async (world, a, b) => {
       world.wipe(a);
       world.start(a);
@@ -126,7 +126,7 @@ describe('a running cluster', () => {
     ['keeps a replica on the replacement if the better placed broker is down', 'a', false, 5],
     ['prefers the replacement if it is in the same rack as the lost broker', 'c', true, 5],
   ])(
-    'considers racks and broker health when it reassigns the replica of a wiped broker (case: the cluster %s)',
+    'reassigns the replica of a wiped broker based on racks and broker health: it %s',
     (_title, newRack, isSpareRunning, expected) => {
       const world = new SeededPods(1, 4);
       const [first, , lost, spare] = world.pods as [Pod, Pod, Pod, Pod];
@@ -149,7 +149,7 @@ describe('a running cluster', () => {
     },
   );
 
-  it('of three brokers does not readmit two brokers that were wiped at the same time, and the third broker stays ready with its data intact', () =>
+  it('does not readmit two of its three brokers if both were wiped at the same time', () =>
     withCluster(async (world, a, b, c) => {
       await pause(world.simulation, 1000);
       world.wipe(a, b);
@@ -231,7 +231,7 @@ describe('a running cluster', () => {
       expect(replicaOf(c)!.highWatermark).toBe(41);
     }));
 
-  it("keeps a wiped broker's old id registered while that id holds the only replica of a partition, and still lets the replacement broker become ready", () =>
+  it("lets a wiped broker rejoin but keeps its old id registered if that id has a partition's only replica", () =>
     withCluster(async (world, a, b) => {
       await b.node!.broker.createTopic({ name: 'single', partitionCount: 3, replicationFactor: 1 });
       world.wipe(a);
@@ -262,7 +262,7 @@ describe('the check that a broker runs before it formats its data directory with
       expect(await check(world, a, old)).toBe(true);
     }));
 
-  it('never allows formatting once a voter has rejected the broker, even after a restart', () =>
+  it('keeps failing once a voter has rejected the broker, even after the broker restarts', () =>
     withCluster(async (world, a, b, c) => {
       const old = a.meta!;
       world.wipe(a, b);

@@ -73,7 +73,7 @@ async function caughtUp(
   }
 }
 
-test('a replica that was down during compaction catches up from the compacted log, and can then become the leader although the other replicas have different offset gaps', async () => {
+test('a replica that was down during compaction catches up, and can then lead replicas that compacted away different offsets', async () => {
   await inWorld({ brokers: 3, settings: SETTINGS }, async (world) => {
     const { cluster } = world;
     const replica = await begin(world);

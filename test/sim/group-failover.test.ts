@@ -30,7 +30,7 @@ import { inWorld, pause, type World } from '../support/sim-broker.ts';
 const SLOW_START = { 'group.initial.rebalance.delay.ms': 300 };
 
 describe('when the coordinator moves', () => {
-  test('a group keeps its committed offset and completes a rebalance at the next coordinator if the old one is killed with requests in flight', async () => {
+  test('a group keeps its committed offset and can still rebalance after its coordinator is killed with requests in flight', async () => {
     await inWorld({ brokers: 3, settings: SLOW_START }, async (world) => {
       const { simulation, cluster } = world;
       const wait = (ms: number) => pause(simulation, ms);

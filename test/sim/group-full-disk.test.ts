@@ -69,7 +69,7 @@ describe('a coordinator on a full disk stays active', () => {
     expect(ended).toBe(0);
   });
 
-  test('and does not expire a member whose JoinGroup requests it rejects while the disk is full', async () => {
+  test("and keeps a member in the group even though it has to reject that member's JoinGroup requests", async () => {
     const ended = await endedIn(async (world) => {
       const { simulation, cluster } = world;
       const broker = cluster.broker(1);
@@ -87,7 +87,7 @@ describe('a coordinator on a full disk stays active', () => {
     expect(ended).toBe(0);
   });
 
-  test('and removes the offsets of a topic that is deleted while the disk is full, but not those of a new topic with the same name', async () => {
+  test('and removes the offsets of a deleted topic, but keeps those committed after the topic is recreated', async () => {
     const ended = await endedIn(async (world) => {
       const { simulation, cluster } = world;
       const broker = cluster.broker(1);

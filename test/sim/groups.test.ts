@@ -98,7 +98,7 @@ describe('any broker accepts group requests', () => {
     });
   });
 
-  test('an offset commit fails only for the partitions that do not exist', async () => {
+  test('an offset commit rejects unknown partitions and still stores the offsets of the others', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       await withCoordinator(world);
       const { cluster } = world;
@@ -291,7 +291,7 @@ describe('deleting a topic', () => {
     });
   });
 
-  test('during a coordinator failover makes the new coordinator remove the offsets for that topic', async () => {
+  test("while the coordinator is failing over still removes the topic's committed offsets", async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { simulation, cluster } = world;
       const wait = (ms: number) => pause(simulation, ms);

@@ -63,7 +63,7 @@ test('a damaged metadata replica is reported with the command that fixes it, and
   });
 });
 
-test('a broker that describes a partition always queries its leader, even if the limit on forwarded requests does not allow it to query every replica', async () => {
+test('describing a partition always queries the leader, even if the limit on forwarded requests is too low to query every replica', async () => {
   const limits = { host: { forwardedMax: 2 } };
   await inWorld({ brokers: 4, limits }, async (world) => {
     const { cluster, simulation } = world;

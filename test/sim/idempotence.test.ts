@@ -304,7 +304,7 @@ describe('a leader that was deposed', () => {
 });
 
 describe('a leader that was deposed and leads again', () => {
-  test('does not treat retries of its truncated batches as duplicates, and appends them in sequence order', async () => {
+  test("appends a producer's retries of batches that were truncated from its log, and does not discard them as duplicates", async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       await createTopic(world);
       const { cluster, simulation } = world;

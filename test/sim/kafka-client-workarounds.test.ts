@@ -49,7 +49,7 @@ describe('Metadata version 6', () => {
       expect(await leadersFor(sarama)).toEqual([1, -1, 3]);
     }));
 
-  test("names one broker as the leader of all partitions if a client is mistaken for kafkajs, and only that broker forwards the client's fetches to the real leaders", () =>
+  test('names one broker as leader of all partitions to a client mistaken for kafkajs, and only that broker proxies fetches', () =>
     withSpreadTopic(async (world) => {
       const name = 'sarama for Kafka 2.0';
       const [named] = await leadersFor(await ProfiledClient.connect(world, name), ['spread']);
@@ -101,7 +101,7 @@ describe('Fetch', () => {
     ['aiokafka', 1],
     ['kafkajs', 6],
   ] as const)(
-    'with read_committed eventually reports a high watermark that includes the records of an open transaction (client %s, at most %i fetches)',
+    'with read_committed reports to %s, within %i fetches, that an open transaction has advanced the high watermark',
     (name, n) =>
       onStage(ALONE, async (stage) => {
         const client = await ProfiledClient.connect(stage, name);

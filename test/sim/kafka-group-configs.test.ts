@@ -84,7 +84,7 @@ test.each([
     }),
 );
 
-test('a dead-letter topic is accepted only if it has errors.deadletterqueue.group.enable set, and deleting it does not block other group config changes', () =>
+test('a group accepts a dead-letter topic only if that topic has errors.deadletterqueue.group.enable set', () =>
   atGateway(async ({ client, cluster }) => {
     const broker = cluster.broker(1);
     await broker.createTopic({ name: 'dlq.mails' });

@@ -98,7 +98,7 @@ describe('a batch that has the same sequence numbers as an aborted batch', () =>
     'platformatic',
     'platformatic on a later connection',
   ] as const)(
-    'is written if it is a new batch from a client that reuses sequence numbers after an abort (client: %s)',
+    'is not mistaken for a duplicate if the client reuses sequence numbers after an abort (client: %s)',
     (name) =>
       onStage(ALONE, async (stage) => {
         const client = await ProfiledClient.connect(stage, name);
@@ -113,7 +113,7 @@ describe('a batch that has the same sequence numbers as an aborted batch', () =>
   );
 
   test.each(['aiokafka', 'kafka-go', 'kafkajs'] as const)(
-    'is not written if it is a delayed duplicate that the client %s sent on an abandoned connection',
+    'is not written if it is a late duplicate from a connection that the client has abandoned (client: %s)',
     (name) =>
       onStage(ALONE, async (stage) => {
         const abandoned = await ProfiledClient.connect(stage, name);

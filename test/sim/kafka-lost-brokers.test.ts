@@ -14,7 +14,7 @@ async function listed({ simulation }: World, name: string, version: 12 | 13): Pr
   return brokers.map(({ nodeId }) => nodeId);
 }
 
-test('Metadata responses keep listing a dead broker for 9 s, but only to the librdkafka versions that would forget a broker that is not listed', () =>
+test('a dead broker stays in Metadata responses for 9 s for recent librdkafka clients, but not for other clients', () =>
   inWorld({ brokers: 3, hasGateways: true }, async (world) => {
     const { cluster, simulation } = world;
     for (let death = 1; death <= 2; death += 1) {

@@ -279,7 +279,7 @@ describe('bad input', () => {
       expect(await world.committed()).toEqual(['in time']);
     }));
 
-  test('with EndTxn versions below 5, an abort after the transaction timeout is rejected, and the producer has to reinitialize', () =>
+  test('aborting a timed-out transaction with EndTxn v4 fails with PRODUCER_FENCED', () =>
     withClient(async (client, world) => {
       const producer = await client.start('pay', 1000);
       await client.add(producer);

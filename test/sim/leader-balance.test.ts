@@ -102,7 +102,7 @@ it('automatic rebalancing leaves a manually chosen leader in place, and returns 
   });
 });
 
-it('automatic rebalancing does not move a partition back to its preferred leader if an operator has confirmed the current leader by transferring leadership to it', async () => {
+it('automatic leader rebalancing skips a partition after an operator requests a leadership transfer to its current leader', async () => {
   await simulate({ topics: { orders: 1 }, seed: 1, config: OFTEN }, async (cluster) => {
     const preferred = await cluster.leaderOf('orders');
     await cluster.stop(preferred);

@@ -109,7 +109,7 @@ describe('a read over several partitions', () => {
       expect(served.toSorted((a, b) => a - b)).toEqual(PARTITIONS);
     }));
 
-  test('reports unknown partitions, and returns no records if the client loses its read permission while it waits', () =>
+  test('returns an error for a partition that is unknown, or that the client loses permission to read while waiting', () =>
     withTopic(PARTITIONS.length, async (world) => {
       const unknown = [...READS, { ...READS[0]!, partition: 6 }];
       expect(counts(await read(world, {}, unknown)).at(-1)).toBe('UNKNOWN_TOPIC_OR_PARTITION');

@@ -56,7 +56,7 @@ test('a broker gives up its partition leaderships if it finds its metadata log d
   });
 });
 
-test("if the metadata replicas of both a partition's leader and its first follower fail, leadership moves to the remaining healthy broker", async () => {
+test('leadership of a partition moves to its third replica when the metadata replicas on the other two brokers fail', async () => {
   await inWorld({ brokers: 5 }, async ({ cluster, simulation }) => {
     await cluster.broker(3).createTopic({ name: 't', placed: [[1, 2, 3]] });
     await pause(simulation, 2000);

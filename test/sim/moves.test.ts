@@ -80,7 +80,7 @@ async function arrived(world: World): Promise<void> {
 }
 
 describe('a partition moves', () => {
-  test('to other brokers while a producer is writing, even if the new replicas exclude the current leader', async () => {
+  test('to other brokers without losing concurrent writes, even if the current leader is not among the new replicas', async () => {
     await inWorld({ brokers: 5 }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.broker(1).createTopic({
@@ -126,7 +126,7 @@ describe('a partition moves', () => {
     });
   });
 
-  test('back automatically to a broker whose replica failed at startup because the end of its log was damaged', async () => {
+  test('back onto a broker automatically, replacing a replica whose log was found damaged at startup', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
       const writer = await restartWithDamage(world);
@@ -197,11 +197,11 @@ describe('a replica that lost its log is copied again', () => {
 
   test('even if a dead broker blocks the reassignments of ten other partitions', () =>
     heals({ lost: false, others: 10 }));
-  test('even if a dead broker blocks a reassignment of the same partition', () =>
+  test('even if a reassignment of the same partition is stuck because a target broker is down', () =>
     heals({ lost: true, others: 0 }));
 });
 
-test('a reassigned replica keeps its records and can form a majority with another replica, even if its *.here marker file is deleted from the new broker', async () => {
+test("a reassigned replica keeps its records even if its marker file is deleted from the new broker's data directory", async () => {
   await inWorld({ brokers: 4 }, async (world) => {
     const { cluster, simulation } = world;
     await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2, 3]] });
@@ -448,7 +448,7 @@ describe("a reassignment's target broker that dies before it has copied the part
     expect([early, moves, replicas]).toEqual([['4 2 3'], [], [5, 2, 3]]);
   });
 
-  test('is replaced even if the controller dies in the meantime', async () => {
+  test('is replaced by another broker even if the controller also dies', async () => {
     const { early, moves, replicas } = await outcome('broker 1 leaves', 'controller');
     expect([early, moves, replicas]).toEqual([['4 2 3'], [], [5, 2, 3]]);
   });
@@ -459,7 +459,7 @@ describe("a reassignment's target broker that dies before it has copied the part
   });
 });
 
-test('every broker lists a partition move as soon as any broker has accepted the move', async () => {
+test('a partition reassignment is listed by all brokers as soon as one broker has accepted it', async () => {
   await inWorld({ brokers: 5 }, async ({ cluster }) => {
     await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2, 3]] });
     cluster.kill(4);

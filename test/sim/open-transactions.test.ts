@@ -216,7 +216,7 @@ describe('the diagnosis of a group', () => {
       expect(groupChecks(await groupsOf(broker))).toMatchObject([{ isOk: true }]);
     }));
 
-  test('still reports a lagging group if it has unconsumed records before the open transaction', () =>
+  test('reports that the group is lagging if it has unread records at offsets below an open transaction', () =>
     withProducer(async (scene) => {
       await produce(scene.broker, 'unread');
       const stay = await memberAt(scene, 0);

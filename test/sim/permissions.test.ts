@@ -74,7 +74,7 @@ describe('setting the dead-letter topic of a group', () => {
   });
 
   test.each(['is running', 'has stopped'])(
-    "requires read permission on the topics that the group's workers consume, even after they have left (here the worker %s)",
+    "requires read permission on the topics that the group consumes (the group's only member %s)",
     (how) =>
       onShareStage(ONE_BROKER, async (queue, stage) => {
         await createLetterTopic(stage, 'dlq.eve');
@@ -104,7 +104,7 @@ describe('setting the dead-letter topic of a group', () => {
       expect(await configure(broker, QUEUE, { [TOPIC_NAME]: 'dlq.eve' })).toBe('no error');
     }));
 
-  test('while a concurrent request turns on copying of record contents does not expose records to a user who may not read the source topic', () =>
+  test('does not let a user copy records from a topic that they cannot read, even with two concurrent config changes', () =>
     onShareStage(ONE_BROKER, async (queue, stage) => {
       await queue.useDeadLetters();
       await queue.configure({ [COPY]: 'false' });
@@ -191,7 +191,7 @@ describe('a user who may describe a group but not its topic', () => {
     return [{ version: 1, body } as never, user as CallContext] as const;
   }
 
-  test('does not learn the topic name from a classic group', () =>
+  test('does not see the topic name in the description of a group that uses the classic protocol', () =>
     onStage(ONE_BROKER, async (stage) => {
       const protocols = [{ name: 'range', metadata: encodeSubscription([A.topic]) }];
       const { memberId, generationId } = await stage.insist(() =>
@@ -212,7 +212,7 @@ describe('a user who may describe a group but not its topic', () => {
     }));
 
   test.each([{ topics: [A.topic] }, { topics: [A.topic], regex: `${A.topic}.*` }])(
-    'does not learn the topic name from a KIP-848 group: %j',
+    'is not allowed to describe a KIP-848 group that subscribes to that topic (subscription %j)',
     (subscription) =>
       onStage(ONE_BROKER, async (stage) => {
         await stage.insist(() =>

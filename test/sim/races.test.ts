@@ -186,7 +186,7 @@ describe('under faults', () => {
     },
   );
 
-  test('a topic can be deleted to free space when all disks are full, as long as no earlier metadata write is blocked waiting for space', async () => {
+  test('a topic can be deleted to free space when the disks of all brokers are full', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       await cluster.broker(1).createTopic(SHAPE);
       await pause(simulation, 30_000);

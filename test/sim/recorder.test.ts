@@ -98,7 +98,7 @@ describe('an excerpt of a recording', () => {
     recordedState(2, 5000, { role: 'leader', term: 2 }),
   ];
 
-  it('made with highlights() contains the elections and omits most other events', () => {
+  it('that is taken with highlights() contains the elections and omits most other events', () => {
     expect(remarkable(events)).toEqual([2, events.length - 1]);
     const part = highlights(events);
     expect(part.length).toBeLessThan(100);
@@ -108,7 +108,7 @@ describe('an excerpt of a recording', () => {
     );
   });
 
-  it('made with around() covers the requested time, and begins with the state of each server', () => {
+  it('that is taken with around() covers the requested time and begins with the state of each server', () => {
     const part = around(events, 2500);
     expect(part.length).toBeLessThanOrEqual(2002);
     expect(part[0]!.atMs).toBeLessThan(2500);

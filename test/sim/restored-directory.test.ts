@@ -137,7 +137,7 @@ describe('a broker that is restored from an outdated copy of its data directory'
     });
   });
 
-  test('can start while all brokers that know that the copy is outdated are down, but is rejected as soon as one of them is back', async () => {
+  test('starts while the brokers that saw its newer state are down, and is rejected once one of them returns', async () => {
     await operate(async (operator) => {
       await operator.stop(2);
       await operator.stop(3);
@@ -191,7 +191,7 @@ describe('a backup of the data directories of all brokers', () => {
     });
   });
 
-  test('whose files were copied while the broker was writing is recovered up to the last intact record', async () => {
+  test('is restored up to the last intact record if its files were copied while the broker was writing', async () => {
     const settings = { 'journal.bytes': 5000 };
     await inWorld({ brokers: 1, settings }, async (world) => {
       const operator = new Operator(world);

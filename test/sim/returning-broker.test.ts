@@ -85,7 +85,7 @@ describe('a broker that was down', () => {
     });
   });
 
-  test('does not rejoin if its data directory was replaced with an old copy, even if all the brokers that the copy knows about have left the cluster', async () => {
+  test('does not rejoin with an old copy of its data directory, even if all its former peers have been replaced', async () => {
     await inWorld({ brokers: 3, virtualMsMax: 400_000 }, async (world) => {
       const { cluster, simulation } = world;
       const disk = simulation.disk(hostOf(3));
@@ -103,7 +103,7 @@ describe('a broker that was down', () => {
     });
   });
 
-  test('learns that it was removed, although every broker that it knew has left', async () => {
+  test('learns of its own removal, even if all the brokers that it knew have since been replaced', async () => {
     await inWorld({ brokers: 3, virtualMsMax: 400_000 }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.stopBroker(3);

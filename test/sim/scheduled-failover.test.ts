@@ -262,7 +262,7 @@ describe('after a crash between appending a scheduled record and recording its d
       expect(end.offset).toBe(1101);
     }));
 
-  test('the record is appended again with a warning if the producer state has expired and the first copy has been deleted', () =>
+  test('the scheduler warns and appends the record again if it can no longer check for a duplicate', () =>
     withMails(options, async (world) => {
       await appendWithoutResponse(world);
       await expireProducers(world);

@@ -75,7 +75,7 @@ describe('the producer', () => {
       expect(await pendingIds(broker)).toEqual([]);
     }));
 
-  test('replaces and cancels pending records', () =>
+  test('replaces and cancels scheduled records that are not due yet', () =>
     withMails({}, async (world) => {
       const producer = await producerIn(world);
       const messages = ['a', 'b', 'c'].map((id) => ({ id, value: id }));
@@ -174,7 +174,7 @@ describe('the broker', () => {
       await schedule(broker, DAY_MS, [message('g')]);
     }));
 
-  test('drops the records of a deleted topic with a warning, and delivers none to a new topic with the same name', () =>
+  test('drops the scheduled records of a deleted topic, even if a new topic has the same name', () =>
     withMails({}, async ({ broker, sleep, logLines }) => {
       await schedule(broker, 3000, [message('old')]);
       await broker.deleteTopic(TOPIC);
@@ -259,7 +259,7 @@ describe('permissions', () => {
       expect(await pendingIds(world.broker)).toEqual(others);
     }));
 
-  test('a token for an exact key can schedule, list and cancel only records with that key', () =>
+  test('a token that is restricted to one record key can schedule, list and cancel only records with that key', () =>
     withMails({ brokers: 3 }, async (world) => {
       const grants = [{ operations: ['read', 'write'], topic: TOPIC, key: 'c17' }] as const;
       const { broker } = await userWith(world, 'bob', ['all topic mails'], grants);

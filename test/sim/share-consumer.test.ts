@@ -28,7 +28,7 @@ describe('a job handler of a share consumer', () => {
       expect([String(key), String(headers['h'])]).toEqual(['k', 'x']);
     }));
 
-  it('runs at most `concurrency` jobs at once, with no extra records acquired, and one slow job does not block the others', () =>
+  it('runs at most `concurrency` jobs at once, and one slow job does not block the others', () =>
     withQueue(async (world) => {
       await world.send(...numbers(40));
       const done: string[] = [];
@@ -298,7 +298,7 @@ describe('a for-await loop over jobs', () => {
       await world.drained('1s');
     }));
 
-  it('can leave up to `concurrency` jobs unfinished at a time, and after an abort it ends once those jobs are done', () =>
+  it('has at most `concurrency` jobs in progress, and waits for them to finish when it is aborted', () =>
     withQueue(async (world) => {
       await world.send(...numbers(20));
       const worker = await world.worker({ concurrency: 3 });
@@ -327,7 +327,7 @@ describe('dead letters', () => {
       expect(await world.admin.listTopics()).not.toContain(QUEUE.deadLetters);
     }));
 
-  it("reach the dead-letter topic when several workers configure it at the same time, and the group's other configs stay unchanged", () =>
+  it('reach the dead-letter topic when several workers configure that topic at the same time', () =>
     withQueue(
       async (world) => {
         const configEntries = [{ name: 'share.delivery.count.limit', value: '2' }];

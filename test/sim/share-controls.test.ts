@@ -153,7 +153,7 @@ describe('a share group consumer', () => {
 });
 
 describe('an administrator', () => {
-  it("can raise a group's delivery attempt limit, and rejected records still go to the dead-letter topic", () =>
+  it("can change a group's delivery attempt limit without disabling its dead-letter topic", () =>
     withQueue(async (world) => {
       await using worker = await world.worker();
       await worker.run((job) => job.reject('No.'));

@@ -82,7 +82,7 @@ describe('records that a share group consumes', () => {
       expect(await queue.progress()).toMatchObject({ startOffset: 1, lag: 0 });
     }));
 
-  test('are still delivered while an earlier record is unacknowledged, until share.partition.max.record.locks is reached', () =>
+  test('are delivered past an unacknowledged record until share.partition.max.record.locks records are unfinished', () =>
     onShareStage({}, async (queue) => {
       await queue.configure({ 'share.partition.max.record.locks': '10' });
       await queue.add(numbered(100));
@@ -101,7 +101,7 @@ describe('records that a share group consumes', () => {
       expect(seen(await quick.fetch())).toEqual(['j82#2']);
     }));
 
-  test('whose delivery has failed several times are delivered in smaller batches, and one at a time on their last attempt', () =>
+  test('are delivered in smaller batches after several failed attempts, and one at a time on their last attempt', () =>
     onShareStage({}, async (queue) => {
       await queue.add(numbered(8));
       const member = await queue.join('one');
@@ -114,7 +114,7 @@ describe('records that a share group consumes', () => {
       expect(sizes).toEqual([8, 8, 8, 4, 1]);
     }));
 
-  test('are extracted from a large batch so that a member receives only as many as it requested, unless the member accepts whole batches', () =>
+  test('are limited to the requested count even within one large batch, unless the member accepts whole batches', () =>
     onShareStage({}, async (queue) => {
       await queue.add(numbered(1000));
       const member = await queue.join('one', 2);
@@ -134,7 +134,7 @@ describe('records that a share group consumes', () => {
       expect([rest.length, rest[0]!.value]).toEqual([998, 'j2']);
     }));
 
-  test('exclude those of open and aborted transactions if the group uses read_committed', () =>
+  test('do not include records of open or aborted transactions if the group uses read_committed', () =>
     onShareStage({}, async (queue, stage) => {
       await queue.configure({ 'share.isolation.level': 'read_committed' });
       const [member, producer] = [await queue.join('one'), await stage.producer()];
@@ -158,7 +158,7 @@ describe('a share group starts', () => {
     [{ 'share.auto.offset.reset': 'earliest' }, false, ['old#1', 'new#1']],
     [{ 'share.auto.offset.reset': 'by_duration:P99999D' }, false, ['old#1', 'new#1']],
   ])(
-    'at the position that its options specify: with the group configs %j and fromBeginning: %s, it delivers %j',
+    'at the configured position (group configs %j, fromBeginning %s, expected records %j)',
     (configs, fromBeginning, expected) =>
       onShareStage({}, async (queue) => {
         await queue.configure(configs);
@@ -237,7 +237,7 @@ describe('dead letters', () => {
 });
 
 describe('bad input', () => {
-  test('an acquisition lock lasts at most one day, whatever duration the member requests', () =>
+  test('a request for a lock longer than one day gets a lock of at most one day', () =>
     onShareStage({}, async (queue) => {
       await queue.add(['a']);
       expect(await (await queue.join('one')).fetch(1, { lockMs: 2 ** 31 - 1 })).toHaveLength(1);

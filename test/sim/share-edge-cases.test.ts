@@ -60,7 +60,7 @@ test('a leader releases the records that were acquired through a broker that it 
     expect(seen(await other.fetch(1, LONG))).toEqual(['a#2']);
   }));
 
-test('the leader releases the records of a forwarded share fetch if its response reaches the forwarding broker too late', () =>
+test('the leader makes records available again if the broker that forwarded the share fetch times out waiting for them', () =>
   onShareStage(
     { settings: { 'raft.election.timeout.min.ms': 8000, 'raft.election.timeout.max.ms': 9000 } },
     async (queue, stage) => {
@@ -105,7 +105,7 @@ test("a new leader resumes from the share group's stored start offset instead of
     expect(seen(await member.fetch(1, LONG))).toEqual(['a#1']);
   }));
 
-test('a share group offset reset redelivers a record that the partition leader had already stored as accepted', () =>
+test("resetting a share group's offset redelivers a record that a member had already accepted", () =>
   onShareStage({}, async (queue, stage) => {
     await queue.add(['a', 'b']);
     const first = await queue.join('one');

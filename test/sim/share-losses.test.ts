@@ -48,7 +48,7 @@ function watching(script: (queue: ShareStage, stage: Stage, watched: Watched) =>
   );
 }
 
-it('share group diagnostics report unfinished records that DeleteRecords removed, both before and after the next share fetch', () =>
+it('share group diagnostics report records that DeleteRecords removed before the group had processed them', () =>
   watching(async (queue, stage, { lines, lost, finding }) => {
     await queue.add(numbered(100));
     const member = await queue.join('ann');
@@ -65,7 +65,7 @@ it('share group diagnostics report unfinished records that DeleteRecords removed
     ]);
   }));
 
-it('a share group record counts as lost if it is deleted from the log while a member holds it, and the member then releases it', () =>
+it('a record is reported as lost if it is deleted from the log while a share group member holds its lock', () =>
   watching(async (queue, stage, { lost }) => {
     await queue.add(numbered(1));
     const member = await queue.join('ann');
@@ -113,7 +113,7 @@ it("a compressed record whose uncompressed size exceeds the topic's limit is sti
     );
   }));
 
-it('inspecting a share group makes the new leader write the dead-letter records that the previous leader could not write', () =>
+it("a new leader writes the dead-letter records that the previous leader could not write, as soon as the share group's progress is queried", () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     const allow = (text: string) =>
@@ -141,7 +141,7 @@ it('a share group member keeps its acquired records when its connection stops re
     expect(await busy.tell('accept', jobs)).toBeUndefined();
   }));
 
-it("a share group's offsets can still be reset, and its records consumed, after the error messages of released records have filled the coordinator's state to its size limit", () => {
+it("a share group's offsets can be reset even when the coordinator's state is at its size limit", () => {
   const settings = {
     'peer.frame.max.bytes': 256 * 1024,
     'frame.max.bytes': 128 * 1024,

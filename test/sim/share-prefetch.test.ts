@@ -61,9 +61,9 @@ async function costs(config: Partial<ShareConsumerConfig>) {
   return counts;
 }
 
-describe('1,000 jobs that do nothing', () => {
+describe('1,000 no-op jobs in a share group', () => {
   it.each([1, 10])(
-    'are batched into few requests and state writes at concurrency %i',
+    'need fewer than 70 requests and 25 state writes at concurrency %i',
     async (concurrency) => {
       const { requests, writes } = await costs({ concurrency });
       expect(requests).toBeLessThan(70);
@@ -71,7 +71,7 @@ describe('1,000 jobs that do nothing', () => {
     },
   );
 
-  it('need one fetch request for every `concurrency` jobs if prefetching is off (fetchAhead: 0)', async () => {
+  it('need more than 100 requests at a concurrency of 10 if prefetching is off', async () => {
     const { requests, writes } = await costs({ concurrency: 10, fetchAhead: 0 });
     expect(requests).toBeGreaterThan(100);
     expect(writes).toBeGreaterThan(25);
@@ -132,7 +132,7 @@ describe('a share group worker with short jobs', () => {
     }));
 
   // Slow handlers leave prefetched records at the stop. Fast ones leave a fetch in flight.
-  it.each([0, 1])('uses up no delivery attempts when it stops (jobs of %i ms)', (ms) =>
+  it.each([0, 1])('does not increase the delivery count of prefetched records when it stops (jobs of %i ms)', (ms) =>
     withQueue(async (world) => {
       await world.send(...numbered(ms > 0 ? 500 : 2000));
       const jobs: SharedMessage[] = [];

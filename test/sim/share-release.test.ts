@@ -5,7 +5,7 @@ import { QUEUE, withQueue } from '../support/queue-world.ts';
 import { numbered } from '../support/share-stage.ts';
 
 describe('a share consumer that releases records that it has not started to process', () => {
-  it('does not let a delayed release unlock records that it has since reacquired from a new leader and is now processing', () =>
+  it('keeps the locks on records that it has reacquired from a new leader, even if its earlier release arrives late', () =>
     withQueue(
       async (world) => {
         const { cluster } = world;
@@ -38,7 +38,7 @@ describe('a share consumer that releases records that it has not started to proc
   // With 0 ms, the acknowledgements of the prefetched records are still pending. With 150 ms, their
   // release is.
   it.each([0, 150])(
-    'keeps consuming other partitions while the partition of the released records has no leader (timing variant: %i ms)',
+    'keeps consuming other partitions when one partition loses its leader (handler delay: %i ms)',
     (ms) =>
       withQueue(
         async (world) => {

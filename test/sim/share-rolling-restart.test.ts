@@ -86,7 +86,7 @@ it('during six minutes of rolling restarts, every queued job completes, and none
   ));
 
 describe('a share group worker', () => {
-  it('completes its running jobs on their first delivery attempt even if its connection is reset', () =>
+  it('finishes the records that it is processing without a redelivery, even if its connection is reset', () =>
     withQueue(async (world) => {
       await world.send(...numbers(6));
       const sockets: Connection[] = [];

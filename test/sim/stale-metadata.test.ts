@@ -113,7 +113,7 @@ describe('a broker that cannot reach the controller', () => {
   });
 });
 
-test('a retention check that stalls after the controller has confirmed the topic config does not delete records that are written during the stall', async () => {
+test('a stalled retention check does not apply its outdated config to records that were written during the stall', async () => {
   await inWorld({ brokers: 3, settings: SETTINGS }, async (world) => {
     const { cluster, simulation } = world;
     const configs = { 'retention.ms': '-1', 'retention.bytes': '2048' };

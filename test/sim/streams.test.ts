@@ -141,7 +141,7 @@ describe('writes', () => {
       expect(await reasonOf(appendText(on(1), name, 'x'.repeat(4096)))).toBe('too-large');
     }));
 
-  test('writes fail without storing any data while the disk is full, and reads still succeed', () =>
+  test('fail without storing any data while the disk is full', () =>
     withStreams({}, async ({ on, simulation, sleep }) => {
       await on(1).create({ ...text, ttlSeconds: 100, body: bytesOf('a') });
       const disk = simulation.disk(hostOf(1));
@@ -197,7 +197,7 @@ describe('a write whose response is lost', () => {
       expect(await reasonOf(appendText(on(follower), name, 'x'))).toBe('outcome-unknown');
     }));
 
-  test('succeeds when a create or delete request is retried, even if the delayed first attempt is executed just before the retry', () =>
+  test('to create or delete a stream succeeds on retry, even if the first attempt is executed just before the retry', () =>
     withStreams({ brokers: 3 }, async (world) => {
       const { on, cluster } = world;
       await on(1).create({ name: 'other' });
@@ -343,7 +343,7 @@ describe('the streams topic', () => {
       ).rejects.toMatchObject({ errorName: 'INVALID_CONFIG' });
     }));
 
-  test('does not replace an ordinary topic with the same name, so creating a stream fails and the ordinary topic stays usable', () =>
+  test('is not created if an ordinary topic already has its name, so creating a stream fails', () =>
     withStreams({}, async ({ on, cluster }) => {
       const broker = cluster.broker(1);
       await broker.createTopic({ name: 'streams', partitionCount: 1 });
@@ -352,7 +352,7 @@ describe('the streams topic', () => {
       expect(await readAll(broker, 'streams')).toEqual(['mine']);
     }));
 
-  test('is created after the operator deletes an auto-created topic with the same name, as the error message advises', () =>
+  test('can be created once an auto-created topic that took its name has been deleted', () =>
     withStreams({ settings: { 'auto.create.topics.enable': true } }, async ({ on, cluster }) => {
       await cluster.broker(1).createTopic({ name: 'streams', isAutomatic: true });
       await expect(on(1).create(text)).rejects.toThrow('npx flotilla topic delete streams');
@@ -376,7 +376,7 @@ describe('the streams topic', () => {
       },
     ));
 
-  test('stays usable if DeleteRecords removes the record that created one stream: every broker reports that stream as not found and still serves the other stream', () =>
+  test('still serves the other streams after DeleteRecords removes the first record of one stream', () =>
     withStreams({ brokers: 3 }, async ({ on, cluster, sleep }) => {
       await on(1).create({ ...text, body: bytesOf('a') });
       await on(1).create({ ...text, name: 'later', body: bytesOf('b') });
@@ -413,7 +413,7 @@ test('streams stay readable after they have moved to the archive, and after a re
   });
 });
 
-test('a stream is readable if it is spread over more archived blocks than the cache holds', () => {
+test('a stream in tiered storage can be read in full even if it does not fit into the block cache', () => {
   const options = {
     settings: { 'streams.num.partitions': 1 },
     limits: { streams: { spanGapBytes: 100 } },

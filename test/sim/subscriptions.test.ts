@@ -147,7 +147,7 @@ describe('subscriptions on real brokers', () => {
     });
   });
 
-  test('if a topic is deleted and recreated while a subscription has used up its flow control credit, the subscription ends when it gets more credit, and delivers no records of the new topic', async () => {
+  test("a subscription that is paused by flow control while its topic is recreated fails on resuming, without delivering the new topic's records", async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { simulation, cluster } = world;
       await prepare(world);
@@ -182,7 +182,7 @@ describe('subscriptions on real brokers', () => {
     });
   });
 
-  test('a reader continues reading from the new leader when the disk of the old leader, to which it is connected, hangs', async () => {
+  test("a reader keeps receiving records over the same connection when the leader's disk hangs", async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { simulation, cluster } = world;
       await prepare(world);

@@ -26,7 +26,7 @@ test.each([
   expectPromisesKept(seed),
 );
 
-test('a seed reproduces the same simulation trace, even if each event runs in its own turn of the event loop', async () => {
+test('a seed produces the same simulation trace regardless of how events are spread over turns of the event loop', async () => {
   const runs = [
     await runSwarm({ seed: 16, settle }),
     await runSwarm({ seed: 16, settle: fastTurns() }),

@@ -62,7 +62,7 @@ async function metaText(world: World): Promise<string> {
 }
 
 test.each(['stop', 'power failure'])(
-  'a broker recovers all records from legacy per-thread journals, and after a %s and a restart its data directory no longer has the legacy format version',
+  'a broker migrates legacy per-thread journals to the current format and keeps all records across a %s',
   (end) =>
     withCrashedDirectory(async (world) => {
       const { cluster } = world;
@@ -107,7 +107,7 @@ test('recovery of the per-thread journals waits while the disk is full, and the 
     await expectRecords(world);
   }));
 
-test('a broker that crashed while using per-thread journals does not start if those journals have been deleted', () =>
+test('a broker refuses to start after a crash if its per-thread write-ahead logs have been deleted', () =>
   withCrashedDirectory(async (world) => {
     await removeTree(diskOf(world), '/data/threads');
     for (let start = 0; start < 2; start += 1) {

@@ -54,7 +54,7 @@ test('a key stays deleted on a learner that was down during the deletion', async
   });
 });
 
-test('a key stays deleted on a replica that lost its disk, and went down again before it had copied the tombstone', async () => {
+test('a deleted key does not reappear on a wiped replica that restarts after copying the old value but not the tombstone', async () => {
   await inWorld(TABLE_WORLD, async (world) => {
     const { cluster, simulation } = world;
     const table = await Table.create(world, [1, 2, 3]);
@@ -100,7 +100,7 @@ test("a key stays deleted on a replica that fell behind the leader's log start a
   });
 });
 
-test('a key that is deleted after a restore from backups on two brokers is also deleted on the third broker, which had already compacted its log past the end of those backups', async () => {
+test('after two brokers are restored from backups, a new tombstone also takes effect on a third broker that had compacted newer records', async () => {
   await inWorld(TABLE_WORLD, async (world) => {
     const { cluster, simulation } = world;
     const table = await Table.create(world, [1, 2, 3]);
@@ -130,7 +130,7 @@ test('a key that is deleted after a restore from backups on two brokers is also 
   });
 });
 
-test('a key stays deleted on a replica that was repaired with uncompacted records from another replica', async () => {
+test('a deleted key does not reappear when a replica is repaired from another replica that still has the old value', async () => {
   await inWorld(TABLE_WORLD, async (world) => {
     const table = await Table.create(world, [1, 2, 3]);
     await table.write(DELETED, 'old');

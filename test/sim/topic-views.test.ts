@@ -57,7 +57,7 @@ test('the topic list and the topic details report the offsets and sizes of parti
   });
 });
 
-test('the topic details list an unreachable broker under `notAsked` with a reason, and a request for a missing topic fails with UNKNOWN_TOPIC_OR_PARTITION', async () => {
+test('the topic details list an unreachable broker under `notAsked`, and fail with UNKNOWN_TOPIC_OR_PARTITION for a missing topic', async () => {
   await withTopic(async ({ cluster, simulation }) => {
     cluster.kill(1);
     await pause(simulation, 3000);

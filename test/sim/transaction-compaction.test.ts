@@ -70,7 +70,7 @@ test('a transaction that committed after the last producer state checkpoint is s
     expect(await valuesIn(cluster.broker(1), A)).toEqual(['a=1', 'z']);
   }));
 
-test('a new replica sees a transaction as finished even if the transaction was still open when DeleteRecords advanced the log start offset', () =>
+test("a transaction that was open during DeleteRecords and committed later does not hold back a new replica's last stable offset", () =>
   inWorld({ ...OPTIONS, brokers: 3 }, async (world) => {
     const { simulation, cluster } = world;
     const replica = await begin(world, [1]);

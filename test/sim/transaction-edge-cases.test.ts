@@ -38,7 +38,7 @@ describe('a late write does not open a hanging transaction (KAFKA-14402)', () =>
       }),
   );
 
-  test('when the abort marker reaches the partition leader while the leader is waiting for the coordinator to verify the write', () =>
+  test('if the transaction is aborted while the partition leader is still verifying the write with the coordinator', () =>
     onStage({}, async (stage) => {
       const { cluster, simulation } = stage;
       const producer = await stage.producer('pay', OLD);
@@ -73,7 +73,7 @@ test('a delayed duplicate write from a committed transaction is rejected, and th
   }));
 
 describe('a late transaction marker does not end the next transaction (KAFKA-19446)', () => {
-  test("whether the marker is written to a data partition or to a group's offsets partition", () =>
+  test('in a data partition or in __consumer_offsets', () =>
     onStage(ALONE, async (stage) => {
       const producer = await stage.producer('pay', OLD);
       await producer.send(A, 'first');
@@ -164,7 +164,7 @@ describe('a producer gets a new id when its epochs run out (KAFKA-19367)', () =>
       }),
   );
 
-  test('during a commit, and a retry of that commit returns the same new producer id after a coordinator failover', () =>
+  test('during a commit, and a retry of the commit after a coordinator failover returns that same id', () =>
     onStage({}, async (stage) => {
       const producer = await producerAt(stage, 32_766);
       await producer.send(A, 'last');

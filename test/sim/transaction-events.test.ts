@@ -22,7 +22,7 @@ describe.each(OUTCOMES)('an open transaction whose eventual outcome is "%s"', (o
   const ifCommitted = (...values: string[]) => (outcome === 'commit' ? values : []);
 
   test.each(['retention', 'DeleteRecords'])(
-    'stays open when its first records are deleted from the log (here by %s)',
+    'stays open when %s deletes its first records from the log',
     (how) => {
       const configs = { ...SMALL, 'retention.bytes': how === 'retention' ? '2000' : '-1' };
       const settings = { 'log.retention.check.interval.ms': 200 };

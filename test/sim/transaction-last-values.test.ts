@@ -40,7 +40,7 @@ function untilOnly(stage: Stage, values: readonly string[]): Promise<void> {
 }
 
 test.each([10_000, 1])(
-  'compaction does not let aborted records that span three segments replace the committed value of a key (abortedTransactionsMax %i)',
+  'compaction keeps the committed value of a key when later aborted records for that key span three segments (abortedTransactionsMax %i)',
   (abortedTransactionsMax) => {
     const limits = {
       ...COMPACTED.limits,

@@ -37,7 +37,7 @@ test("a read immediately after the high watermark advances returns a transaction
     expect(counts).toEqual([0, 1]);
   }));
 
-test('a follower exposes no record of a transaction until its own transaction state reflects the commit', () =>
+test('a follower never advances its last stable offset past an open transaction, not even briefly', () =>
   inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
     const broker = cluster.broker(1);
     const { topicId } = await broker.createTopic({ name: A.topic, placed: [[1, 2, 3]] });

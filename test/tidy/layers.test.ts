@@ -139,7 +139,7 @@ describe('the layer check', () => {
     ['src/sim/a.ts', 'src/broker/b.ts', undefined],
     ['src/raft/a.ts', 'src/raft/b.ts', undefined],
   ])(
-    'reports which layer rule an import violates, if any (here from %s to %s: %s)',
+    'classifies an import from %s to %s (expected violation: %s)',
     (from, to, verdict) => {
       expect(fault({ from, to }, table)).toBe(verdict);
     },

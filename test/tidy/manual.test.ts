@@ -25,7 +25,7 @@ describe('the manual', () => {
     expect(found).toEqual([]);
   });
 
-  it('may have a # inside quotes or a here-document in a shell block, because that is not a comment', () => {
+  it('is checked for shell comments with a function that ignores a # inside quotes or a here-document', () => {
     const lines = ['# one', 'ls # two', "echo 'a # b' c#d", 'cat << END', '# text', 'END'];
     const page = ['```sh', ...lines, '```', '```yaml', '# three', '```'].join('\n');
     expect(shellComments(page)).toEqual(['# one', 'ls # two']);

@@ -108,7 +108,7 @@ function deadSources({ path, text }: SourceFile): string[] {
 }
 
 describe('references', () => {
-  it('are collected from many pages and source files, so that the other checks cannot pass on an empty list', () => {
+  it('are collected from more than 10 documentation pages and more than 500 source files', () => {
     expect(pages.length).toBeGreaterThan(10);
     expect(pages.flatMap(({ text }) => linksOf(text)).length).toBeGreaterThan(50);
     expect(code.length).toBeGreaterThan(500);
@@ -127,7 +127,7 @@ describe('references', () => {
     expect(code.flatMap(deadSources)).toEqual([]);
   });
 
-  it('to built modules in fromBuild() calls each have a matching source file', () => {
+  it('to compiled modules that are loaded with fromBuild() point to existing source files', () => {
     const loaded = code
       .flatMap(({ text }) => [...text.matchAll(/\bfromBuild<.*?>\(\s*'([^']+)\.js'/g)])
       .map(([, name]) => `src/${name}.ts`);
@@ -135,7 +135,7 @@ describe('references', () => {
     expect(loaded.filter((path) => !paths.has(path))).toEqual([]);
   });
 
-  it('to scenarios of `npm run suite -- scale` name a scenario that exists', () => {
+  it('in the docs to scenarios of the scale test suite name only scenarios that exist', () => {
     const { text: manual } = pages.find(({ path }) => path === 'docs/internals/testing.md')!;
     const { text: main } = code.find(({ path }) => path === 'test/scale/main.ts')!;
     const paragraph = manual

@@ -105,7 +105,7 @@ describe('the folders that must run without Node or browser APIs', () => {
     expect(folders.sort()).toEqual([...PURE, ...PURE_FILES].sort());
   });
 
-  it('are all in layers below the gateways', () => {
+  it('include every folder in the layers below the gateways', () => {
     const { layers } = readJson('src/layers.json') as { layers: Record<string, number> };
     const below = Object.keys(layers).filter((folder) => layers[folder]! <= 7);
     expect(below.filter((folder) => !PURE.includes(folder))).toEqual([]);

@@ -15,7 +15,7 @@ describe('every reachable state of a small Raft model', () => {
     expect(result.voidTried).toBeGreaterThan(100);
   });
 
-  it('is found in any search order, with or without state space reductions', () => {
+  it('is visited by depth-first search, by breadth-first search, and by a search without state space reduction', () => {
     const { bounds } = WORLDS['tiny']!;
     const results = [
       search(bounds),

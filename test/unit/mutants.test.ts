@@ -23,7 +23,7 @@ function hasTitle(file: string, pattern = ''): boolean {
 
 describe('the mutants (deliberate bugs for mutation testing)', () => {
   it.each(Object.entries(MUTANTS))(
-    'include %s, whose edits still apply to the current source code',
+    'can each be applied to the current source code (%s)',
     (_, { edits, finders }) => {
       const changed = applyEdits(edits);
       expect(changed.size).toBeGreaterThan(0);
@@ -43,7 +43,7 @@ describe('the mutants (deliberate bugs for mutation testing)', () => {
     expect(Object.keys(KNOWN_FAULTS).filter((fault) => !planted.has(fault))).toEqual([]);
   });
 
-  it('were detected by every test listed for them (`npm run suite -- mutants --write NAME` runs a new mutant)', () => {
+  it('each have a stored result showing that their tests catch them (to record one, run `npm run suite -- mutants --write NAME`)', () => {
     expect(notFound(MUTANTS)).toEqual([]);
   });
 

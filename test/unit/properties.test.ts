@@ -31,7 +31,7 @@ it('a failing property is reported with its seed, its path and the commands that
   expect(text).toContain(`PROPERTY_SEED=-17 PROPERTY_PATH=${details.counterexamplePath} ${replay}`);
 });
 
-it('a failure outside a property check, such as a timeout or a test file that cannot be loaded, is reported with its seed but no replay path', () => {
+it('a failure outside a property check, such as a timeout, is reported with its seed but without a fast-check replay path', () => {
   expect(failuresIn(reportOf('passed', []))).toEqual([]);
   expect(failuresIn(reportOf('failed', ['Test timed out']))).toMatchObject([{ path: undefined }]);
   const broken = { name: FILE, status: 'failed', message: 'no such module', assertionResults: [] };

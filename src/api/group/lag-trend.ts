@@ -6,8 +6,11 @@ export interface LagSample {
 }
 
 /**
- * 'keeping-up': the lag grows as records are produced and drops with each commit. 'steady': the lag
- * is constant and the group is not catching up. 'unread': no member reads the partition.
+ * How a group's lag is changing.
+ *
+ * 'growing' and 'draining' mean that the lag is rising or falling. 'keeping-up' means that the lag
+ * rises with new records but keeps dropping back. 'steady' means that the group stays behind by
+ * about the same amount. 'unread' means that no member reads the partition.
  */
 export type LagTrend = 'growing' | 'draining' | 'keeping-up' | 'steady' | 'unread';
 
@@ -30,10 +33,13 @@ export function isLagTrend(value: unknown): value is LagTrend {
 }
 
 /**
- * Compares the minimum lag in the two halves of the recent window. It uses the minimum because the
- * lag of a group that keeps up spikes with every produced batch and then drops again. A change
- * counts only if it exceeds the largest single step in the opposite direction. Returns undefined if
- * there are too few samples.
+ * Returns the lag trend, or undefined if there are too few samples.
+ *
+ * It splits the recent samples into an older and a newer half, and compares the minimum lag of the
+ * two halves. The minimum ignores the short spike that each produced batch causes.
+ *
+ * Small differences are treated as noise. For example, if the lag once dropped by 100 between two
+ * samples, the minimum must rise by more than 100 to count as growing.
  */
 export function trendOf(samples: readonly LagSample[]): Exclude<LagTrend, 'unread'> | undefined {
   const last = samples.at(-1);

@@ -180,9 +180,9 @@ export interface ConsumerHeartbeatRequest {
   /** The server-side assignor that the member prefers: 'uniform' or 'range'. */
   readonly assignor?: string;
   /**
-   * The partitions that the member still reads or commits offsets for. If a response was lost and
-   * the member therefore sends its previous epoch, the coordinator accepts that epoch only if this
-   * field is present.
+   * The partitions that the member still reads or commits offsets for. A member that missed a
+   * response sends an outdated epoch, and the coordinator needs this field to decide whether to
+   * accept it. Without this field, such a member is fenced.
    */
   readonly owned?: readonly PartitionsOfTopic[];
   /**
@@ -191,9 +191,9 @@ export interface ConsumerHeartbeatRequest {
    */
   readonly sessionTimeoutMs?: number;
   /**
-   * Flotilla's client only: if neither the epoch nor the assignment has changed, the coordinator
-   * may hold the response this long, up to the heartbeat interval. The member's next heartbeat ends
-   * the wait.
+   * Flotilla's client only: turns the heartbeat into a long poll. While the member's epoch and
+   * assignment are unchanged, the coordinator can delay the response by up to this time, capped at
+   * the heartbeat interval. A new heartbeat from the member ends the wait.
    */
   readonly waitMs?: number;
 }
@@ -203,8 +203,9 @@ export interface ConsumerHeartbeatResponse {
   readonly memberId: string;
   readonly memberEpoch: number;
   /**
-   * The time until the next heartbeat is due. If the request has no `waitMs`, the interval is
-   * shorter while the member is waiting for partitions.
+   * The time until the next heartbeat is due. While a member is waiting for partitions, it gets a
+   * shorter interval so that it learns of them sooner. A member that long-polls with `waitMs` keeps
+   * the normal interval.
    */
   readonly heartbeatIntervalMs: number;
   /**
@@ -223,8 +224,8 @@ export interface CommitOffsetsRequest extends MemberIdentity {
   readonly kind: 'commit-offsets';
   readonly offsets: readonly OffsetToCommit[];
   /**
-   * If set, the offsets take effect only when this transaction commits. A client may send such
-   * offsets at any time, without a member id.
+   * If set, the offsets take effect only when this transaction commits. Unlike a regular commit, a
+   * transactional commit without a member id is accepted even while the group has members.
    */
   readonly transaction?: TransactionClaim & ProducerIdentity;
   /**

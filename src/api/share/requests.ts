@@ -78,8 +78,8 @@ export interface TopicShare {
 // The following requests are sent to the group coordinator.
 
 /**
- * After UNKNOWN_MEMBER_ID or FENCED_MEMBER_EPOCH, the client must rejoin. GROUP_ID_NOT_FOUND means
- * that the id belongs to a consumer group.
+ * A member's heartbeat. If it fails with UNKNOWN_MEMBER_ID or FENCED_MEMBER_EPOCH, the client must
+ * rejoin. It fails with GROUP_ID_NOT_FOUND if the group id belongs to a consumer group.
  */
 export interface HeartbeatRequest extends ShareMember {
   readonly kind: 'heartbeat';
@@ -201,8 +201,8 @@ export interface PartitionProgress extends TopicPartition {
 /** The records that retention, compaction or DeleteRecords removed before the group had finished them. */
 export interface Removed {
   /**
-   * The number of offsets removed since the group's offset was last set. It can include transaction
-   * markers.
+   * The number of offsets that were removed before the group processed them. The count can include
+   * transaction markers, and restarts when the group's offset is reset.
    */
   readonly count: number;
   /**
@@ -292,10 +292,11 @@ export interface FetchRequest extends ShareMember {
   readonly partitions?: readonly SharedPartition[] | undefined;
   readonly recordsMax: number;
   /**
-   * How many extra records to prefetch beyond `recordsMax`. The member does not start them
-   * immediately, so if it dies, they use up an attempt without having been processed. For that
-   * reason, a response exceeds `recordsMax` only if all its records are on their first attempt.
-   * Older brokers do not prefetch.
+   * How many extra records to prefetch beyond `recordsMax`. Older brokers ignore this field.
+   *
+   * If the member dies, each prefetched record loses a delivery attempt even though it was never
+   * processed. To limit that harm, the broker adds extra records only if every record in the
+   * response is on its first attempt.
    */
   readonly aheadMax?: number | undefined;
   /**
@@ -309,9 +310,9 @@ export interface FetchRequest extends ShareMember {
    */
   readonly prefersCommitted?: boolean | undefined;
   /**
-   * True if the member renews its locks every few seconds, over whichever connection it has. Its
-   * locks are then persisted, and they stay valid for LOCK_GRACE_MS without a renewal when the
-   * connection closes or the leader changes. Older brokers ignore this field.
+   * True if the member's locks must survive a lost connection or a leader change. The broker
+   * persists such locks, and keeps them valid for LOCK_GRACE_MS after either event. In return, the
+   * member renews them every few seconds. Older brokers ignore this field.
    */
   readonly keepsLocks?: boolean | undefined;
   /** If true, the response may exceed `recordsMax` in order to end at a batch boundary. */
@@ -351,12 +352,21 @@ export interface OffsetRange {
 }
 
 export interface AcquiredRecords extends OffsetRange {
-  /** Kafka's delivery count, starting at 1. */
+  /**
+   * True if this is the record's last delivery attempt, and the record is suspected of having
+   * crashed the members that received it before.
+   *
+   * A member that fetches with `keepsLocks` processes such a record on its own. Just before it
+   * starts, it renews the record's lock. The broker counts the attempt only after that renewal.
+   */
   readonly attempt: number;
   /**
-   * True if this is the last attempt of a record that may have crashed the members that received it
-   * earlier. A member that uses `keepsLocks` processes no other record at the same time, and renews
-   * the record's lock just before it starts. The broker counts the attempt only after that renewal.
+   * True if the record is suspected of crashing its consumers, and this is its last delivery
+   * attempt.
+   *
+   * A member that fetches with `keepsLocks` must process such a record on its own, with no other
+   * record in progress. Just before it starts, it renews the record's lock. That renewal tells the
+   * broker that the attempt has begun, and only then does the broker count the attempt.
    */
   readonly isSuspect?: boolean | undefined;
 }
@@ -377,8 +387,8 @@ export interface Acknowledgement extends OffsetRange {
    */
   readonly afterMs?: number | undefined;
   /**
-   * Applies to `release` acknowledgements. True if no handler has seen the records, so that the
-   * delivery does not count as an attempt. Older brokers count it anyway.
+   * Applies to `release` acknowledgements. True if the records were never passed to a handler. The
+   * broker then does not count the delivery as an attempt, although older brokers still do.
    */
   readonly isUnstarted?: boolean | undefined;
   /**
@@ -387,11 +397,13 @@ export interface Acknowledgement extends OffsetRange {
    */
   readonly isPostponed?: boolean | undefined;
   /**
-   * Limits the acknowledgement to records acquired by the fetch with this `fetchNumber` or by an
-   * earlier fetch. An acknowledgement may be delayed or repeated, and by the time it arrives the
-   * member may have acquired the same records again in a later fetch. If `isUnstarted` is set, the
-   * broker skips such records; otherwise it rejects the request. Older brokers honor this field
-   * only if `isUnstarted` is set.
+   * The `fetchNumber` of the latest fetch whose records this acknowledgement applies to.
+   *
+   * Suppose that an acknowledgement is delayed, and the member acquires the same record again in a
+   * later fetch. The old acknowledgement must not apply to the new delivery. The broker skips the
+   * record if `isUnstarted` is set, and otherwise rejects the request.
+   *
+   * Older brokers ignore this field unless `isUnstarted` is set.
    */
   readonly upToFetch?: number | undefined;
   /**
@@ -409,8 +421,9 @@ export interface Acknowledgement extends OffsetRange {
 export interface AcknowledgeRequest extends ShareMember {
   readonly kind: 'acknowledge';
   /**
-   * The new duration of each lock that this request renews. Each such lock is also transferred to
-   * the request's connection. Only a member that fetches with `keepsLocks` sets this field.
+   * The new duration of the record locks that this request renews. Renewing a lock also ties it to
+   * the connection on which this request arrived. Only members that fetch with `keepsLocks` set
+   * this field.
    */
   readonly lockMs?: number | undefined;
   readonly partitions: readonly (SharedPartition & {
@@ -434,8 +447,8 @@ export interface AcknowledgeResponse {
 export interface ReleaseRequest extends ShareMember {
   readonly kind: 'release';
   /**
-   * True if the member has not used the response to its last fetch and never will. The delivery of
-   * those records then does not count as an attempt.
+   * True if the member has discarded the response to its last fetch without processing it. That
+   * fetch then does not count as a delivery attempt for its records.
    */
   readonly ignoresLastFetch?: boolean | undefined;
 }

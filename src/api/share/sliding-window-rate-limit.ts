@@ -27,8 +27,8 @@ export const RATE_PERIOD_MS_MAX = 86_400_000;
 
 export class RateWindow {
   /**
-   * When jobs were allowed to start and how many, oldest first. The entries before index `first`
-   * have expired.
+   * One entry for each time that jobs were allowed to start, with the number of jobs. The oldest
+   * entry comes first, and the entries before index `first` have expired.
    */
   private grants: { readonly atMs: number; readonly count: number }[] = [];
   private first = 0;

@@ -44,8 +44,8 @@ export interface InitRequest {
   readonly transactionalId: string;
   readonly timeoutMs: number;
   /**
-   * The current identity of a producer that only wants a new epoch (KIP-360). The request is
-   * rejected if another producer has taken over.
+   * The producer's current id and epoch. An existing producer sends them to bump its own epoch
+   * (KIP-360). The request is rejected if another producer has taken over the transactional id.
    */
   readonly current?: ProducerIdentity;
 }
@@ -99,13 +99,17 @@ export interface ListRequest {
 export interface AbortHangingRequest extends TopicPartition, ProducerIdentity {
   readonly kind: 'abort-hanging';
   /**
-   * The expected coordinator epoch of the producer's last marker, which Kafka's tools pass.
-   * Undefined matches any epoch.
+   * The coordinator epoch to write into the abort marker. Kafka's tools set this field. The abort
+   * is rejected if the producer's last marker in the partition has a higher epoch. Defaults to the
+   * epoch of that last marker.
    */
   readonly coordinatorEpoch?: number;
 }
 
-/** Between brokers: a partition leader asks whether it may accept a producer's writes. */
+/**
+ * Sent by a partition leader to the transaction coordinator, to ask whether a producer is allowed
+ * to write to the partition.
+ */
 export interface AdmitRequest extends TransactionalProducer {
   readonly kind: 'admit';
   readonly partition: TransactionPartition;
@@ -160,8 +164,8 @@ export type TransactionRequest =
 export type TransactionResponse =
   | ({ readonly kind: 'init' } & ProducerIdentity)
   /**
-   * If any partition was rejected, none was added and there is no transaction number. Older brokers
-   * never report the number.
+   * The result of adding partitions to a transaction. If `refused` is not empty, no partition was
+   * added and `transactionNumber` is undefined. Older brokers never set `transactionNumber`.
    */
   | {
       readonly kind: 'add';

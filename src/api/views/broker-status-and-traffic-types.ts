@@ -78,7 +78,10 @@ export interface Load {
   readonly timeMs?: number;
   /** The broker's version of Flotilla. Brokers before 0.5.0 omit it. */
   readonly version?: string;
-  /** The disk that holds the data directory, in bytes. Omitted until a recent value is known. */
+  /**
+   * The size and free space, in bytes, of the disk that holds the data directory. Omitted if there
+   * is no recent measurement.
+   */
   readonly disk?: { readonly size: number; readonly available: number };
 }
 

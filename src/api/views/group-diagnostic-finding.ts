@@ -9,7 +9,10 @@ export interface Finding {
    * expected.
    */
   readonly level: 'problem' | 'notice' | 'fine';
-  /** Whole sentences, with the evidence. Times are in UTC, such as 14:03:12Z. */
+  /**
+   * The description of the finding and its evidence, in complete sentences. Times are in UTC, such
+   * as 14:03:12Z.
+   */
   readonly text: string;
   /** The next step. Undefined if there is nothing to do. */
   readonly next?: string;

@@ -6,9 +6,11 @@ import type { AssignedTopic, ConsumerDetails } from '../group/requests.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 
 /**
- * 'behind': the member's epoch is older than the target's. This lasts until the member has revoked
- * its partitions or, if it has none to revoke, until its next heartbeat. 'waiting': other members
- * still own some of its target partitions.
+ * A member's progress toward its target assignment.
+ *
+ * - 'behind': its epoch is older than the assignment epoch. It catches up once it has revoked the
+ * partitions that it must give up, or at its next heartbeat if there are none.
+ * - 'waiting': other members still own some of its target partitions.
  */
 export type MemberProgress = 'stable' | 'behind' | 'waiting';
 

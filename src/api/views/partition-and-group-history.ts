@@ -31,21 +31,27 @@ export interface HistoryEvent {
   readonly clientHost?: string;
   readonly generationId?: number;
   /**
-   * `members`, `partitions` and `offsets` are counts. Depending on the event, each is either a
-   * total or the number that the event affected.
+   * `members`, `partitions` and `offsets` are counts. The kind of event determines whether a count
+   * is the total or only the number affected.
    */
   readonly members?: number;
   readonly partitions?: number;
   readonly offsets?: number;
-  /** The earliest time at which the group's offsets expire. */
+  /**
+   * Why the member was removed from the group, as one of the codes in group/coordinator-result.ts.
+   * `heardAtMs` is the time of the member's last request.
+   */
   readonly expireAtMs?: number;
   /**
-   * A one-word reason why a member was removed (group/coordinator-result.ts). `heardAtMs` is the time of its
-   * last request.
+   * Why a member was removed, such as 'left' or 'session' (see `Loss` in
+   * group/coordinator-result.ts). `heardAtMs` is the time of that member's last request.
    */
   readonly loss?: string;
   readonly heardAtMs?: number;
-  /** When the member's connection ended. `connection` then says how: 'closed' by the member, or 'silent'. */
+  /**
+   * When the member's connection ended. The `connection` field gives the cause: 'closed' if the
+   * member closed it, or 'silent' if the member stopped responding.
+   */
   readonly connectionEndedAtMs?: number;
 }
 

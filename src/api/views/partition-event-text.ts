@@ -1,4 +1,7 @@
-/** Formats a partition event as text that follows "Broker 2 ...". */
+/**
+ * Describes a partition event in words, such as "starts a pre-vote". The text has no subject,
+ * because it is shown after the broker's name.
+ */
 import type { HistoryEvent } from './partition-and-group-history.ts';
 
 export function describeEvent(event: HistoryEvent): string {

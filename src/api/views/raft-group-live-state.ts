@@ -37,11 +37,12 @@ export interface SeenMessage {
    */
   readonly isGranted?: boolean;
   /**
-   * A log position as `[nextOffset, ordinal]`. Raft entries such as configuration changes have no
-   * offset of their own, so `ordinal` counts those that follow the last batch.
-   *
    * Depending on the message, this is the position of the first entry sent, the end of the
    * candidate's log, or the end of what the follower has synced.
+   *
+   * A position is `[nextOffset, ordinal]`. Raft's own entries, such as configuration changes, have
+   * no offset, so `ordinal` counts them. For example, `[10, 2]` is the position after offset 9 and
+   * two such entries.
    */
   readonly position?: readonly [number, number];
   /** The term of the entry before `position`. */

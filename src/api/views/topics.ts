@@ -37,8 +37,8 @@ export interface CompactionView extends Pick<
   /** The fraction of the closed segments that has not been compacted yet, from 0 to 1. */
   readonly dirtyShare: number;
   /**
-   * The replica that compaction is waiting for. Tombstones are kept until it has been compacted
-   * too.
+   * Set if a replica has not responded for a while. Tombstones cannot be removed until that replica
+   * has compacted its own log.
    */
   readonly waitsFor?: CleanEverywhere['waitsFor'];
 }

@@ -86,8 +86,8 @@ export const produceRequest = {
               ...(wire.reusesSequences ? { reusesSequences: true } : {}),
             }
           : undefined,
-      // An absent optional field is null rather than 0, so an `ifEndOffset` of 0 still makes the
-      // write conditional.
+      // Keep an `ifEndOffset` of 0, which is a valid condition. Protobuf decodes an absent optional
+      // field as null, not as 0.
       ifEndOffset: wire.ifEndOffset ?? undefined,
       records: wire.records ?? NO_BYTES,
     };

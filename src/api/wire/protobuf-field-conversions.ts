@@ -64,8 +64,8 @@ export function offsetOf(value: Maybe<number>): Offset {
 }
 
 /**
- * Decodes `lastStableOffset`. The field is absent while no transaction is open, and then stays
- * absent in the result.
+ * Decodes `lastStableOffset`. If no transaction is open, the message omits this field, and so does
+ * the result.
  */
 export function lastStableOf(wire: { lastStableOffset?: Maybe<number> }): {
   lastStableOffset?: Offset;
@@ -82,7 +82,10 @@ export function uuidOf(value: Maybe<string>): Uuid {
   return uuid(value);
 }
 
-/** The enums of flotilla.proto are dense and start at 0, so an array of names maps each value. */
+/**
+ * Converts a protobuf enum value to its name. The enums of flotilla.proto are numbered from 0
+ * without gaps, so the value is an index into `words`.
+ */
 export function wordOf<T>(words: readonly T[], value: Maybe<number>, what: string): T {
   const word = words[value ?? 0];
   if (word === undefined) throw invalid(`${value} is not a known ${what}.`);

@@ -107,8 +107,9 @@ export class Audit {
   }
 
   /**
-   * Logs how often each event was repeated in the past minute. A repeated event stays rate-limited,
-   * so its next occurrences are only counted and are logged a minute later.
+   * Logs how often each event was repeated in the past minute. An event that was repeated stays
+   * rate-limited for another minute. An event that was not repeated is logged immediately the next
+   * time it occurs.
    */
   private sumUp(): void {
     this.timer = undefined;

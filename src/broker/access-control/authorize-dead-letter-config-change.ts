@@ -1,7 +1,7 @@
 /**
- * Authorizes changes to dead letter settings. The broker writes dead letters with its own
- * permissions, so a client that directs them to a topic must be allowed to do the same manually: to
- * read the group's topics, and to write to that topic.
+ * Authorizes changes to a group's dead letter settings. The broker copies records to the dead
+ * letter topic with its own permissions, which a client could use to bypass its ACLs. So the client
+ * needs permission to read the group's topics and to write to the dead letter topic.
  */
 import { readSetting } from '../../config/setting-definition.ts';
 import { GROUP_SETTINGS } from '../../metadata/group-configs.ts';
@@ -17,8 +17,8 @@ const TOPIC_NAME = 'errors.deadletterqueue.topic.name';
 const COPY = 'errors.deadletterqueue.copy.record.enable';
 
 /**
- * `broker` must be the broker without authorization checks. Throws a BrokerError if the change is
- * not allowed.
+ * Throws a BrokerError if the client is not allowed to make this change. Pass the broker's internal
+ * API as `broker`, because the lookups here must not be limited by the client's permissions.
  */
 export async function checkDeadLetterChange(
   access: Access,
@@ -32,11 +32,12 @@ export async function checkDeadLetterChange(
   const topic = wantedTopic === undefined ? current(TOPIC_NAME) : valueOf(TOPIC_NAME, wantedTopic);
   const startsCopying = valueOf(COPY, wantedCopy) === true && current(COPY) !== true;
   const hasTopic = typeof topic === 'string' && topic !== '';
-  // Skip the permission checks if the request clears the dead letter topic or leaves it unchanged,
-  // unless it also enables copying records into dead letters. Without that exception, two
-  // concurrent requests could enable copying unchecked. The first would enable copying and clear
-  // the topic. The second would set the old topic again, and would not be checked either if it
-  // still saw that topic as the current one.
+  // Permissions are checked if the request sets a new dead letter topic or enables copying records
+  // into dead letters.
+  //
+  // Enabling copying is checked even if the topic is being cleared. Suppose that request A enables
+  // copying and clears the topic. At the same time, request B sets the old topic again, which looks
+  // like no change. Without checking A, copying would be enabled with no check at all.
   if (!startsCopying && (!hasTopic || topic === current(TOPIC_NAME))) return;
 
   if (hasTopic) await checkDestination(access, broker, topic);

@@ -136,7 +136,10 @@ export function checkWholeRead(access: Access, { topic }: { readonly topic: stri
   );
 }
 
-/** Like `checkWholeRead`, but without an error or an entry in the audit log. */
+/**
+ * True if the client is allowed to read all keys of the topic. Unlike `checkWholeRead`, it neither
+ * throws nor writes to the audit log.
+ */
 export function mayReadWhole(access: Access, { topic }: { readonly topic: string }): boolean {
   return (
     access.allows('read', topicOf({ topic })) && access.allowedKeys('read', topic) === undefined

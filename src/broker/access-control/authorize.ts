@@ -216,7 +216,10 @@ function guardedOwn(own: OwnReplicas, access: Access): OwnReplicas {
 
 type Guard = <T>(operation: Operation, resource: Resource, call: () => Promise<T>) => Promise<T>;
 
-/** The returned function invokes `call` before its first await, so that requests stay in order. */
+/**
+ * Returns a function that checks a permission and then runs `call`. It must not await anything
+ * before `call`, or requests could be reordered.
+ */
 function guardOf(access: Access): Guard {
   return async (operation, resource, call) => {
     access.check(operation, resource);

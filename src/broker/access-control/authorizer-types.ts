@@ -19,7 +19,7 @@ export type Resource =
   | { readonly kind: 'transactional-id'; readonly name: string }
   | { readonly kind: 'cluster' };
 
-/** The authorization rules of a cluster. */
+/** Decides whether a principal is allowed to perform an operation on a resource. */
 export interface Authorizer {
   /** Throws a BrokerError if the principal is not authorized. */
   check(principal: Principal, operation: Operation, resource: Resource): void;
@@ -65,8 +65,9 @@ export function accessOf(authorizer: Authorizer, principal: () => Principal): Ac
 }
 
 /**
- * This is a class because every HTTP request creates one. V8 allocates the getters of an object
- * literal in the old generation, where they keep the whole request alive until a full collection.
+ * This is a class rather than an object literal with getters, because every HTTP request creates
+ * one. V8 allocates an object literal's getters in the old generation, so they would keep the whole
+ * request in memory until a full garbage collection.
  */
 class PrincipalAccess implements Access {
   private readonly authorizer: Authorizer;

@@ -21,8 +21,9 @@ export function withoutHiddenTopics(group: GroupDescription, isShown: IsShown): 
 }
 
 /**
- * Returns the same object if no topic is hidden. Otherwise it also removes the subscription regex
- * and the assignor's user data, because both can contain topic names.
+ * Removes the topics that the client is not allowed to see from a member's description. If there
+ * are any, it removes the subscription regex and the assignor's user data too, because both can
+ * contain topic names. If there are none, it returns `member` itself.
  */
 function filterMember(member: GroupMemberDescription, isShown: IsShown): GroupMemberDescription {
   const { details } = member;

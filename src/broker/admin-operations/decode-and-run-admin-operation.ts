@@ -30,8 +30,8 @@ export async function administer(
 }
 
 /**
- * A schedule request counts against the producer quota. A malformed request is rejected later by
- * `administer`.
+ * True if `bytes` is a request to schedule records for later delivery. Such requests count against
+ * the producer quota. Returns false for a malformed request, which `administer` rejects later.
  */
 export function isScheduleRequest(bytes: Uint8Array): boolean {
   try {

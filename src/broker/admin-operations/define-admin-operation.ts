@@ -1,7 +1,8 @@
 /**
- * Defines admin operations. Each operation is one object in its own file, and ../admin-operation-registry.ts
- * lists them all. `BrokerApi.ask` takes the object and a request. Within the broker's process they
- * are passed directly, and over a socket they are encoded as cluster.proto messages.
+ * Defines admin operations. Each operation is one object in its own file, and
+ * ../admin-operation-registry.ts lists them all. To run an operation, pass it to `BrokerApi.ask`
+ * with a request. If the call goes over a socket, the request and the response are encoded as
+ * cluster.proto messages.
  */
 import { invariant } from '../../base/invariant.ts';
 import { guarded } from '../../protocol/client-frame.ts';

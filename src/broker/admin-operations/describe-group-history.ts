@@ -13,7 +13,10 @@ import { requestIn } from './protobuf-mapping.ts';
 
 interface GroupHistoryRequest {
   readonly groupId: string;
-  /** Selects the group's history events around this time. */
+  /**
+   * If set, the events just before and after this time are returned. Otherwise the latest events
+   * are returned.
+   */
   readonly atMs: number | undefined;
 }
 

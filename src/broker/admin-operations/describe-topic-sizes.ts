@@ -113,7 +113,10 @@ export async function partitionSizes(
   };
 }
 
-/** A topic has one entry for each broker that leads partitions of it. */
+/**
+ * Returns the sizes of all topics. Each broker reports a total for the partitions that it leads, so
+ * a topic can have several entries.
+ */
 export async function topicSizes(broker: Pick<BrokerApi, 'ask'>): Promise<LogSizes<TopicSize>> {
   const responses = await broker.ask(logSizes, { topic: undefined });
   return {

@@ -26,9 +26,9 @@ interface Scope {
 
 interface Query extends Scope {
   /**
-   * The ids of producers whose transactions may be hanging. If the list is not empty, only these
-   * producers are reported, and only by leaders that have confirmed their leadership. If it is
-   * empty, all producers are reported without confirmation.
+   * If this list is empty, partition leaders report all open transactions. Otherwise the query is a
+   * second check of transactions that appear to be hanging, and the list holds their producer ids.
+   * Each leader then confirms that it is still the leader, and reports only these producers.
    */
   readonly suspects: readonly number[];
 }
@@ -42,7 +42,8 @@ export const OPEN_PHASES: readonly TransactionPhase[] = [
 /** Each broker reports at most this many transactions, oldest first. */
 const SHOWN_MAX = 2000;
 /**
- * The coordinators are asked for the partitions of at most this many transactions, oldest first.
+ * The maximum number of transactions that the coordinators are asked to describe. The oldest
+ * transactions are described first.
  */
 const DESCRIBED_MAX = 100;
 /**
@@ -159,8 +160,8 @@ async function deniedAmong(
     const partitionsOf = new Map(
       described.map((one) => [one.producerId, new Set(one.partitions.map(showTopicPartition))]),
     );
-    // Compare the partition as well as the producer id, because the producer may have begun a new
-    // transaction that does not include this partition.
+    // The coordinator may list an open transaction for the same producer, but it could be a newer
+    // transaction. So also check that it includes this partition.
     return open.filter(
       (one) =>
         !ids.has(one.producerId) ||

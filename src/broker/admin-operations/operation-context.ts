@@ -129,7 +129,7 @@ interface PartitionPlacement {
 export interface BrokerQuery<Requested = unknown, Own = unknown> {
   readonly asked: PartialForm<PeerRequest, Requested>;
   readonly own: PartialForm<PeerResponse, Own>;
-  /** Runs on the queried broker. */
+  /** Computes the response to the query. It runs on the broker that receives the query. */
   answer(broker: OperationContext, requested: Requested): Promise<Own>;
   /**
    * True for queries that are polled frequently. They get a separate timeout for each broker, so

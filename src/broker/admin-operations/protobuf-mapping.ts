@@ -18,8 +18,8 @@ export interface WireForm<Wire, Value> {
 }
 
 /**
- * Like `WireForm`, for messages of several kinds: `fromWire` returns undefined for a message of
- * another kind.
+ * Converts one kind of value to and from a wire message that can carry several kinds. `fromWire`
+ * returns undefined if the message carries a different kind.
  */
 export interface PartialForm<Wire, Value> {
   toWire(value: Value): Wire;
@@ -78,8 +78,8 @@ type TextField = {
 }[keyof PeerResponse];
 
 /**
- * Another broker's response, as JSON in a field of ForwardResponse. Decodes to undefined if it
- * cannot be parsed.
+ * Returns a codec that stores a broker's response as JSON in the field `name` of ForwardResponse.
+ * Decoding returns undefined if the JSON is invalid or does not have the expected shape.
  */
 export function textIn<Own>(
   name: TextField,

@@ -62,7 +62,10 @@ export function joined(responses: readonly BrokerResult<Events>[]): JoinedHistor
   return { events: events.toSorted((a, b) => a.atMs - b.atMs), notAsked: failuresIn(responses) };
 }
 
-/** Undefined is sent as null. Times before 1970 have no events, and are clamped to 0. */
+/**
+ * Encodes a time for a history query, or returns null if there is none. A negative time becomes 0,
+ * because there are no events before 1970.
+ */
 export function timeToWire(atMs: number | undefined): number | null {
   return atMs === undefined ? null : Math.max(0, atMs);
 }

@@ -14,7 +14,8 @@ export interface MoveOptions {
 }
 
 /**
- * Starts all moves or none. Responds once the moves are decided, without waiting for the copies.
+ * Starts the requested partition moves atomically: either all of them start or none does. Responds
+ * once the controller has accepted the moves, without waiting for the data to be copied.
  */
 export const movePartitions = byController('move-partitions', ({ moves, reason, validateOnly }) =>
   validateOnly === true

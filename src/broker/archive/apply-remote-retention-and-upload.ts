@@ -30,17 +30,18 @@ export async function runRound(settings: ArchiveSettings, modules: RoundModules)
   await requireSameHistory(base, modules);
   if (base.etag === undefined) {
     if (!settings.isCopied || replica.lastStableOffset === 0) return true;
-    // Write the head (the list of archived objects) before uploading the first object. Then an
-    // interrupted upload never leaves objects without a head, so a missing head next to existing
-    // objects always means that the archive is damaged.
+    // Write an empty manifest (`head`) before the first upload. Even an interrupted upload then
+    // leaves a manifest behind, so objects without a manifest always mean that the archive is
+    // damaged.
     base = await head.commit(head.update(base));
   }
   await head.ensureMarker();
   const update = head.update(base);
   await head.unlessOutdated(base.head, () => applyRetention(base.head, update, modules));
   update.next.isTiered ||= settings.isTiered;
-  // A tiered topic can become compacted when a broker default changes. Upload it as an uncompacted
-  // topic anyway, because the archived records of a tiered topic must never be replaced.
+  // Treat a tiered topic as uncompacted even if its settings say that it is compacted, which can
+  // happen after a broker default changes. An upload of a compacted topic replaces archived
+  // records, and that must never happen to a tiered topic.
   const isCompacted = settings.isCompacted && !update.next.isTiered;
   const isDone = !settings.isCopied || (await upload(update, isCompacted, modules));
   if (update.isChanged) await head.commit(update);

@@ -52,8 +52,8 @@ export interface ArchiveHostModules {
    */
   readonly metadataCaughtUp: () => Promise<void>;
   /**
-   * Returns how many of the milliseconds since `dateMs` do not count toward the age of a record,
-   * because the wall clock jumped over them.
+   * Returns how many milliseconds the wall clock has jumped forward since `dateMs`. That time does
+   * not count toward the age of a record.
    */
   readonly skippedSince: (dateMs: number) => number;
 }

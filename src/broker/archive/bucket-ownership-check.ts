@@ -26,9 +26,8 @@ import type { ArchiveContext } from './archiver-limits-and-context.ts';
 export class BucketCheck {
   private readonly context: ArchiveContext;
   /**
-   * The metadata has an entry that records which cluster owns the bucket. This is the version of
-   * that entry at the last successful verification. If the entry changes, the bucket must be
-   * verified again.
+   * The version of the bucket's ownership entry in the cluster metadata, as of the last successful
+   * check. When that entry changes, the bucket must be checked again.
    */
   private verified: object | undefined;
 

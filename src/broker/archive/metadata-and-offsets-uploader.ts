@@ -36,14 +36,15 @@ export async function writeCatalog(
   const groups = await mapConcurrently(listed, REQUESTS_AT_ONCE, (group) =>
     offsetsOf(group, topicIds, context),
   );
-  // Take the metadata snapshot after reading the group offsets. Deleting a topic also deletes its
-  // offsets, so in the opposite order, a concurrent deletion could leave a topic in the catalog
-  // without its offsets.
+  // Take the metadata snapshot after reading the group offsets. Suppose that the snapshot came
+  // first, and a topic was deleted right after it. The deletion also removes the topic's committed
+  // offsets, so the catalog would contain the topic but not its offsets.
   await context.metadataCaughtUp();
   const timeMs = Math.max(Math.floor(clock.now()), newestMs + 1);
   const image = MetadataImage.fromSnapshot(context.image().snapshot());
-  // Read the log end offsets after the group offsets, so that they include every record that the
-  // consumers produced before they committed those offsets.
+  // Read the log end offsets last. A consumer may produce output records and then commit its input
+  // offset. If the catalog has that commit, its log end offsets must also cover those output
+  // records.
   const ends = await endsOf(image, context);
   await store.put(catalogKey(clusterId, timeMs), [encodeCatalog({ image, groups, ends })]);
   return timeMs;

@@ -1,6 +1,7 @@
 /**
- * A replica's view of its partition's head, which is the manifest in the object store that lists
- * the partition's archived objects. Uploads, reads and local retention share this view.
+ * Caches a partition's manifest (called the "head" in the code). The manifest is kept in the object
+ * store and lists the partition's archived objects. A replica uses the same cached copy for
+ * uploads, reads and local retention.
  */
 import { HeadUpdate } from '../../archive/partition-manifest-update.ts';
 import type { Head } from '../../archive/partition-manifest.ts';
@@ -60,8 +61,10 @@ export class PartitionHead {
 
   /**
    * The partition's archive manifest (head). Undefined unless this replica is the leader and has
-   * read the manifest since its election. An older copy may not list records that the previous
-   * leader has since archived and deleted locally.
+   * read the manifest since its election.
+   *
+   * A copy from before the election could be stale: the previous leader might since have archived
+   * more records and deleted them locally.
    */
   get current(): Head | undefined {
     const { isLeader, raft } = this.replica;
@@ -139,10 +142,10 @@ export class PartitionHead {
   }
 
   /**
-   * Runs `work`, which reads objects listed in the archive manifest `head`. If `work` reports a
-   * damaged archive, such as a missing object, the manifest is read again. If it has changed,
-   * HeadConflict is thrown instead, because the newer manifest may have dropped that object on
-   * purpose.
+   * Runs `work`, which reads objects that the archive manifest `head` lists. An object can be
+   * missing just because a newer manifest has dropped it. So if `work` throws ArchiveDamage, this
+   * method reloads the manifest. If the manifest has changed, it throws HeadConflict. Otherwise it
+   * rethrows the error.
    */
   async unlessOutdated<T>(head: Head, work: () => Promise<T>): Promise<T> {
     try {
@@ -154,8 +157,8 @@ export class PartitionHead {
   }
 
   /**
-   * True if the archived records end within this replica's committed log, and the archive and the
-   * log have the same term at that offset.
+   * True if the archive is consistent with this replica's log. The archive must end at or below the
+   * high watermark, and its last term must match the log's term at that offset.
    */
   matchesLog({ end, term, hasDiverged }: Head): boolean {
     if (hasDiverged || end > this.replica.highWatermark) return false;
@@ -177,9 +180,9 @@ export class PartitionHead {
   }
 
   /**
-   * Caches a manifest (head) that was just read or written, unless a newer one arrived in the
-   * meantime, because responses can arrive out of order. `before` is the manifest that was cached
-   * when the request was sent.
+   * Caches a manifest that was just read or written. Responses can arrive out of order, so the
+   * manifest is ignored if a newer one was cached while the request was in flight. `before` is the
+   * manifest that was cached when the request was sent.
    */
   private observe(found: StoredHead, before: StoredHead | undefined): void {
     const { known } = this;

@@ -30,8 +30,9 @@ export class PartitionUploader {
   private readonly context: ArchiveContext;
   private readonly lag: ArchiveLag;
   /**
-   * Tracks the age of the records that are not archived yet. It covers only this term, because the
-   * high watermark of a follower may be outdated.
+   * Tracks how long records have been waiting to be archived. Tracking starts when this broker
+   * becomes the leader, because the high watermark that it saw as a follower might have been out of
+   * date.
    */
   private readonly backlog = new BacklogAge();
   private failures = 0;
@@ -94,7 +95,10 @@ export class PartitionUploader {
     return estimateBytes(log, end, lastStableOffset);
   }
 
-  /** Call this only while `isDue`, and never twice at a time. Never rejects. */
+  /**
+   * Runs the upload and the orphan cleanup, if they are due. Call this only when `isDue` is true
+   * and the previous call has finished. The promise never rejects.
+   */
   async run(): Promise<void> {
     const { replica, head, backlog, context } = this;
     const { clock, config } = context;

@@ -126,9 +126,10 @@ export class RemoteReader implements RemoteLog {
     for (let attempt = 1; ; attempt += 1) {
       try {
         const base = await head.load();
-        // Write the new start offset to the partition's archive manifest (head) even if the
-        // partition is not tiered yet. Otherwise an upload in progress could complete and leave a
-        // tiered partition whose archive still has the old start offset.
+        // Write the new start offset to the archive's manifest (`head`), even if the partition is
+        // not tiered yet. An upload that is already in progress might make the partition tiered.
+        // Readers would then find the deleted records in the archive if the manifest still had the
+        // old start offset.
         if (base.head.start >= before) return;
         const update = head.update(base);
         await head.unlessOutdated(base.head, () => update.advanceStart(before));
@@ -213,9 +214,8 @@ export class RemoteReader implements RemoteLog {
     replica.refuseUnlessReadable();
     if (head.current === undefined) {
       const key = `${replica.key} ${replica.raft.currentTerm}`;
-      // Load the partition's archive manifest (head) through the download cache, which runs and
-      // retries the download. The cache stores only `true`, because `head` keeps the manifest
-      // itself.
+      // Load the archive manifest into `head`. This goes through the download cache only to reuse
+      // its retry handling, so the cached value is just `true`.
       this.cached({ key, bytes: INDEX_BYTES, load: () => head.load().then(() => true) });
     }
     return head.current ?? PENDING;

@@ -23,8 +23,9 @@ export class BacklogAge {
   }
 
   /**
-   * Returns the time of the latest sample in which the high watermark had not passed `offset`. All
-   * records that were committed by that time are below `offset`.
+   * Suppose that the archive holds all records below `offset`. This returns the time up to which
+   * the archive is known to be complete. That is the time of the latest sample whose high watermark
+   * is at or below `offset`.
    */
   completeAt(offset: number): number | undefined {
     return this.marks.findLast((mark) => mark.offset <= offset)?.atMs;

@@ -30,8 +30,9 @@ const RESPONSE_TIMEOUT_MS = 2000;
  */
 const LEADERLESS_TIMEOUT_MS = 15_000;
 /**
- * How long the probe waits for a replica to reach the high watermark that its leader reported.
- * After that, the probe asks the leader again, because producers keep writing.
+ * How long the probe keeps comparing a replica with the same high watermark from its leader. If the
+ * replica has not reached that offset by then, the probe fetches the leader's current high
+ * watermark.
  */
 const TARGET_TIMEOUT_MS = 3000;
 const CONCURRENT_REQUESTS_MAX = 64;
@@ -108,8 +109,10 @@ export class BrokerProbe {
   }
 
   /**
-   * Returns the partitions that must catch up before this broker is ready. It omits replicas that
-   * an ordinary partition move is adding, because no majority depends on them yet.
+   * Returns the partitions that must catch up before this broker is ready. A replica that a
+   * reassignment is still adding to this broker is left out, because no quorum depends on it yet.
+   * The exception is a partition that still has a replica on one of the `predecessors`, the brokers
+   * that this broker replaces.
    */
   private partitions(predecessors: readonly NodeId[]): Pending[] {
     const { meta, metadata } = this.parts;
@@ -141,10 +144,11 @@ export class BrokerProbe {
   }
 
   /**
-   * True if this broker is connected to a majority of the partition's voters, but not to all of
-   * them. Such a majority would elect a leader if it had none. So if this broker sees no leader,
-   * the leader may be one of the voters that it cannot reach, and the partition must not be treated
-   * as leaderless.
+   * True if the partition might have a leader that this broker cannot reach. That is the case if
+   * this broker is connected to a majority of the voters, but not to all of them.
+   *
+   * That majority is able to elect a leader. So if this broker sees none, one of the unreachable
+   * voters might already be the leader.
    */
   private mayMissLeader({ voters }: Pending): boolean {
     const { peers } = this.parts.host;

@@ -1,16 +1,16 @@
 /**
- * Decides what a broker with an empty data directory does, given the status of every seed broker.
+ * Decides whether a broker with an empty data directory joins a cluster or creates one.
  *
- * 1. If any seed belongs to a cluster, the broker becomes a member of that cluster.
- * 2. Otherwise the first seed creates a cluster, but only if every seed reports that it is empty.
- *    A seed that does not respond may hold the cluster's data, so there is no timeout.
+ * If any seed broker belongs to a cluster, the broker joins that cluster. Otherwise the first seed
+ * creates a cluster once every seed reports that it is empty. There is no timeout, because a seed
+ * that does not respond might hold the cluster's data.
  *
- * The seeds respond at different times, so one poll does not prove that they were ever all empty at
- * once. The first seed therefore polls them a second time, and requires the same directory ids.
+ * Seeds respond at different times, so one poll does not prove that they were all empty at once.
+ * The first seed therefore polls twice, and requires the same directory ids both times.
  *
- * The other seeds are polling too. A seed that receives the second poll discards the responses to
- * its own requests in flight, because they may describe a cluster whose disks have been wiped
- * since.
+ * Suppose that seed B learns of an old cluster from seed C, and C's disk is then wiped. The first
+ * seed finds every seed empty and creates a new cluster, while B is about to join the old one. To
+ * prevent this, a seed that receives the second poll discards the results of its own current poll.
  */
 import { showSeed } from '../../config/parse-seed-addresses.ts';
 import { nodeId, type NodeId, type Uuid } from '../../model/branded-id-and-offset-types.ts';

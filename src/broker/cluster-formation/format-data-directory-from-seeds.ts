@@ -1,7 +1,8 @@
 /**
- * Formats an empty data directory as a founder of a new cluster, or as a new member of an existing
- * one. create-or-join-cluster-decision.ts decides which, and this file does the I/O. The only state on disk is a
- * random directory id, so the broker can crash at any point and start over.
+ * Formats an empty data directory, either to start a new cluster or to join an existing one.
+ * create-or-join-cluster-decision.ts decides which, and this file does the I/O. Until the directory
+ * is formatted, it holds only a random directory id, so the broker can safely start over after a
+ * crash.
  */
 import { isUuidText, uuidToText } from '../../base/kafka-uuid-base64url.ts';
 import { isAnyAddress } from '../../config/classify-listener-addresses.ts';
@@ -120,9 +121,9 @@ class Formation {
   private readonly startedMs: number;
   private member: { readonly name: string; readonly seenMs: number } | undefined;
   /**
-   * True if a seed that is founding a new cluster has sent this broker a `prepare` request during
-   * the current attempt. The seed responses that this attempt collected may then be stale, so this
-   * broker must not join a cluster based on them.
+   * True if, during the current attempt, a seed broker has announced that it is about to found a
+   * new cluster (a `prepare` request). The responses that this broker has collected from the seeds
+   * might then be stale, so it must not use them to join a cluster.
    */
   private isFenced = false;
   private isFormatting = false;

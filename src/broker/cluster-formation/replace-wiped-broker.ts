@@ -31,9 +31,12 @@ export function predecessorsOf({ config, meta, metadata }: MemberParts): NodeId[
     stored
       .filter(({ nodeId }) => nodeId === id)
       .map(({ host, port }) => host === own.host && port === own.peerPort);
-  // After brokers have moved to new addresses and kept their disks, two brokers may appear to share
-  // an address until both have registered again. In that case neither broker replaces the other.
-  // The addresses stored in `meta.properties` are used to detect this situation.
+  // A shared address does not always mean a wiped disk. Suppose that broker A keeps its disk and
+  // moves to broker B's old address. Until B registers its new address, the metadata lists both at
+  // the same address.
+  //
+  // So check the addresses stored in `meta.properties` too. If they show that either broker has
+  // moved, do not replace the other broker.
   if (!storedHere(meta.nodeId).includes(true)) return [];
   return image.brokers
     .filter((other) => other.nodeId !== meta.nodeId && hasSameAddress(other, own))
@@ -42,8 +45,9 @@ export function predecessorsOf({ config, meta, metadata }: MemberParts): NodeId[
 }
 
 /**
- * Periodically advances the replacement of the brokers that previously had this broker's address.
- * Returns a function that stops it.
+ * Starts a background task that replaces any wiped broker that had this broker's address. Once a
+ * second, the task performs the next step of the replacement. Returns a function that stops the
+ * task.
  */
 export function replacePredecessors(parts: MemberParts): () => void {
   const { clock, logger } = parts;

@@ -19,8 +19,8 @@ export type FormationRequest = StatusRequest | JoinRequest;
 
 export interface StatusRequest {
   /**
-   * `prepare` is the second round of requests that the brokers exchange before they found a new
-   * cluster (create-or-join-cluster-decision.ts).
+   * The seed brokers are polled twice before a new cluster is created. The first poll uses `status`
+   * and the second uses `prepare` (create-or-join-cluster-decision.ts).
    */
   readonly kind: 'status' | 'prepare';
   /**
@@ -44,11 +44,11 @@ export type FormationResponse = EmptyStatus | MemberStatus | Joined | Rejection;
 export interface EmptyStatus {
   readonly kind: 'empty';
   readonly directoryId: Uuid;
-  /** The highest metadata level that the broker supports. */
+  /** The highest cluster feature version (metadata level) that the broker supports. */
   readonly level: number;
   /**
-   * The first entry of the responding broker's `seeds` setting. Brokers found a cluster only if
-   * they agree on this entry.
+   * The first entry of the responding broker's `seeds` setting. Brokers create a new cluster
+   * together only if they all have the same first entry.
    */
   readonly firstSeed: string;
   /**
@@ -65,8 +65,8 @@ export interface ClusterIdentity {
 }
 
 /**
- * `brokers` lists the brokers that founded the cluster. The list is empty if the responding broker
- * joined later.
+ * The status response of a broker that already belongs to a cluster. If that broker is one of the
+ * cluster's founders, `brokers` lists all founders. Otherwise `brokers` is empty.
  */
 export interface MemberStatus extends ClusterIdentity {
   readonly kind: 'member';

@@ -33,14 +33,14 @@ export interface EmptyListenerHandlers {
 }
 
 /**
- * The reason with which an unformatted broker rejects an identity check. Other brokers match on
- * this text, so it must not change.
+ * The error text that an unformatted broker returns to the identity check of a starting broker.
+ * Other brokers compare against this exact text, so do not change it.
  */
 export const NOT_FORMATTED = 'the data directory of this broker is not formatted yet';
 /**
- * How long a broker with an empty data directory listens for connections before it may format the
- * directory. The wait lets the broker find out whether a cluster already exists, because the
- * brokers of a cluster reconnect to a lost peer's address within half of this time.
+ * How long a broker with an empty data directory waits before it formats the directory. During the
+ * wait, it listens for connections to find out whether a cluster already exists. The brokers of an
+ * existing cluster keep redialing a lost peer, so they would connect within half of this time.
  */
 export const LISTEN_FIRST_MS = 3000;
 

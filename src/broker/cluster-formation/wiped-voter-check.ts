@@ -1,9 +1,11 @@
 /**
- * Prevents wiped brokers from forming a second cluster. With `broker start --voters`, the node id
- * and the cluster id are fixed, so a majority of wiped brokers could form an empty cluster with the
- * original cluster's id. Before a broker formats an empty data directory, it therefore asks the
- * other voters whether they already know it. It sends the startup identity check request, which
- * every released version supports.
+ * Prevents brokers with wiped disks from forming a second cluster. With `broker start --voters`,
+ * the node id and the cluster id are fixed. If a majority of the voters lost their disks, they
+ * could form an empty cluster that has the original cluster's id.
+ *
+ * So before a broker formats an empty data directory, it asks the other voters whether they have
+ * seen its node id with a different directory. It uses the startup identity check request for this,
+ * because every released version supports that request.
  *
  * If some voters do not respond in time, the broker formats anyway, because a majority of the
  * voters must be able to start a new cluster. Starting from `seeds` does not have this weakness.
@@ -40,8 +42,9 @@ const SILENT_VOTER_TIMEOUT_MS = 30_000;
  */
 const MEMBER_MEMORY_MS = 15_000;
 /**
- * Part of the message with which a voter rejects a broker that it knows with a different disk.
- * Released versions send no cause code with this rejection, so it is recognized by its text.
+ * A voter rejects a broker whose data directory differs from the one that it remembers, and the
+ * error message contains this text. Released versions send no error code for this case, so the text
+ * is the only way to recognize it.
  */
 const WIPED = 'wiped or replaced';
 const ADVICE =
@@ -59,9 +62,8 @@ export async function checkVoters(
   const { dataDir } = config;
   await requireUnformatted(disk, dataDir);
   const marker = `${dataDir}/${FORMAT_REJECTED}`;
-  // The marker file exists if another voter has rejected this broker in an earlier check. In that
-  // case, the broker waits for unresponsive voters without a timeout. The file preserves this state
-  // across restarts.
+  // Once another broker has reported that this disk was wiped, never format the disk just because
+  // some voters do not respond. The marker file records that report, so that it survives a restart.
   let wasRejected = (await readWholeFile(disk, marker)) !== undefined;
   const others = meta.voters.filter(({ nodeId }) => nodeId !== meta.nodeId);
   const startedMs = clock.monotonic();

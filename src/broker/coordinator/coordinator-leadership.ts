@@ -84,8 +84,9 @@ export class CoordinatorLeadership<Coordinator extends ActiveCoordinator> {
   }
 
   /**
-   * Call this before a read. When it resolves, the state machine has everything that any coordinator acknowledged before the
-   * call.
+   * Call this before a read. It confirms that this replica is still the leader. It then waits until
+   * the state machine has applied every write that this or an earlier coordinator acknowledged
+   * before the call.
    */
   async confirmActive(): Promise<Coordinator> {
     this.requireActive();

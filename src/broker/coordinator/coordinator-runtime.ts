@@ -59,8 +59,9 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
   }
 
   /**
-   * Returns the shard, which is the coordinator state of one partition, for a local replica. A
-   * replica that was replaced gets a new, empty shard.
+   * Returns the coordinator state (the shard) of a local replica, and creates it on first use. If
+   * the replica's directory id has changed, it is a different replica, so it gets a new, empty
+   * shard.
    */
   stateMachine(partition: PartitionId, { directoryId }: ReplicaId): Shard {
     const key = partitionKey(partition);

@@ -103,8 +103,10 @@ export class StateTopic {
   }
 
   /**
-   * Returns the replication factor for the new topic. The factor is fixed at creation, so it also
-   * counts the expected brokers that have not registered yet while the cluster is forming.
+   * Returns the replication factor for the new topic: the configured factor, limited to the number
+   * of brokers. That number includes expected brokers that have not registered yet. Otherwise a
+   * topic that is created while the cluster is forming would keep too few replicas. Throws until
+   * enough brokers have registered.
    */
   private replicationFactor(): number {
     const { name, replicationFactor, brokersExpected } = this.options;

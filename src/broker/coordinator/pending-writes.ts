@@ -14,8 +14,8 @@ export interface PendingWritesModules<Write> {
   /** Called in log order, once all batches of the write are committed and applied locally. */
   readonly onCommitted: (write: Write) => void;
   /**
-   * Called when a write may never be committed. The coordinator's state is then ahead of the log,
-   * so it must resign and call `close`.
+   * Called when a write has failed and might never be committed. The coordinator's in-memory state
+   * is then ahead of the log, so the coordinator must resign and call `close`.
    */
   readonly onFailure: (reason: string) => void;
 }
@@ -58,8 +58,8 @@ export class PendingWrites<Write> {
   }
 
   /**
-   * Call this for every committed batch, after it has been applied to the state replayed from the
-   * coordinator's log (the image).
+   * Call this for every committed batch, after applying the batch to the coordinator's in-memory
+   * state.
    */
   applied(batch: Uint8Array): void {
     const [next] = this.queue;

@@ -70,8 +70,9 @@ function isJson(contentType: string): boolean {
 }
 
 /**
- * Returns the record value for a request body. JSON is stored as the text of an array, or as no data
- * if the array is empty. It is never serialized again, so large numbers stay exact.
+ * Returns the record value to store for a request body. A JSON body is always stored as an array,
+ * so a single value is wrapped in brackets. An empty array is stored as zero bytes. The original
+ * JSON text is kept, because serializing it again could round large numbers.
  */
 export function storedData(contentType: string, body: Uint8Array): Uint8Array {
   if (body.length === 0 || !isJson(contentType)) return body;

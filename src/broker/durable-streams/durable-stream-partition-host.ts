@@ -1,7 +1,9 @@
 /**
- * Hosts durable streams on this broker while the streams topic exists. It keeps a table of stream
- * states for every partition, and a writer or checkpoint writer for each partition that this broker
- * leads.
+ * Hosts durable streams on this broker while the streams topic exists. For every partition of that
+ * topic, it keeps a table with the state of each stream.
+ *
+ * It runs a `StreamWriter` for each partition of the streams topic that this broker leads, and a
+ * `CheckpointWriter` for each partition of the checkpoint topic that it leads.
  */
 import type { Topic } from '../../metadata/broker-and-topic-types.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -23,16 +25,16 @@ import {
 import type { WriteRequest, WriteResponse } from './stream-write-and-expiry-rules.ts';
 
 /**
- * The in-memory stream tables may use `streams.max` times this many bytes, or `TABLE_BYTES_MIN` if
- * that is more. Stream names and producer ids count toward that limit, so long ones leave space for
- * fewer streams.
+ * The memory budget per stream. The in-memory stream tables are limited to `streams.max *
+ * BYTES_PER_STREAM` bytes, but get at least `TABLE_BYTES_MIN`. Fewer streams fit if their names or
+ * producer ids are long.
  */
 const BYTES_PER_STREAM = 512;
 const TABLE_BYTES_MIN = 16 * 1024 * 1024;
 /**
- * The in-memory tables of stream states count as nearly full when they have space for fewer than
- * this many more streams. Nearly full tables are kept up to date even while no request uses them,
- * because `streams.max` is checked against them.
+ * The broker counts as close to the `streams.max` limit when there is room for fewer than this many
+ * new streams. It then updates its tables of streams without pausing, because it enforces the limit
+ * by counting the streams in those tables.
  */
 const NEARLY_FULL_STREAMS = 10_000;
 

@@ -107,7 +107,10 @@ export interface AppendResult {
   /** The end of the stream after this request. */
   readonly position: StreamPosition;
   readonly isClosed: boolean;
-  /** True if nothing was written: the producer repeated a request, or the stream was already closed. */
+  /**
+   * True if the request succeeded without a write, because it was a producer's retry or it asked to
+   * close a stream that was already closed.
+   */
   readonly isDuplicate: boolean;
   /** The producer's epoch and its highest accepted sequence number, if the request had a producer. */
   readonly producer?: { readonly epoch: number; readonly seq: number } | undefined;
@@ -135,8 +138,8 @@ export interface ReadStreamRequest {
    */
   readonly from?: string | undefined;
   /**
-   * A page ends with the first append that brings its size to at least this many bytes. The default
-   * and maximum is 1 MiB.
+   * The target size of a page of results. Appends are never split, so the last one can take the
+   * page past this size. The default and the maximum are both 1 MiB.
    */
   readonly bytesMax?: number | undefined;
 }
@@ -150,7 +153,10 @@ export interface StreamPage {
   readonly body: Uint8Array;
   /** True if the page contains no appended data. */
   readonly isEmpty: boolean;
-  /** Where the page begins, with `-1` and `now` resolved to a position. */
+  /**
+   * Where the page begins. This is always an actual position, even if the client asked to read from
+   * `-1` (the start of the stream) or `now` (its end).
+   */
   readonly start: StreamPosition;
   /** Where the next page begins. */
   readonly next: StreamPosition;
@@ -204,7 +210,10 @@ export type StreamFailure =
   | { readonly reason: 'not-found' }
   /** The position belongs to an earlier stream of this name, or retention has deleted its data. */
   | { readonly reason: 'gone' }
-  /** The stream exists with a different content type, expiry or closed state. */
+  /**
+   * The stream cannot be created, because one with the same name already exists and has a different
+   * content type, expiry or closed state.
+   */
   | { readonly reason: 'already-exists' }
   | { readonly reason: 'closed'; readonly position: StreamPosition }
   | { readonly reason: 'content-type-mismatch' }
@@ -234,8 +243,9 @@ export type StreamFailure =
    */
   | { readonly reason: 'unavailable' }
   /**
-   * An append without a producer may or may not have been written, so a retry could duplicate it.
-   * Requests that are safe to repeat fail with `unavailable` instead, even if they were written.
+   * It is unknown whether the append was written. The append had no producer id, so a retry could
+   * duplicate it. A request that is safe to retry never gets this error: it fails with
+   * `unavailable`.
    */
   | { readonly reason: 'outcome-unknown' };
 

@@ -163,7 +163,10 @@ export class Streams implements api.StreamService {
     throw new StreamError({ reason: 'too-large' }, message);
   }
 
-  /** Every attempt looks up the partition again, because the topic may have been deleted. */
+  /**
+   * Runs `attempt` on the partition that stores the named stream, with retries. The partition is
+   * looked up again for each retry, because the topic might have been deleted in the meantime.
+   */
   private async inPartition<T>(
     name: string,
     createsTopic: boolean,

@@ -1,10 +1,12 @@
 /**
- * Finds the data of a stream in its partition without an index. A span is a range of offsets in which
- * the stream's data records lie close together, and the first record of each span links to the span
- * before it. A read follows these links back to its position, then scans the spans forward.
+ * Finds the records of one stream in a partition that many streams share, without an index.
  *
- * Every 256th span begins with a skip link, which also points to the previous skip link. So a read
- * near the start of a long stream does not have to visit every later span.
+ * A stream's records are grouped into spans. A span is a range of offsets in which those records
+ * lie close together. The first record of each span links to the previous span. A read follows
+ * these links backward until it reaches the requested offset, and then scans the spans forward.
+ *
+ * Every 256th span also links to the span 256 places before it, as in a skip list. A read near the
+ * start of a long stream can therefore skip most of the later spans.
  */
 import { copyIfSmallView } from '../../base/copy-if-small-subarray.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -48,8 +50,8 @@ const SCANNED_BYTES_MAX = 8 * 1024 * 1024;
 export class SpanReader {
   private readonly fetch: FetchBatches;
   /**
-   * Caches the links from each recently read span (a range of offsets with a stream's records) to
-   * earlier spans, by the span's start offset. Links never change.
+   * A cache of the links that lead from a span to earlier spans, keyed by the span's start offset.
+   * Links never change, so an entry cannot become stale.
    */
   private readonly links = new Map<number, Links>();
 
@@ -65,9 +67,9 @@ export class SpanReader {
     const found: FoundData = { values: [], nextOffset: from };
     if (from >= row.endOffset) return found;
     let [foundBytes, scannedBytes] = [0, 0];
-    // If a fetch fails with a retriable error, return the data found so far. Throwing would make
-    // the retry start from the beginning. A read that needs more archived blocks than the download
-    // cache holds would then never complete.
+    // After a retriable error, return the data found so far, so that the reader makes progress. If
+    // this threw, each retry would start from the beginning. A read that needs more archived data
+    // than the download cache can hold would then never finish.
     const endPageOrThrow = (error: unknown): undefined => {
       if (foundBytes > 0 && error instanceof BrokerError && error.retriable) return undefined;
       throw error;
@@ -102,8 +104,9 @@ export class SpanReader {
   }
 
   /**
-   * Returns the stream's spans (offset ranges with its records) that end after `from`, in log
-   * order. The result stops at the next span that has a skip link, which is every 256th span.
+   * Returns the offset ranges ("spans") that contain the stream's records from offset `from`
+   * onward, in log order. For a long stream it returns only the first part, because it stops at the
+   * next skip link. Skip links are 256 spans apart.
    */
   private async spansFrom(row: StreamRow, from: number): Promise<readonly Span[]> {
     let span: Span | undefined = [row.spanStart, row.endOffset];

@@ -1,7 +1,10 @@
 /**
- * Decides where the spans of streams begin. A span is a range of offsets in which the data records of
- * one stream lie close together, so that a reader can scan it cheaply (find-stream-records-in-log.ts). Only the cost
- * of reads depends on these decisions, so a new leader simply starts a new span for every stream.
+ * Divides each stream's records into spans. A span is a range of offsets in which the records of
+ * one stream are close together, so that a reader can scan it cheaply
+ * (find-stream-records-in-log.ts).
+ *
+ * Span boundaries affect only read performance. A new leader can therefore simply start a new span
+ * for every stream.
  */
 import type { StreamTuning } from './stream-dependencies-and-settings.ts';
 import type { StreamChange } from './stream-record-format.ts';
@@ -13,10 +16,11 @@ export class SpanPlanner {
   private readonly tuning: Tuning;
   private writtenBytes = 0;
   /**
-   * For each stream, the value of `writtenBytes` after its last data record. If more than
-   * `spanGapBytes` have been written to the partition since then, the stream's next record starts a
-   * new span. The entries are split between a recent map and an older one, so that old entries can
-   * be dropped all at once.
+   * For each stream, the value that `writtenBytes` had after the stream's last data record. If
+   * `writtenBytes` has since grown by more than `spanGapBytes`, the stream's next record starts a
+   * new span.
+   *
+   * To bound memory, `recent` periodically replaces `older`, which drops all old entries at once.
    */
   private recent = new Map<string, number>();
   private older = new Map<string, number>();

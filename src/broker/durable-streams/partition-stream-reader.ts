@@ -14,9 +14,9 @@ import { sendWrite } from './write-forwarding.ts';
 import { isTouchDue } from './stream-write-and-expiry-rules.ts';
 
 /**
- * The maximum time that a read waits for the record that extends the stream's TTL (`touch`) or
- * deletes an expired stream (`expire`). The wait is limited so that reads still work while writes
- * are unavailable.
+ * A read can trigger a write that extends the stream's TTL or deletes the expired stream. This is
+ * the longest that the read waits for that write, so that reads still work while writes are
+ * unavailable.
  */
 const REFRESH_MS_MAX = 2000;
 const encoder = new TextEncoder();
@@ -45,8 +45,9 @@ export class PartitionReads {
   }
 
   /**
-   * Asks the leader to extend the TTL or to delete an expired stream, if either is due. Only the
-   * leader's clock decides, so that all brokers agree on whether a stream exists.
+   * Asks the leader to extend the stream's TTL if an extension is due, or to delete the stream if
+   * it appears to have expired. The leader decides by its own clock, so all brokers agree on
+   * whether the stream exists.
    */
   async refresh(name: string, extendsTtl: boolean): Promise<void> {
     const { partition } = this;
@@ -82,9 +83,9 @@ export class PartitionReads {
     bytesMax: number,
   ): Promise<StreamPage> {
     const { partition } = this;
-    // `SpanReader` caches the links that lead from a stream's later records to its earlier ones, by
-    // offset. Replace it if the table of stream states has been reset, because the log may now have
-    // different records at those offsets.
+    // Create a new `SpanReader` if the table of stream states has been reset. After a reset, the
+    // log may have different records at the same offsets, so what the old reader has cached by
+    // offset could be wrong.
     if (this.spans === undefined || this.spansResets !== partition.table.resets) {
       this.spans = new SpanReader(async (at, bytes) => (await partition.fetch(at, bytes)).batches);
       this.spansResets = partition.table.resets;

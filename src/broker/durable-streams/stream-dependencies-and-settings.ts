@@ -35,7 +35,10 @@ export interface StreamModules extends StateTopicModules {
   readonly tuning: StreamTuning;
 }
 
-/** These parameters are not broker settings, because only simulation tests need to change them. */
+/**
+ * Tuning parameters for durable streams. They are not exposed as broker settings, because only
+ * simulation tests need to change them.
+ */
 export interface StreamTuning {
   /**
    * If more than this many bytes were written to the partition since a stream's last data record,

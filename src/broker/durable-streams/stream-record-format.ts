@@ -36,14 +36,17 @@ export const changeSchema = z.object({
   producer: z.object({ id: field, epoch: count, seq: count }).optional(),
   streamSeq: field.optional(),
   /**
-   * A span is a range of offsets in which the data records of a stream lie close together. The
-   * first record of each span stores the start offset and the exclusive end offset of the previous
-   * span.
+   * A link to the stream's earlier data, as a start offset and an exclusive end offset.
+   *
+   * Streams share a partition, so one stream's records form groups (spans) with other streams'
+   * records in between. The first record of each span links to the previous span, so that a reader
+   * can skip the records in between.
    */
   previousSpan: z.tuple([count, count]).optional(),
   /**
-   * If set, this record is a skip link, which lets a reader jump far back in a long stream
-   * (find-stream-records-in-log.ts). The value is the offset of the previous skip link, or 0 if there is none.
+   * Some records of a long stream form a backward chain, as in a skip list, so that a reader can
+   * jump far back (find-stream-records-in-log.ts). Only those records have this field. It holds the
+   * offset of the previous record in the chain, or 0 if there is none.
    */
   previousSkip: count.optional(),
   before: count.optional(),

@@ -1,9 +1,10 @@
 /**
- * Stores each partition's table of streams (stream-state-table.ts) in a compacted topic, so that a
- * starting broker need not read the whole streams topic. Partition N of the compacted topic has the
- * table rows for partition N of the streams topic, followed by a checkpoint record: the offset from
- * which to replay the log. A stored row is never older than the checkpoint. It may be newer, in
- * which case the replay skips the records that the row already includes.
+ * Checkpoints the state of all streams (stream-state-table.ts) to a compacted topic, so that a
+ * broker does not have to replay the whole streams topic at startup.
+ *
+ * Both topics use the same partition numbers. A checkpoint consists of one row per stream, followed
+ * by a record with the offset at which the replay starts. Each row includes all changes before that
+ * offset. If a row also includes later changes, the replay skips them.
  */
 import { messageOf } from '../../base/error-message.ts';
 import type { Topic } from '../../metadata/broker-and-topic-types.ts';

@@ -28,8 +28,9 @@ interface StreamPartitionId {
 const FETCH_BYTES = 256 * 1024;
 const POLL_MS = 5000;
 /**
- * The pause between fetches while no request needs the table. One fetch of many batches from the
- * local replica costs much less than one request to the leader for each batch.
+ * How long to pause between fetches while no request is waiting for the table. Batches accumulate
+ * during the pause, and can then be read from the local replica in one fetch. That is much cheaper
+ * than fetching each batch from the leader as it arrives.
  */
 const UNUSED_PAUSE_MS = 250;
 const CATCH_UP_MS_MAX = 5000;
@@ -130,7 +131,11 @@ export class StreamPartition {
     throw new BrokerError('LEADER_NOT_AVAILABLE', message);
   }
 
-  /** Like `StreamTable.watch`, but also makes this broker fetch new records without pausing. */
+  /**
+   * Calls `watcher` whenever the stream changes, and returns a function that unregisters it. While
+   * any stream has a watcher, this broker fetches the partition continuously instead of pausing
+   * between fetches.
+   */
   watch(name: string, watcher: StreamWatcher): () => void {
     const unwatch = this.table.watch(name, watcher);
     this.demand.notifyAll();
@@ -142,8 +147,9 @@ export class StreamPartition {
    * can then prepare its next batch without waiting to fetch this one back from the log.
    */
   applyCommitted(batch: Uint8Array): void {
-    // The table must stay empty until the checkpoint is restored. Otherwise the restore would move it
-    // back to an earlier offset, and live readers would get the same records twice.
+    // Skip the batch if the table has not been restored from its checkpoint yet. Otherwise, the
+    // restore would move the table back to an earlier offset, and live readers would get the same
+    // records twice.
     if (!this.isFollowing || baseOffsetAt(batch) !== this.table.nextOffset) return;
     this.table.apply([batch]);
     this.progress.notifyAll();
@@ -210,9 +216,9 @@ export class StreamPartition {
   }
 
   /**
-   * Pauses fetching for a short time unless a request needs the table. During the pause, the table
-   * falls behind the log. The broker enforces `streams.max` by counting the rows of its tables, so
-   * it skips the pause when it is close to that limit.
+   * Pauses fetching for a short time if no request needs the table. There is no pause when the
+   * number of streams is close to `streams.max`, because enforcing that limit needs an up-to-date
+   * table.
    */
   private async pauseWhileUnused(): Promise<void> {
     this.progress.notifyAll();

@@ -30,7 +30,10 @@ export class StreamTable {
   sizeBytes = 0;
   /** The offset of the next record to apply. */
   nextOffset = 0;
-  /** The table knows nothing about streams that were created below this offset. */
+  /**
+   * The offset from which the table was built. Streams that were created before it are missing from
+   * the table.
+   */
   firstOffset = 0;
   /**
    * Streams created before this offset have been deleted. It is the highest offset in any `trim`
@@ -38,8 +41,8 @@ export class StreamTable {
    */
   trimmedBefore = 0;
   /**
-   * The number of times that `reset` has been called. After a reset, the table may have missed
-   * records.
+   * The number of calls to `reset`, which clears the table and restarts it at a given offset. A
+   * caller that sees this number change knows that the table might have skipped records.
    */
   resets = 0;
   /**

@@ -31,12 +31,19 @@ export interface StreamRow {
    * it (find-stream-records-in-log.ts).
    */
   skipOffset: number;
-  /** `by-producer` means that the last entry of `producers` is the request that closed the stream. */
+  /**
+   * Whether the stream is closed. It is `''` while the stream is open, `'by-producer'` if an
+   * idempotent producer closed it, and `'yes'` if another client did. With `'by-producer'`, the
+   * closing request is the last entry of `producers`.
+   */
   closed: '' | 'yes' | 'by-producer';
   ttlSeconds: number | undefined;
   expiresAtMs: number | undefined;
   contentType: string;
-  /** The latest `Stream-Seq` value that an append carried. Empty if no append carried one. */
+  /**
+   * The last accepted value of the `Stream-Seq` HTTP header, or empty if there was none. An append
+   * that sends this header must use a value that sorts after this one.
+   */
   streamSeq: string;
   /** The last accepted request of each producer, ordered from oldest to newest. */
   producers: readonly StreamProducer[];
@@ -149,8 +156,8 @@ export function decodeRow(text: string): StreamRow {
 }
 
 /**
- * Returns the stream position that clients see for an offset. It includes the stream's creation
- * time, to distinguish it from positions in earlier streams with the same name.
+ * Converts a log offset to the position string that clients see. The string includes the stream's
+ * creation time, so positions differ between a deleted stream and a new stream with the same name.
  */
 export function positionAt({ createdMs }: StreamRow, offset: number): StreamPosition {
   // Append a padding digit, which is ignored when a position is parsed. The Yjs server adds 1 to a

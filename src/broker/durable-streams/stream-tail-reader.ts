@@ -11,8 +11,8 @@ import type { StreamPage, StreamReader } from './durable-streams-interface.ts';
 import type { NewData } from './stream-state-table.ts';
 
 /**
- * The minimum interval between two refreshes of a stream's TTL by a waiting reader. Normally the
- * reader refreshes the TTL twice per TTL period.
+ * A waiting reader keeps the stream from expiring by refreshing its TTL twice per TTL period. If
+ * the TTL is very short, the reader still waits this long between refreshes.
  */
 const REFRESH_MS_MIN = 100;
 

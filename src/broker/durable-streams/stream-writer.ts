@@ -76,7 +76,10 @@ interface Plan {
   readonly room: { streams: number; bytes: number };
 }
 
-/** An upper bound on the size of a batch with this command alone, including an `expire` record before it. */
+/**
+ * Returns an upper bound on the size of a batch that contains only this command. It leaves room for
+ * the `expire` record that is written first if the stream has expired.
+ */
 export function batchBytesOf({ name, change, data }: WriteCommand): number {
   const { contentType = '', streamSeq = '', producer } = change;
   const characters = name.length + contentType.length + streamSeq.length;
@@ -217,17 +220,21 @@ export class StreamWriter {
   }
 
   /**
-   * Streams that were created below this offset count as deleted. When size-based retention deletes
-   * the first records of a stream, the whole stream is deleted.
+   * The offset below which records count as deleted. If size-based retention deletes the first
+   * records of a stream, the whole stream is deleted. So any stream that was created below this
+   * offset no longer exists.
    */
   private get startOffset(): number {
     return Math.max(this.confirmedLogStart, this.partition.table.firstOffset);
   }
 
   /**
-   * Catches up with the metadata before accepting a higher log start offset. With stale metadata,
-   * this broker might not know that the topic is tiered, and would delete streams whose first
-   * records have only moved to the archive.
+   * Advances `confirmedLogStart` to the current log start offset, but only after this broker's
+   * metadata is up to date.
+   *
+   * Suppose that the topic is tiered and this broker does not know that yet. Records that have
+   * moved to the archive would look deleted, and the broker would wrongly delete the streams that
+   * they belong to.
    */
   private async confirmLogStart(): Promise<void> {
     const start = readableStart(this.replica);

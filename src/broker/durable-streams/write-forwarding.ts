@@ -59,9 +59,11 @@ export const streamWrite: BrokerQuery<WriteRequest, WriteResponse> = {
 };
 
 /**
- * Makes one attempt. After a BrokerError the caller may retry: either nothing was written, or the
- * command is safe to repeat. A command that is not safe to repeat must have an id, which the caller
- * removes from the table's `pendingRequests` after the last attempt.
+ * Makes one attempt to send a write to the partition leader. If it throws a BrokerError, the caller
+ * can safely retry.
+ *
+ * A command that is not idempotent must have a request id. This function adds the id to
+ * `partition.table.pendingRequests`, and the caller must remove it after the last attempt.
  */
 export async function sendWrite(
   partition: StreamPartition,
@@ -76,8 +78,9 @@ export async function sendWrite(
   }
   const requestId = command.change.id;
   const { resets } = table;
-  // True if this is a retry of a create or delete request, whose earlier attempt may still be
-  // executed. An append is never retried while an earlier attempt may still be executed.
+  // True if this request is a retry of a create or delete. In that case the leader might still
+  // execute the earlier attempt. Appends do not have this problem, because an append is retried
+  // only when its earlier attempt has definitely failed.
   const isRepeated =
     requestId !== undefined &&
     command.change.op !== 'append' &&
@@ -110,8 +113,9 @@ interface LostWrite {
   readonly command: WriteCommand;
   readonly leaderEpoch: number;
   /**
-   * The value of the stream table's reset counter when the request was sent. If the table has been
-   * reset since then, it may have missed the request's record.
+   * The value of `table.resets` when the request was sent. The table is reset when this broker has
+   * to skip records because they were deleted before it read them. If the count has changed, the
+   * request's record might have been among the skipped ones.
    */
   readonly resets: number;
   readonly deadlineMs: number;
@@ -125,9 +129,12 @@ async function awaitOutcome(
   const { table, modules } = partition;
   const isRepeatable = change.op !== 'append';
   const backoff = new Backoff(RETRY_BACKOFF);
-  // Wait until `catchUp` has returned a later leader epoch twice. The first such response may still
-  // come from the old leader: if it steps down just after confirming its log end, it already
-  // reports its successor's epoch. Only the second response is certain to come from a later leader.
+  // Before retrying, catch up with a newer leader. This takes two `catchUp` responses with a newer
+  // leader epoch, because the first one can still come from the old leader.
+  //
+  // Suppose that the old leader confirms its log end and then steps down before it responds. Its
+  // response then carries the new leader's epoch. The second response is certain to come from a
+  // newer leader.
   let laterEpochs = 0;
   while (!partition.isStopped && modules.clock.monotonic() < deadlineMs) {
     const epoch = await partition.catchUp().catch(() => undefined);

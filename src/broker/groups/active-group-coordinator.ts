@@ -1,14 +1,14 @@
 /**
- * The group coordinator for one leadership term. It handles requests in arrival order, appends its
- * decisions to the log, and releases each response once all decisions up to that point are
- * committed and applied locally. Many decisions may be in flight at once, so a group does not have
- * to wait for each commit.
+ * The group coordinator for one leadership term. It handles requests in arrival order, and appends
+ * the resulting state changes to the log without waiting for earlier ones to commit. Each response
+ * is held back until all changes up to that point are committed and applied locally.
  *
- * A commit that times out fails only its own request, with an unknown outcome. The coordinator
- * stays active, because either the appended batch is committed later or leadership is lost. If
- * leadership is lost or an append fails, the coordinator's state is ahead of the log and may never
- * be committed. The coordinator then shuts down, all waiting clients get a retriable error, and
- * `onFailure` creates the next coordinator from the image.
+ * If a commit times out, only that request fails, with an unknown outcome. The coordinator stays
+ * active, because either the batch will still commit or this broker will lose leadership.
+ *
+ * If leadership is lost or an append fails, the in-memory state contains changes that might never
+ * commit. So the coordinator shuts down, and all waiting clients get a retriable error. `onFailure`
+ * then creates the next coordinator from the committed state.
  */
 import { onAbort } from '../../base/on-abort.ts';
 import { uuidToText } from '../../base/kafka-uuid-base64url.ts';
@@ -60,7 +60,7 @@ export interface ActiveGroupCoordinatorModules {
    * `ClockJumps`). The skipped time does not count toward the age of committed offsets.
    */
   readonly skippedSince?: ((dateMs: number) => number) | undefined;
-  /** Called when the coordinator cannot continue, after `close` has been called. */
+  /** Called when the coordinator has failed and has closed itself. */
   readonly onFailure: (reason: string) => void;
 }
 
@@ -185,8 +185,8 @@ export class ActiveGroupCoordinator {
   }
 
   /**
-   * Removes the share group state of a deleted topic. The offsets of consumer groups are kept,
-   * because they may belong to a new topic with the same name.
+   * Removes the share group state of a deleted topic. Unlike `topicDeleted`, it keeps the offsets
+   * of consumer groups, because those might already belong to a new topic with the same name.
    */
   sharedTopicDeleted(topic: string): void {
     this.tasks.submit(`shared ${topic}`, (nowMs) =>

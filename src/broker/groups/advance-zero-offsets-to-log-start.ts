@@ -3,9 +3,9 @@
  * retention has deleted the first records. Otherwise the client would get an out-of-range error and
  * apply its own reset policy, which may skip to the end.
  *
- * Only the partition leader knows the log start offset, so the client gets a retriable error while
- * there is no leader. That error also keeps the client from getting the offsets of its other
- * partitions, so the broker returns it only for a limited time.
+ * Only the partition leader knows the log start offset. While there is no leader, the whole offset
+ * fetch fails with a retriable error. This blocks the client's other partitions too, so after
+ * `OUTAGE_MS_MAX` the broker gives up and returns offset 0.
  */
 import type { CommittedOffset } from '../../api/group/requests.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -29,8 +29,8 @@ interface Outage {
 
 const CHUNK_SIZE = 32;
 /**
- * How long clients are told to retry while a partition's leader is unreachable. Long enough for a
- * whole cluster to restart.
+ * How long the broker keeps returning a retriable error while a partition's leader is unreachable.
+ * This is long enough for a whole cluster to restart.
  */
 const OUTAGE_MS_MAX = 60_000;
 const OUTAGES_MAX = 10_000;

@@ -45,8 +45,8 @@ export class ForwardedCalls {
    * Runs on the coordinator. The signal passed to `work` is aborted when the client disconnects.
    */
   async serve<T>(call: string, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    // A forwarding broker numbers its calls from 1 again after a restart. If a call with this id is
-    // still waiting, it dates from before the restart, so cancel it.
+    // Call ids start again at 1 when the forwarding broker restarts. So if a call with the same id
+    // is still waiting, it is left over from before the restart. Cancel that old call.
     this.cancel(call);
     const controller = new AbortController();
     this.waiting.set(call, controller);

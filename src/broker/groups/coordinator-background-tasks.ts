@@ -52,7 +52,10 @@ export class CoordinatorTasks {
     this.dates = steadyWallClock(modules.clock);
   }
 
-  /** The current time in epoch milliseconds, from a clock that never jumps. */
+  /**
+   * The coordinator's current time, in epoch milliseconds. It ignores changes to the system clock,
+   * and does not advance while the log is rejecting appends.
+   */
   nowMs(): number {
     return (this.pausedSinceMs ?? this.dates.now()) - this.pausedMs;
   }
@@ -77,9 +80,9 @@ export class CoordinatorTasks {
   }
 
   /**
-   * Sets the timer to the coordinator's earliest deadline. Call this whenever the coordinator has
-   * handled a request or a timeout, because its deadlines may have changed. A timer that fires too
-   * early is harmless, because no deadline has expired yet.
+   * Makes sure that the timer fires by the coordinator's earliest deadline. Call this after each
+   * request or timeout, because the deadlines might have changed. A timer that is already set for
+   * an earlier time is left as it is, because firing early does no harm.
    */
   setTimer(): void {
     const dueMs = this.postponed.size > 0 ? 0 : this.modules.nextDeadlineMs();
@@ -99,8 +102,9 @@ export class CoordinatorTasks {
     if (this.isClosed) return;
     const timer = this.modules.clock.setTimer(delayMs, () => {
       this.timer = undefined;
-      // If the postponed work cannot run yet, schedule a retry. The retry gets the earliest
-      // possible deadline, so that `setTimer` does not replace its timer.
+      // If the log is still not writable, retry after `RETRY_MS`. `setTimer` replaces the timer
+      // whenever it finds an earlier deadline, so a deadline of -Infinity keeps the retry timer in
+      // place.
       if (this.runPostponed()) this.modules.decide(this.modules.tick);
       else this.scheduleTick(RETRY_MS, Number.NEGATIVE_INFINITY);
     });

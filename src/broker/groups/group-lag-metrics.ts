@@ -91,9 +91,9 @@ export class GroupLagView {
       });
     };
     for (const position of storedPositions(this.groups)) examine(position);
-    // Partitions without a committed offset are examined last, with a separate limit. There can be
-    // many of them: once a group commits to one partition of a topic, its lag is computed for all
-    // partitions of that topic.
+    // Next, compute the lag of partitions for which a group has no committed offset. They come last
+    // and have their own limit, because there can be many of them. For example, a group that
+    // commits to one partition of a 1,000-partition topic adds the other 999.
     let remaining = EXAMINED_MAX;
     for (const { activeCoordinator, image } of this.groups.runtime.shards) {
       if (activeCoordinator === undefined) continue;

@@ -68,8 +68,9 @@ export async function handleRequest(
       if (shard.leadership.isLoading) return { kind: 'heartbeat' };
       return shard.leadership.requireActive().handle(request);
     case 'consumer-heartbeat': {
-      // Let the local metadata catch up before rejecting the request, because a rejected client
-      // stops permanently or falls back to the classic protocol.
+      // The new consumer protocol needs the feature level GROUPS_LEVEL. If this broker sees a lower
+      // level, its metadata might just be stale, so catch up before checking. A wrong rejection
+      // would make the client stop or fall back to the classic protocol.
       if (image.level < GROUPS_LEVEL) await metadataCaughtUp(modules);
       requireLevel(
         modules.metadata.image,
@@ -135,8 +136,9 @@ async function waitForStableOffsets(
 }
 
 /**
- * Verifies the offset commit with the transaction coordinator. The group coordinator then checks
- * that the transaction's marker did not arrive while this verification was in flight.
+ * Asks the transaction coordinator to confirm that the offset commit belongs to an open
+ * transaction. The transaction could end while this request is in flight, so the group coordinator
+ * later checks that its marker has not arrived.
  */
 async function verifyTransaction(
   { id }: GroupShard,
@@ -170,10 +172,10 @@ async function list(
   const groups = listed.map((group) => {
     const { groupId } = group;
     const measured = { ...group, members: members.get(groupId) ?? 0, ...lags.get(groupId) };
-    // Report the lag trend as `unread` if nobody is consuming for the group. An empty consumer
-    // group may still have consumers that commit offsets without joining, so it counts as unread
-    // only if it is not draining its lag or keeping up. An empty share group is always unread,
-    // because only its members can consume.
+    // Report the lag trend as `unread` if nobody is consuming for the group. That is always the
+    // case for a share group without members. A consumer group without members can still have
+    // consumers that commit offsets without joining. So it keeps its trend if that is `draining` or
+    // `keeping-up`.
     const isRead = measured.trend === 'draining' || measured.trend === 'keeping-up';
     const isUnread = group.state === 'Empty' && (group.type === 'share' || !isRead);
     return isUnread ? { ...measured, trend: 'unread' as const } : measured;
@@ -200,9 +202,9 @@ async function inspect(
 }
 
 /**
- * True if this broker's metadata contains every assigned partition. The coordinator needs that
- * metadata to tell which partitions are new to the group. It may be behind, because the member that
- * computed the assignment may have used another broker's newer metadata.
+ * True if this broker's metadata contains every partition in the SyncGroup assignment. The group
+ * leader might have computed the assignment from another broker's newer metadata. The coordinator
+ * needs that metadata too, in order to tell which partitions are new to the group.
  */
 function areAssignmentsKnown(
   { assignments }: GroupRequestOf<'sync'>,
@@ -222,10 +224,12 @@ async function metadataCaughtUp(modules: HandlerModules): Promise<void> {
 }
 
 /**
- * Commits only the partitions that this broker knows. As in Kafka, every other partition gets
- * UNKNOWN_TOPIC_OR_PARTITION. If the local metadata is merely lagging, a retry succeeds. The
- * cleanup of deleted topics (offsets-partition-coordinator.ts) relies on offsets for unknown topics never being
- * accepted.
+ * Commits offsets only for the partitions that are in this broker's metadata. As in Kafka, every
+ * other partition gets UNKNOWN_TOPIC_OR_PARTITION, and the client can retry once the metadata has
+ * caught up.
+ *
+ * Offsets for unknown topics must never be accepted, because the cleanup of deleted topics depends
+ * on that (offsets-partition-coordinator.ts).
  */
 async function commitKnownPartitions(
   activeCoordinator: ActiveGroupCoordinator,

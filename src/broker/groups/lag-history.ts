@@ -68,7 +68,8 @@ const GROUPS_MAX = 20_000;
 /** If more partitions than this are tracked, only each group's total lag is kept. */
 const PARTITIONS_MAX = 50_000;
 /**
- * One list request measures at most this many partitions. The next request continues with the rest.
+ * A request to list groups refreshes the lag of about this many partitions at most. The oldest
+ * measurements are refreshed first, so later requests cover the remaining partitions.
  */
 const MEASURED_PER_REQUEST_MAX = 5000;
 
@@ -92,8 +93,8 @@ export class LagHistory {
   }
 
   /**
-   * Call this after an offset commit. It uses only the log end offsets that this broker already
-   * knows, and does not query leaders on other brokers.
+   * Samples the group's lag after an offset commit, at most once per `INTERVAL_MS`. It uses only
+   * the log end offsets that this broker already knows, and does not query other brokers.
    */
   committed(groupId: string, shard: GroupShard, activeCoordinator: ActiveGroupCoordinator): void {
     const history = this.histories.get(groupId);

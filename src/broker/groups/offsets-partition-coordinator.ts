@@ -43,8 +43,9 @@ export class GroupShard implements CoordinatorShard {
   private readonly modules: GroupShardModules;
   private committed = new GroupImage();
   /**
-   * The names of deleted topics whose cleanup is deferred, because this broker's metadata may still
-   * be older than the metadata that earlier coordinators saw. See `cleanUpDeletedTopics`.
+   * The names of topics that were deleted while this newly active coordinator is still waiting for
+   * the latest metadata. Their offsets are not removed yet, because newer metadata may show that a
+   * topic with that name exists again. See `cleanUpDeletedTopics`.
    */
   private deferredDeletions: Set<string> | undefined;
   private catchUpRetry: Timer | undefined;
@@ -144,14 +145,15 @@ export class GroupShard implements CoordinatorShard {
   }
 
   /**
-   * Removes the committed offsets of deleted topics, so that a group does not read a new topic with
-   * the same name from an old offset.
+   * Removes the committed offsets of deleted topics. Otherwise, a group would start reading a new
+   * topic with the same name at an old offset.
    *
-   * This broker's metadata may lag, and lack a topic for which an earlier coordinator accepted
-   * offsets. So this method first waits for all metadata that was committed before this coordinator
-   * became active. A topic that is still unknown then has been deleted. Topic deletions that are
-   * replayed later are newer than all stored offsets, because offsets for unknown topics are never
-   * accepted.
+   * A topic that is missing from this broker's metadata has not necessarily been deleted. It may be
+   * so new that only the previous coordinator knew about it. So this method first waits until the
+   * metadata has caught up, and only then treats unknown topics as deleted.
+   *
+   * After that, each topic deletion can be applied as soon as it arrives. The stored offsets always
+   * predate the deletion, because the coordinator never accepts offsets for an unknown topic.
    */
   private async cleanUpDeletedTopics(
     activeCoordinator: ActiveGroupCoordinator,

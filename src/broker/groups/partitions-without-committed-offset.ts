@@ -42,8 +42,9 @@ export function* uncommittedPartitions(
 }
 
 /**
- * Counts the partitions in which the group has no committed offset, without visiting each one.
- * Assigned partitions that this broker's metadata does not have yet are not counted.
+ * Counts the partitions for which the group has no committed offset. For each topic, this is the
+ * partition count minus the number of committed offsets. A partition that is not in this broker's
+ * metadata yet is not counted.
  */
 export function countUncommitted(
   groupId: string,

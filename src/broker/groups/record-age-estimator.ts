@@ -59,8 +59,9 @@ export class EndTimes {
 }
 
 /**
- * Returns the index of the sample to evict: the one whose neighbors are closest together relative
- * to its age. The first and last samples are never chosen.
+ * Returns the index of the sample to evict. Evicting a sample leaves a time gap between its two
+ * neighbors. The sample with the smallest ratio of that gap to its own age is chosen, so older
+ * samples end up further apart. The first and last samples are never chosen.
  */
 function leastUseful(samples: readonly Sample[], nowMs: number): number {
   let chosen = 1;

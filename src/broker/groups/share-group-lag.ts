@@ -23,8 +23,8 @@ interface Progress {
 const decoded = new WeakMap<Uint8Array, Progress>();
 
 /**
- * Skips partitions that no member has fetched from, because the group's start offset is only
- * decided by the first fetch.
+ * Yields the share group's progress in each partition. A partition is skipped if no member has
+ * fetched from it yet, because the group has no start offset there until the first fetch.
  */
 export function* sharePositionsOf(
   image: ShareImage,

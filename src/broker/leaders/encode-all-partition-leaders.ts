@@ -35,7 +35,9 @@ function rowOf(
 }
 
 /**
- * A client that may describe topics but not the cluster gets the leader map without replica lag.
+ * Returns the replica lag of each partition, or an empty map if the broker rejects the query. That
+ * way, a client that has permission to describe topics but not the cluster still gets the list of
+ * leaders.
  */
 async function knownLags(broker: Pick<BrokerApi, 'ask'>): Promise<ReadonlyMap<string, BrokerLags>> {
   try {

@@ -17,7 +17,10 @@ export class LeaderLookup {
   private readonly waiting = new Map<PartitionKey, Set<(leader: NodeId) => void>>();
   private waitingCount = 0;
 
-  /** `blockedReasonOf` returns why the local replica cannot take part in the partition. */
+  /**
+   * `blockedReasonOf` returns the reason why this broker's replica of a partition has failed, if it
+   * has. The reason is added to the LEADER_NOT_AVAILABLE error.
+   */
   constructor(
     table: LeadershipTable,
     clock: Clock,

@@ -36,7 +36,11 @@ export class PartitionPlacements {
     this.modules = modules;
   }
 
-  /** If `topicId` is given, a recreated topic with the same name is rejected. */
+  /**
+   * Returns the partition's id and replicas. Throws if the partition is unknown. If `topicId` is
+   * given and the topic has a different id, for example because it was recreated, throws
+   * UNKNOWN_TOPIC_ID.
+   */
   locate(tp: TopicPartition & { readonly topicId?: Uuid | undefined }): PartitionPlacement {
     const { image } = this.modules.metadata;
     if (tp.topic === METADATA_TOPIC && tp.partition === 0) {

@@ -54,9 +54,9 @@ export class Registration {
    * True if the cluster supports share groups and the new consumer protocol, or is about to. Both
    * require a minimum metadata level (feature version).
    *
-   * A client asks for the supported APIs only once, so the result must be correct even right after
-   * startup. Until the metadata has caught up, the result is therefore based on the format version
-   * of the data directory.
+   * Right after startup, this broker's metadata can be out of date. A client asks for the supported
+   * APIs only once, so it would keep a wrong answer. Until the metadata has caught up, the format
+   * version of the data directory therefore also counts as evidence of support.
    */
   get hasModernGroups(): boolean {
     const { formatVersion, metadataLevel = 0 } = this.meta;

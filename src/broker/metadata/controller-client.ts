@@ -102,7 +102,10 @@ export class MetadataAdmin {
     await this.change({ kind: 'finalize-upgrade', isAutomatic: true, expectedBrokers, level });
   }
 
-  /** Reports that partitions led by this broker have reached their target replicas. */
+  /**
+   * Tells the controller that the reassignments of these partitions, which this broker leads, are
+   * complete.
+   */
   async completeMoves(reached: readonly ReachedTarget[]): Promise<void> {
     await this.change({ kind: 'complete-moves', reached });
   }

@@ -47,13 +47,13 @@ interface Effective {
 
 const KEEP_ALL = { retentionMs: -1, retentionBytes: -1 };
 /**
- * Lower bounds for the segment size and age of a tiered topic. The broker reduces both settings to
- * fit the topic's local retention, because local retention can only delete whole segments.
+ * The broker reduces a tiered topic's segment size and age to fit its local retention, because
+ * retention deletes only whole segments. It does not reduce them below these values.
  */
 const TIERED_SEGMENT_BYTES_MIN = 1024 * 1024;
 const TIERED_SEGMENT_MS_MIN = 60_000;
 
-/** A negative value means no limit. */
+/** Returns the lower of two limits, where a negative value means unlimited. */
 function stricterLimit(a: number, b: number): number {
   return a < 0 || b < 0 ? Math.max(a, b) : Math.min(a, b);
 }
@@ -201,10 +201,12 @@ export class TopicSettings {
       remoteStorageEnable: config.remoteStorageEnable,
       isOnlyCompacted: isCompacted(config) && !isDeletedByRetention(config),
       log,
-      // The local log of a tiered topic ignores `retention.ms`, so only the local retention setting
-      // deletes its segments by age. The reason is that timestamps can be out of order. Under
-      // `retention.ms`, a local segment could expire before earlier records in the archive do. If
-      // that segment were deleted before its upload, the partition would have a gap.
+      // Turn off `retention.ms` for the local log of a tiered topic, so that only local retention
+      // deletes segments by age.
+      //
+      // Timestamps can be out of order, so a local segment could pass `retention.ms` while the
+      // archived records before it have not. Deleting that segment before it is uploaded would
+      // leave a gap in the partition.
       tieredLog: isTiered ? { ...log, retentionMs: -1 } : undefined,
       compaction: isCompacted(config) ? config : undefined,
       writes: {

@@ -55,7 +55,7 @@ export class MetadataPartition implements StateMachine {
   private replica: Replica | undefined;
   private queue: Promise<unknown> = Promise.resolve();
   private queued = 0;
-  /** True if the listeners have not been notified of a change yet. */
+  /** True if the image has changed since the listeners were last notified. */
   private isChanged = false;
 
   constructor(clock: Clock, context: () => MetadataContext) {
@@ -207,8 +207,9 @@ export class MetadataPartition implements StateMachine {
   }
 
   /**
-   * Notifies the listeners once for everything that is applied in one event loop iteration. A
-   * starting broker replays thousands of records, and the listeners scan every topic.
+   * Notifies the listeners in a microtask, so that consecutive changes cause only one notification.
+   * This matters at startup, when the broker replays thousands of records, because the listeners
+   * scan every topic each time.
    */
   private changed(): void {
     if (this.isChanged) return;

@@ -24,13 +24,15 @@ export interface MetadataMembersModules {
 
 const CHECK_INTERVAL_MS = 1000;
 /**
- * The leader sends one removal notice every this many membership checks. The notices go to the
- * removed brokers in round-robin order, in case one of them has come back.
+ * Once every this many membership checks, the leader tells one removed broker that it has been
+ * removed, in case that broker is running again. The removed brokers are notified in round-robin
+ * order.
  */
 const REMOVAL_NOTICE_CHECKS = 10;
 /**
- * How long a voter may be unreachable before it is replaced. Long enough for a restart. A returning
- * broker can become a voter again at no cost, because it keeps its replica.
+ * How long a voter may be unreachable before another broker takes its place as a voter. This is
+ * long enough for a restart. The replaced broker keeps its replica of the metadata, so it can
+ * become a voter again later without copying the whole log.
  */
 const LOST_MS = 60_000;
 

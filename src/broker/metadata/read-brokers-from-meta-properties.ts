@@ -21,8 +21,8 @@ export function peerAddressOf({
 }
 
 /**
- * Call this before `BrokerNode.start` if the data directory could be a copy. Rejects with
- * StorageRefused if a broker with this directory must not take part in the cluster.
+ * Checks that the data directory is not an outdated copy, or a copy of a running broker's
+ * directory. Rejects with StorageRefused if it is. Call this before `BrokerNode.start`.
  */
 export async function refuseCopies(
   directory: string,

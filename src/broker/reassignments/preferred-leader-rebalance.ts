@@ -67,13 +67,14 @@ export class LeaderBalance {
   private readonly options: LeaderBalanceOptions;
   private readonly modules: LeaderBalanceModules;
   /**
-   * The leadership transfers that were possible at the previous check, and whose target brokers
-   * have stayed connected since.
+   * The partitions whose preferred leader was connected and caught up at the previous check, each
+   * mapped to that broker. An entry is removed if the broker reconnects.
    */
   private possible = new Map<BalancedReplica, NodeId>();
   /**
-   * The partitions whose leadership was manually transferred to this broker, each with the term of
-   * that leadership. Rebalancing skips them during that term, unless this broker is draining.
+   * The partitions that an operator made this broker lead, each with the Raft term in which it
+   * became leader. Rebalancing leaves such a partition alone for the rest of that term, unless this
+   * broker is draining.
    */
   private readonly kept = new WeakMap<BalancedReplica, Term>();
   /**
@@ -102,8 +103,8 @@ export class LeaderBalance {
   }
 
   /**
-   * A peer that reconnects may have been down since the previous check, so forget the planned
-   * leadership transfers to it.
+   * Called when a broker connects. Cancels the planned leadership transfers to that broker, because
+   * a transfer requires its target to have been up since the previous check.
    */
   peerOpened(peer: NodeId): void {
     for (const [replica, to] of this.possible) if (to === peer) this.possible.delete(replica);
@@ -168,7 +169,10 @@ export class LeaderBalance {
     );
   }
 
-  /** Works through `moves` in rounds, and then schedules the next check. */
+  /**
+   * Performs the leadership transfers in `moves`, a few at a time, and then schedules the next
+   * check.
+   */
   private async moveSome(moves: readonly Move[]): Promise<void> {
     const nowMs = this.modules.clock.monotonic();
     const ready = moves.filter((move) => this.isReady(move, nowMs));

@@ -18,8 +18,8 @@ type Learner = Copy & ReturnType<Copy['replica']['raft']['followers']>[number];
 
 const REFILL_INTERVAL_MS = 20;
 /**
- * The throttle periodically grants bandwidth for the time that has passed, but for at most this
- * long at once. If the process stalls for longer, the bandwidth for the rest of the stall is lost.
+ * The most elapsed time that counts toward one refill of the throttle's byte allowance. For
+ * example, after the process stalls for 5 seconds, the refill grants only 200 ms worth of bytes.
  */
 const LATE_MS_MAX = 200;
 

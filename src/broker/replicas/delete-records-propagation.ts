@@ -1,10 +1,13 @@
 /**
- * Propagates record deletions to replicas that were offline when the records were deleted. A leader
- * includes the deletion in each AppendEntries (partition/follower-delete-records.ts), but the leader
- * may have been offline itself, and older versions ignore that field. So every broker that knows of
- * a deletion, leader or not, notifies each replica until that replica's log start has caught up. If
- * two replicas differ, the later log start wins. Retention is not propagated, because each replica
- * applies it by its own clock.
+ * Makes sure that a DeleteRecords request also reaches the replicas that were offline at the time.
+ *
+ * The leader includes the deletion in every AppendEntries (partition/follower-delete-records.ts),
+ * but that is not enough. The current leader might have missed the deletion itself, and older
+ * versions ignore the field. So every broker that knows of a deletion keeps notifying the other
+ * replicas until they have applied it. The highest log start offset wins.
+ *
+ * Deletions by retention are not propagated, because each replica applies retention by its own
+ * clock.
  */
 import type { Host } from '../../host/multi-raft-host.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
@@ -25,8 +28,9 @@ export interface DeletionSpreadModules {
   readonly host: Host;
   readonly image: () => MetadataImage;
   /**
-   * Deletes the records before the offset `before` on another broker's replica, and returns that
-   * replica's new log start offset. The replica may not have committed up to `before` yet.
+   * Asks another broker to delete its replica's records below the offset `before`. Returns that
+   * replica's new log start offset. The result can be lower than `before`, because a replica
+   * deletes only records that it knows to be committed.
    */
   readonly deleteThere: (
     peer: NodeId,
@@ -39,8 +43,8 @@ const CHECK_INTERVAL_MS = 1000;
 
 interface KnownStart {
   /**
-   * The directory id of the replica that reported this offset. If the broker later gets a new
-   * replica of the partition, that replica may contain the deleted records again.
+   * The directory id of the replica that reported `logStart`. If that replica is recreated, the
+   * deleted records might be copied to it again. So the report is valid only for this directory id.
    */
   readonly directoryId: Uuid;
   readonly logStart: Offset;

@@ -39,7 +39,10 @@ export interface DeletionContext {
   readonly leader: NodeId;
   /** Brokers that have a replica and are reachable. */
   readonly others: readonly NodeId[];
-  /** The end of the committed records. */
+  /**
+   * The partition's latest offset, as returned by ListOffsets. If the request names no offset, all
+   * records before this one are deleted.
+   */
   readonly end: Offset;
   /**
    * Returns the leader's log end offset, which is the highest offset that a request may ask to

@@ -1,4 +1,7 @@
-/** Fetches entries that the local replica can no longer read from the replicas on other brokers. */
+/**
+ * When entries in the local log are unreadable, this module fetches copies of them from other
+ * brokers.
+ */
 import { BrokerError } from '../../model/errors.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { isAtOrBefore, isBefore } from '../../model/log-position.ts';

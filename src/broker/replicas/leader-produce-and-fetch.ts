@@ -67,8 +67,9 @@ export interface WriteRules {
   readonly timestampBeforeMaxMs: number | undefined;
   readonly timestampAfterMaxMs: number | undefined;
   /**
-   * A producer whose id is below this value may have written to a deleted topic that had the same
-   * name. Its first batch for this topic may therefore have a sequence number other than 0.
+   * Set if this topic was recreated under the name of a deleted topic. Producers with an id below
+   * this value existed before the recreation and might have written to the old topic. Their first
+   * batch is therefore allowed to have a sequence number other than 0.
    */
   readonly producersBefore?: number | undefined;
 }
@@ -313,8 +314,8 @@ export class PartitionService {
         )
       : readKnownCommitted(replica, wanted));
     const [batch] = found?.batches ?? [];
-    // The result has no records if compaction has removed them all, or if the rest of the log
-    // consists of transaction markers and aborted records.
+    // The read found no record. Either compaction has removed the records in this range, or the
+    // rest of the log has only transaction markers and aborted records.
     if (batch === undefined || recordsCountAt(batch) === 0) {
       const reached = batch === undefined ? offset(start) : endOffsetOf(batch);
       return listed(replica, reached < end ? reached : undefined);
@@ -351,9 +352,9 @@ async function confirmedEnd(replica: Replica, isStable = false): Promise<Offset>
 }
 
 /**
- * Finds the record with the highest timestamp by binary search over timestamps. This works because
- * a lookup by timestamp finds a record only if the requested timestamp is not above the highest
- * one.
+ * Finds the record with the highest timestamp by binary search. Each step looks for a record whose
+ * timestamp is at least some value. If there is one, the search continues above that record's
+ * timestamp, and otherwise below the value.
  */
 async function findLatest(replica: Replica, end: Offset): Promise<FoundRecord | undefined> {
   let latest = await findCommitted(replica, 0, end);
@@ -369,9 +370,12 @@ async function findLatest(replica: Replica, end: Offset): Promise<FoundRecord | 
 }
 
 /**
- * With acks=1, the response normally does not wait for a sync. If the leader is the only voter,
- * however, the response waits until the batch is synced, so that the record can be read and deleted
- * as soon as the producer has the response, as in Kafka.
+ * True if the produce response must wait until the batch is synced. That is always the case with
+ * acks=all.
+ *
+ * With acks=1, the response waits only if the leader is the only voter. The sync then commits the
+ * batch, so the records can be read or deleted as soon as the producer has the response, as in
+ * Kafka.
  */
 function waitsForSync(replica: Replica, acks: ProduceRequest['acks']): boolean {
   return acks === -1 || (acks === 1 && replica.raft.configuration.voters.length === 1);
@@ -434,10 +438,12 @@ function batchLimits(
 }
 
 /**
- * Enforces min.insync.replicas. A new leader undercounts the in-sync replicas until its followers
- * have responded. The check is therefore skipped until the leader has committed the first entry of
- * its term, provided that `replicasMin` is at most a majority. That commit requires an in-sync
- * majority anyway.
+ * Enforces min.insync.replicas (`replicasMin`).
+ *
+ * A new leader undercounts the in-sync replicas until its followers have responded, so it could
+ * reject a write by mistake. If `replicasMin` is at most a majority, the leader skips the check
+ * until it has committed the first entry of its term. This is safe because nothing can be committed
+ * without an in-sync majority.
  */
 export function rejectWhenTooFewInSync(replica: Replica, replicasMin: number): void {
   if (replicasMin <= 1) return;
@@ -495,13 +501,13 @@ function listed(replica: Replica, found: ListedOffset['offset']): ListedOffset {
 }
 
 /**
- * Rejects a fetch if the consumer has read records that this log does not contain. The fetch offset
- * must lie within the offset range that `lastFetchedEpoch` has in this log. If that epoch ends
- * earlier here, the consumer's later records were truncated. If this log does not have that epoch,
- * it has none of the records that the consumer saw.
+ * Rejects a fetch if the consumer has read records that are not in this log, for example after a
+ * truncation.
  *
- * The fetch offset may also be the very start of the epoch. That happens when a consumer starts at
- * the end offset that a new leader reported.
+ * Suppose that the consumer last read from epoch 5, and that epoch 5 starts at offset 100 and ends
+ * at offset 200 in this log. Fetch offsets from 100 to 200 are then valid. Offset 100 is included
+ * because a consumer can start at the end offset that a new leader reported. If this log has no
+ * epoch 5, the consumer's records are not in it.
  */
 function rejectWhenTruncated(replica: Replica, request: FetchRequest): void {
   const { lastFetchedEpoch, offset: next } = request;

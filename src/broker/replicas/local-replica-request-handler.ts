@@ -102,7 +102,10 @@ export class LocalReplicas implements OwnReplicas {
     return this.modules.metadata.image.topicById(topicId)?.name;
   }
 
-  /** `receivedMs`: when the request reached this broker, for its trace. */
+  /**
+   * `receivedMs` is the time at which the request reached this broker. It is used for latency
+   * tracing.
+   */
   produce(request: ProduceRequest, receivedMs?: number): Promise<ProduceReceipt> {
     const { partitions, settings } = this.modules;
     try {
@@ -278,10 +281,12 @@ export class LocalReplicas implements OwnReplicas {
   }
 
   /**
-   * Returns advice to replace this broker if it has lost its metadata log, and otherwise an empty
-   * string. The broker cannot simply restart with an empty metadata log: voters are identified by
-   * directory id, so the empty replica would count as the old voter. The advice is given only while
-   * the metadata partition has a leader, because a replacement needs one.
+   * If this broker has lost its metadata log, returns a hint to replace the broker. Otherwise
+   * returns an empty string. A replacement needs a metadata leader, so the hint is omitted while
+   * there is none.
+   *
+   * Restarting with an empty metadata log would be unsafe. The broker would keep its directory id,
+   * so Raft would treat it as the same voter even though its log is gone.
    */
   private adviceFor(key: PartitionKey): string {
     const { host } = this.modules;

@@ -294,8 +294,9 @@ export class MultiPartitionReads implements PersistentReader {
   }
 
   /**
-   * Queues the checked partitions for the next read, except those that are waiting for new records
-   * and will be queued by a notification. Partitions that returned no records go first.
+   * Queues the partitions that were just checked for the next read. Partitions that returned
+   * records go to the back of the queue. A partition that is waiting for new records is left out,
+   * because it is queued when those records arrive.
    */
   private requeue(checked: ReadonlySet<Cursor>): void {
     const served: Cursor[] = [];
@@ -335,9 +336,8 @@ async function untilAllServe(cursors: readonly Cursor[]): Promise<void> {
 }
 
 /**
- * True if more records could be read now. If the records are still being downloaded from tiered
- * storage, the reader waits as it would at the end of the log, so that the download does not delay
- * other partitions.
+ * True if more records can be read right now. Records that are still being downloaded from tiered
+ * storage do not count, so that a download does not delay the other partitions.
  */
 function hasMore({ replica, read }: Cursor, result: ReadBatches): boolean {
   if (!isCutShort(result, read)) return false;

@@ -35,8 +35,7 @@ export function hostOptions(
       waitersPerPartitionMax: 10_000,
       peerBufferedBytesMax: 2 * config.peerFrameMaxBytes,
       peerFrameBytesMax: Math.floor(config.peerFrameMaxBytes / 4),
-      // Other brokers reject a frame that is longer than the configured maximum plus the frame
-      // header.
+      // The largest frame, including its header, that other brokers accept.
       peerWholeBytesMax: config.peerFrameMaxBytes + PEER_HEADER_BYTES_MAX,
       forwardedMax: 20_000,
       tunnelsMax: config.connectionsMax,

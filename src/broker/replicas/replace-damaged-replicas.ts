@@ -27,8 +27,8 @@ export interface ReplicaRenewalModules {
   readonly host: Host;
   readonly image: () => MetadataImage;
   /**
-   * Queries the partition's replicas after its leader has confirmed its leadership. Rejects if
-   * there is no leader.
+   * Asks the partition leader for the state of the replicas. The leader first confirms that it is
+   * still the leader. Rejects if the partition has no leader.
    */
   readonly describe: (tp: TopicPartition) => Promise<PartitionDescription>;
   readonly renew: (tp: TopicPartition, reason: string) => Promise<void>;

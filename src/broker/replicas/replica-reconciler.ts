@@ -117,9 +117,9 @@ export class Assignment {
       const wanted = this.wanted();
       const { conflicting, others } = this.unwanted(wanted);
       for (const some of groupsOf(conflicting)) await this.closeAll(some);
-      // Clean up the state that deleted partitions left behind. A failed cleanup can be ignored:
-      // the store for Raft terms and votes reports its own failures, and a partition that is marked
-      // as deleted keeps its tombstone.
+      // Drop the state that deleted partitions left behind. Errors are safe to ignore here. At
+      // worst, a deleted partition's tombstone stays on disk for longer. If the store for Raft
+      // terms and votes has failed, it reports that itself.
       await this.host
         .forgetDeleted(this.metadata(), ({ topicId }) => this.isCurrent && !this.hasTopic(topicId))
         .catch(() => undefined);
@@ -147,8 +147,8 @@ export class Assignment {
       const wanted = this.wanted();
       for (const replica of await this.host.replicasLeft(wanted)) {
         const key = partitionKey(replica.id);
-        // Skip the metadata partition, because it is never in the list of replicas assigned to this
-        // broker.
+        // The metadata partition never appears in `wanted`, so it would look like a leftover
+        // replica. Skip it, so that it is not removed.
         if (this.opened.has(key) || replica.id.topicId === METADATA_PARTITION.topicId) continue;
         this.opened.set(key, { ...replica, isToRepeat: false });
       }

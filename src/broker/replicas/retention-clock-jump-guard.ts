@@ -1,13 +1,16 @@
 /**
- * Protects age-based deletion from jumps of the wall clock. A clock can be wrong by weeks, and
- * records and group offsets would then expire immediately. So time that the clock skipped does not
- * count toward any age until a day later. By then either the clock has been corrected, or the time
- * has really passed because the broker was down or its machine was suspended.
+ * Protects time-based retention from forward jumps of the wall clock. If the clock wrongly jumped
+ * ahead by weeks, records and group offsets would expire immediately.
+ *
+ * So for one day after a jump, the skipped time does not count toward their age. That leaves time
+ * to correct the clock. After that day, the jump is accepted as real, as it is when the broker was
+ * down or its machine was suspended.
  *
  *   timestamp ---- running ---- | skipped: not counted yet | ---- running ---- now
  *
- * The file `clock` stores when this broker was last running, and its recent skips. If an older
- * version ran in between, the stored time is stale, and deletions are delayed by a day.
+ * The file `clock` stores the recent jumps, and when this broker was last running. Older broker
+ * versions do not update that file. Running one for a while therefore looks like a jump, and delays
+ * deletions by a day.
  */
 import type { Clock } from '../../platform/clock.ts';
 import type { Disk } from '../../platform/disk.ts';
@@ -123,8 +126,8 @@ export class ClockJumps {
 }
 
 /**
- * Merges the two oldest forward clock jumps if there are too many. The time between them then
- * counts as skipped too.
+ * Limits the list of forward clock jumps to SKIPS_MAX by merging the two oldest jumps into one. The
+ * merged jump includes the time that really passed between the two.
  */
 function bounded(skips: readonly Skip[]): readonly Skip[] {
   if (skips.length <= SKIPS_MAX) return skips;

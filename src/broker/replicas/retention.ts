@@ -99,7 +99,8 @@ export class Retention {
         const { producers, commitIndex } = replica;
         await producers?.enforceRetention(nowMs, commitIndex, skippedTime.since, limit);
       } catch (error) {
-        // Continue with the other replicas. The failed log reports its own failure.
+        // Only warn, and continue with the other replicas. If a replica's log has failed, the log
+        // reports that separately.
         logger.warn('retention-failed', { partition: replica.options.name, reason: String(error) });
       }
     }

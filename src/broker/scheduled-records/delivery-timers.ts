@@ -130,13 +130,14 @@ export class Dispatcher {
   private async step(target: Target): Promise<void> {
     const { image, metadataCaughtUp, append } = this.modules;
     const topicId = target.topicId as Uuid;
-    // The topic may be so new that this broker does not know it yet.
+    // The topic might have just been created, so wait for this broker's metadata to catch up before
+    // treating it as deleted.
     if (image().topicById(topicId) === undefined) await metadataCaughtUp();
     const topic = image().topicById(topicId);
     if (topic === undefined) return this.limited(() => this.delivery.drop(target));
-    // Probe the target partition with an empty append before the delivery starts. If the partition
-    // rejects writes, no delivery starts: it does not count against DELIVERIES_MAX, and the
-    // partition's scheduled records can still be canceled.
+    // Check that the target partition accepts writes by sending it an empty append. If it does not,
+    // the append throws before the delivery starts. An unavailable partition therefore takes none
+    // of the DELIVERIES_MAX slots, and its scheduled records can still be canceled.
     const place = { topic: topic.name, topicId, partition: target.partition };
     const { fromOffset } = await append({ ...place, fromOffset: 0, batch: NO_BATCH });
     await this.limited(() => this.delivery.deliver(target, topic, fromOffset));

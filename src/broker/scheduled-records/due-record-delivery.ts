@@ -51,9 +51,7 @@ export interface DeliveryModules {
   readonly logger: Logger;
   readonly count: (outcome: Outcome, records: number) => void;
   readonly takeProducerId: () => Promise<ProducerIdentity>;
-  /**
-   * Sends the request to the leader of the partition that the scheduled records are delivered to.
-   */
+  /** Sends an append request to the leader of the target partition. */
   readonly append: (request: AppendRequest) => Promise<AppendResponse>;
 }
 
@@ -111,9 +109,11 @@ export class Delivery {
       count('delivered', records);
       return;
     }
-    // It is unknown whether the batch was delivered. Deliver it again, because a duplicate is
-    // better than a lost record. But first commit a new claim, the internal record that stores the
-    // batch. That commit fails if this broker is no longer the leader.
+    // The target partition cannot tell whether it already has the batch. Arrange to send the batch
+    // again, because a duplicate is better than a lost record.
+    //
+    // To do that, rewrite the claim (the record in the internal topic that holds the batch). If
+    // this broker is no longer the leader, that write fails to commit, and nothing is resent.
     const changes =
       response === 'fenced'
         ? { batch: await this.withNewProducerId(batch), fromOffset }
@@ -136,8 +136,8 @@ export class Delivery {
     if (claim !== undefined) keys.push(claimKey(topicId, partition));
     if (keys.length === 0) return;
     this.state.write(keys.map((key) => ({ key, value: null })));
-    // Log the drop before it is committed. After a failover it may be logged twice, which is better
-    // than not at all.
+    // Log the warning without waiting for the tombstones to commit, so that a crash cannot drop
+    // records silently. After a failover, the warning may be logged twice.
     const records = ids.length + (claim === undefined ? 0 : recordsCountAt(claim.batch));
     this.modules.logger.warn('scheduled-records-dropped', {
       topic: claim?.topic ?? due[0]!.topic,
@@ -222,8 +222,10 @@ export class Delivery {
   }
 
   /**
-   * Returns a copy of a fenced batch with a new producer id. A batch is fenced either because this
-   * broker has lost leadership, or because a client produced with the scheduler's producer id.
+   * Returns a copy of the batch with a new producer id. Called when the target partition has
+   * rejected the batch with INVALID_PRODUCER_EPOCH, which means that someone else has used this
+   * producer id with a higher epoch. That can be a client, or the new scheduler after this broker
+   * has lost leadership.
    */
   private async withNewProducerId(batch: Uint8Array): Promise<Uint8Array> {
     this.producer.epoch = PRODUCER_EPOCH_MAX;
@@ -233,8 +235,8 @@ export class Delivery {
   }
 
   /**
-   * Each batch that is claimed for delivery gets a new producer epoch, so every batch starts at
-   * sequence 0 and fences the earlier batches.
+   * Returns the producer id, epoch and base sequence for the next batch. Every batch gets a new
+   * epoch, so it starts at sequence 0 and fences all earlier batches.
    */
   private async nextProducer(): Promise<BatchProducer> {
     if (this.producer.epoch >= PRODUCER_EPOCH_MAX) {

@@ -1,6 +1,7 @@
 /**
- * Scheduled records are stored in an internal topic. This file forwards the part of a scheduling
- * request that belongs to one of its partitions to that partition's leader.
+ * Forwards scheduling requests between brokers. Scheduled records are stored in an internal topic,
+ * so a client's request is split by partition of that topic, and each part is sent to that
+ * partition's leader.
  */
 import { flotilla } from '../../protocol/generated/cluster.js';
 import { guarded } from '../../protocol/client-frame.ts';

@@ -36,12 +36,12 @@ export interface AppendResponse {
   /** True if the batch is committed, by this request or an earlier one. */
   readonly isWritten: boolean;
   /**
-   * The offset at which the next request should start searching the log for a duplicate. It is
-   * meaningful only if `isWritten` is false.
+   * Where the next request should start searching the log for a duplicate of its batch. Meaningful
+   * only if `isWritten` is false, which happens in two cases:
    *
-   * If the request had no batch, this is the high watermark. If the request had a batch, the leader
-   * could not check for a duplicate below this offset, because the producer state has expired and
-   * retention or compaction has removed records.
+   * - The request had no batch. This offset is then the high watermark.
+   * - The leader could not rule out a duplicate, because the producer state might have expired and
+   * retention or compaction has removed records. The log is complete from this offset on.
    */
   readonly fromOffset: number;
 }
@@ -99,10 +99,12 @@ async function append(broker: OperationContext, request: AppendRequest): Promise
   // Reject the request until a new leader is ready to serve reads. Before that, the leader does not
   // know the high watermark, up to which it must search the log for a duplicate.
   if (!replica.isServing) throw new BrokerError('LEADER_NOT_AVAILABLE');
-  // Search the log for a duplicate if the producer state may have expired. The search can stop at
-  // the high watermark, because the producer state never drops an uncommitted batch. There is no
-  // `await` between the last duplicate check and the append, so no other write can come between
-  // them.
+  // The producer state normally detects a duplicate. If this producer's state might have expired,
+  // search the log for the batch. The search stops at the high watermark, because the state of
+  // uncommitted batches never expires.
+  //
+  // Do not add an `await` between the last duplicate check and the append. Another copy of the
+  // batch could be written during that wait.
   for (let next = request.fromOffset; producers.mayHaveForgotten(sequence.producerId);) {
     if (next < intactFrom(replica)) return { isWritten: false, fromOffset: intactFrom(replica) };
     if (next >= replica.highWatermark) break;
@@ -113,8 +115,8 @@ async function append(broker: OperationContext, request: AppendRequest): Promise
   }
   const deadlineMs = broker.clock.monotonic() + APPEND_MS_MAX;
   const wait = { deadlineMs, replicasMin: config.minInsyncReplicas };
-  // Check for a duplicate explicitly, because `append` would accept sequence 0 again from a
-  // producer that has expired.
+  // Check for a duplicate here rather than relying on `append`. Once a producer id has expired,
+  // `append` treats a batch with sequence 0 as new, and would write this batch a second time.
   const earlier = producers.lastFrom(sequence);
   if (earlier !== undefined) await replica.awaitWritten(earlier, wait);
   else {
@@ -136,8 +138,9 @@ function intactFrom({ log, compaction }: Replica): number {
 }
 
 /**
- * A batch with a later epoch also proves that this batch was written, because a scheduler uses a
- * later epoch for a partition only after the earlier batch is committed.
+ * True if `batch` has the given producer id, and the given epoch or a later one. A later epoch
+ * proves that the batch with the given epoch was written too, because the scheduler moves to a new
+ * epoch only after its previous batch is committed.
  */
 function isSameOrLater(batch: Uint8Array, { producerId, producerEpoch }: Sequence): boolean {
   return producerIdAt(batch) === producerId && producerEpochAt(batch) >= producerEpoch;

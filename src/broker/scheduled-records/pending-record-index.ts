@@ -1,8 +1,11 @@
 /**
- * An index of the scheduled records that one scheduler has not delivered yet. It uses typed arrays,
- * at about 50 bytes per record: a hash table by key, and a min-heap by due time for each target
- * partition. Keys and contents stay in the log. A key is represented by 96 bits of a keyed hash, so
- * clients cannot construct a collision.
+ * An in-memory index of the scheduled records that one scheduler has not delivered yet. A hash
+ * table finds a record by its key. A min-heap for each target partition finds the record that is
+ * due next.
+ *
+ * Both are stored in typed arrays, and take about 50 bytes per record. Keys and contents stay in
+ * the log, and the index holds only a 96-bit hash of each key. The hash uses a secret, so clients
+ * cannot construct a collision.
  */
 import type { KeyedHash } from '../../base/sip-hash.ts';
 
@@ -76,7 +79,10 @@ export class DueIndex {
     this.enterHeap(heap, slot);
   }
 
-  /** Does nothing if the entry is stale. */
+  /**
+   * Removes the record from the index. Does nothing if the record has been replaced or removed
+   * since `entry` was looked up.
+   */
   remove(entry: Entry): void {
     if (!this.isCurrent(entry)) return;
     const { slot } = entry;

@@ -13,8 +13,8 @@ const { ScheduledMessage: WireMessage } = flotilla.cluster.v1;
 const { StoredClaim, StoredSchedule } = storage.schedule.v1;
 
 /**
- * A scheduled record that is waiting for delivery. `message` stays encoded, because a new leader
- * only needs the other fields.
+ * A scheduled record that is waiting for delivery. `message` is left encoded, because a new leader
+ * that rebuilds the schedule from the log does not need the message contents.
  */
 export interface Stored {
   readonly dueMs: number;
@@ -36,13 +36,14 @@ export interface Claim {
   readonly topic: string;
   readonly partition: number;
   /**
-   * The offset in the target partition at which the search for a duplicate starts. If the batch was
-   * already written, it is at or after this offset.
+   * Before a delivery is retried, the target partition is searched from this offset to see whether
+   * the batch was already written. The batch cannot be at a lower offset.
    */
   readonly fromOffset: number;
   /**
-   * The batch to append to the target partition. Each such batch has its own combination of
-   * producer id and epoch, which identifies it in the search for a duplicate.
+   * The batch to append to the target partition. Its pair of producer id and epoch is unique, so
+   * the scheduler can search the partition for that pair to see whether the batch was already
+   * written.
    */
   readonly batch: Uint8Array;
 }

@@ -1,7 +1,10 @@
 /**
- * Wraps one partition of the internal topic for scheduled records, for one term of its leader.
- * Within a term, an appended batch is either committed or the term ends, so the scheduler may
- * update its state as soon as it has appended.
+ * Reads and writes one partition of the internal topic for scheduled records. An instance lasts for
+ * one term as leader.
+ *
+ * The scheduler can update its in-memory state right after an append, without waiting for the
+ * commit. The append can be lost only if the term ends, and the next leader rebuilds the state from
+ * the log.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { Term } from '../../model/branded-id-and-offset-types.ts';

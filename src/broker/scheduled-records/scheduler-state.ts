@@ -13,24 +13,24 @@ import {
 } from './schedule-topic-record-codec.ts';
 
 /**
- * A destination partition that has pending records, or a claim (a batch of due records that is
- * being delivered).
+ * A partition to which scheduled records will be delivered. It is tracked as long as it has records
+ * that are waiting or being delivered.
  */
 export interface Target {
   readonly topicId: string;
   readonly partition: number;
   readonly heap: DueHeap;
   /**
-   * The log offset of this target's claim, if it has one. A claim is a log record that holds the
-   * batch of due records being delivered. A target has at most one claim at a time.
+   * Before due records are delivered to this partition, they are written to the scheduler's log as
+   * one record, called a claim. This is the offset of that record, or undefined if no delivery is
+   * in progress.
    */
   claimOffset: number | undefined;
 }
 
 /**
- * The minimum number of recent deduplication tokens that are remembered; the maximum is twice as
- * many. A token identifies one batch of a request to schedule records, so that a retry does not
- * store that batch again.
+ * Each batch in a schedule request has a unique token, so that a retried batch is not stored twice.
+ * The scheduler remembers the most recent tokens in two sets, each of at most this size.
  */
 const TOKENS_KEPT = 25_000;
 

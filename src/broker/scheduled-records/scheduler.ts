@@ -200,9 +200,9 @@ export class Scheduler {
   }
 
   /**
-   * Finds the ids that the client may not modify, and passes them to `change`. An id is excluded if
-   * its pending scheduled record has a key outside `allowedKeys`. `change` runs synchronously after
-   * the last check, so the set cannot be stale.
+   * Calls `change` with the set of ids that the client is not allowed to modify. An id is in the
+   * set if it belongs to a pending scheduled record whose record key is not in `allowedKeys`. There
+   * is no await between the final check and the call, so the set is up to date.
    */
   private async withForeignIds<Result>(
     keys: ReadonlyMap<string, Uint8Array>,

@@ -1,6 +1,7 @@
 /**
- * The limits on scheduled records. Also validates records at scheduling time, with the checks that
- * the target topic would otherwise make only when they become due.
+ * Defines the limits on scheduled records, and validates schedule requests. Records are checked
+ * against the target topic's rules when they are scheduled, so that an invalid record is rejected
+ * before it becomes due.
  */
 import { isCompacted } from '../../metadata/cleanup-policy.ts';
 import type { TopicConfig } from '../../metadata/topic-configs.ts';

@@ -115,8 +115,8 @@ function takeNew(what: Acquisition, collected: FetchedRecords, batch: OpenBatch)
 }
 
 /**
- * Acquires one record, or returns false if its batch exceeds the byte budget. The full size of the
- * batch is counted, because it may not be possible to trim the batch to the acquired records.
+ * Acquires one record. Returns false if the record's batch does not fit in the fetch's byte limit.
+ * The whole batch counts toward the limit, because the response might have to include all of it.
  */
 function take(
   { delivery, budget, lease, nowMs }: Acquisition,

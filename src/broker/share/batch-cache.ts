@@ -1,6 +1,7 @@
 /**
- * Caches the batches that share partitions read most recently, so that a fetch of a few records
- * needs neither a read nor decompression.
+ * Caches the batches that were most recently read for share groups. A share fetch often takes only
+ * a few records of a batch, and the cache avoids reading and decompressing that batch again for
+ * each fetch.
  */
 import { readNow } from '../../partition/read-records-below-high-watermark.ts';
 import type { Replica } from '../../partition/replica.ts';
@@ -85,8 +86,8 @@ export class BatchReader {
   }
 
   /**
-   * Returns the first batch that ends after `offset`, if it is cached. That batch may start after
-   * `offset`, but only if there are no readable records in between.
+   * Returns the cached batch that contains `offset`. If there is no readable record at that offset,
+   * it can return the next batch. Returns undefined on a cache miss.
    */
   known(offset: number, readCommitted: boolean): OpenBatch | undefined {
     for (const run of this.runs) {

@@ -59,8 +59,9 @@ export function hostShares(
     sendDeadLetters: (topic, from, records) => sendDeadLetters(post, topic, { from, records }),
     ended: countEndings(modules.meter),
     lost: countLosses(modules.meter),
-    // A fetch response may be forwarded between brokers, so it must fit into one frame. Use only an
-    // eighth of the frame size, to leave space for a last batch of the maximum size.
+    // A fetch response might be forwarded to another broker, so it must fit into one frame. The
+    // last batch of a response can exceed `fetchBytesMax`. Limiting the fetch to an eighth of the
+    // frame leaves room for that batch.
     fetchBytesMax: Math.min(config.fetchMaxBytes, config.peerFrameMaxBytes / 8),
     fetched: (batches) => {
       for (const batch of batches) modules.fetches.fetched(batch.length, recordsCountAt(batch));

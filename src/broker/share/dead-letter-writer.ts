@@ -1,7 +1,9 @@
 /**
- * Writes the dead letters of one share partition, at least once. A record's stored state is
- * `archiving` before its dead letter is written, and changes to finished afterward. A failed write
- * is retried forever, because a stalled queue is better than a lost record.
+ * Copies the records that a share group has given up on to its dead letter topic, with
+ * at-least-once delivery. One instance serves one share partition.
+ *
+ * A record is first stored in the `archiving` state, then copied, and only then marked as finished.
+ * A failed copy is retried forever, because a stalled queue is better than a lost record.
  */
 import type { GroupConfig } from '../../metadata/group-configs.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -24,7 +26,10 @@ export interface LetterSource extends TopicPartition {
   readonly destination: () => Promise<GroupConfig['share']['deadLetters']>;
   /** Returns undefined if the log no longer has the record. */
   readonly recordAt: (offset: number) => Promise<RecordView | undefined>;
-  /** Resolves when the batch is committed on a majority. */
+  /**
+   * Produces the batch to `topic`. Resolves when a majority of the replicas have it and it is
+   * committed.
+   */
   readonly post: (topic: string, batch: Uint8Array) => Promise<void>;
   readonly changed: () => void;
   readonly failed: (obstacle: string) => void;
@@ -120,8 +125,8 @@ async function compressedIfLarge(batch: Uint8Array): Promise<Uint8Array> {
     const { bytes, compression } = await compressAgainInBackground(GZIP, records);
     return compression === 0 ? batch : replaceRecords(batch, bytes, compression);
   } catch (error) {
-    // A broker in a test may run without compression codecs. It then cannot have decompressed the
-    // original record either, so the batch can stay uncompressed.
+    // Codecs are missing only in tests. Without codecs the original record cannot have been
+    // compressed, so the dead letter does not need compression either.
     if (error instanceof CodecMissing) return batch;
     throw error;
   }

@@ -35,9 +35,9 @@ export interface PreparedWrite {
 }
 
 /**
- * No more share partition states are added to a write once it has reached this size. The last state
- * can take the write over the limit, so the limit is low enough that one more state of the maximum
- * size still fits into the coordinator's batch.
+ * A write stops collecting share partition states once it reaches this size. The last state added
+ * can take the write over this limit. The limit is therefore well below the coordinator's batch
+ * size, leaving room for one state of the maximum size.
  */
 const WRITE_BYTES_MAX = 128 * 1024;
 /** An upper bound on the size of a record's key. */

@@ -24,8 +24,8 @@ export class FetchRotation {
   }
 
   /**
-   * Returns the index of the partition at which the fetch starts. The caller must take it modulo
-   * the length of `wanted`.
+   * Returns the index in `wanted` of the partition at which the fetch starts. The result can be
+   * past the end of the array, so the caller must use `result % wanted.length`.
    */
   first(groupId: string, wanted: readonly TopicPartition[], holder: { turn: number }): number {
     const stay = this.stickyPartitions.get(groupId);

@@ -11,14 +11,14 @@ export interface LoadedState {
   readonly token: string;
   readonly stored: StoredDelivery;
   /**
-   * True if the coordinator does not have this delivery state yet. The state must be stored before
-   * the first delivery, or the next leader would resolve the start position `latest` to a different
-   * offset.
+   * True if this delivery state was just created, and the coordinator has not stored it yet. It
+   * must be stored before the first delivery. Otherwise, if the group starts at `latest`, the next
+   * leader could choose a later start offset and skip records.
    */
   readonly isNew: boolean;
   /**
-   * The high watermark, read after the state was loaded. A stored offset beyond it refers to
-   * records that this log never had.
+   * The high watermark, read after the state was loaded. If the group's stored offset is higher, it
+   * is moved back to this offset.
    */
   readonly logEnd: number;
 }

@@ -1,8 +1,9 @@
 /**
- * A worker represents a share group member on one connection to this broker. The member must never
- * get more records than it asked for, whichever brokers lead the partitions. So the worker first
- * long-polls all leaders at once without locking any records, and then acquires records from one
- * leader at a time.
+ * Fetches records for one share group member on one connection, from partitions that can have
+ * different leaders.
+ *
+ * The member must not get more records than it asked for. So the fetch first long-polls all leaders
+ * at once, without locking any records. It then acquires records from one leader at a time.
  */
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
@@ -36,8 +37,8 @@ export interface WorkerModules {
 /** The interval at which the worker refreshes its topics, partitions and leaders. */
 const RECHECK_MS = 1000;
 /**
- * How long one wait for records at a leader lasts. It is long because starting a wait costs the
- * leader work for every partition. The wait ends early when there is something to fetch, or when
+ * The timeout of a long poll at a partition leader. It is high because the leader has to do work
+ * for every partition each time a poll starts. The poll returns early when records are available or
  * the leader's partitions change.
  */
 const WAIT_AT_LEADER_MS = 10_000;
@@ -50,23 +51,24 @@ export class Worker {
   /** The partition leaders from which this worker may have acquired records that it still holds. */
   private readonly requested = new Set<NodeId>();
   /**
-   * The leaders at which a long poll is waiting for records. Such a long poll outlives the fetch
-   * that started it.
+   * The leaders to which this worker has an outstanding long poll. A long poll keeps waiting for
+   * records even after the fetch that started it has returned.
    */
   private readonly awaited = new Map<NodeId, { readonly partitions: readonly SharedPartition[] }>();
   private readonly changed: Condition;
   private serial = 0;
   /**
-   * The record that this worker holds on its last delivery attempt, if any. Such a record may have
-   * crashed the consumers that received it earlier. The worker is given no second such record until
-   * it has finished this one, or until `untilMs`.
+   * The record that this worker holds for its final delivery attempt, if any. Such a record might
+   * have crashed the consumers that received it earlier, so a worker holds only one at a time. The
+   * worker can get another after it finishes this one, or after `untilMs`.
    */
   private last:
     | (TopicPartition & { readonly offset: number; readonly untilMs: number })
     | undefined;
   /**
-   * The leader that the latest fetch acquired its records from, and the serial number of that
-   * acquire request. `end` uses them to release just those records if the client ignored the fetch.
+   * Identifies the latest request for records that was sent to a leader. If the client ignores the
+   * result of its last fetch, `end` releases the records of this request without counting a
+   * delivery attempt.
    */
   private latest: { readonly leader: NodeId; readonly serial: number } | undefined;
   private keepsLocks = false;
@@ -136,9 +138,11 @@ export class Worker {
   }
 
   /**
-   * Records that the member renews locks at this leader, so that the worker counts the leader among
-   * those where it holds records. Tracking fetches is not enough, because the member may have
-   * acquired these records over another connection.
+   * Called when the member renews record locks on this leader. Adds the leader to `requested`, the
+   * leaders that are asked to release the member's locks when this worker ends.
+   *
+   * A fetch adds its leader too, but the member might have fetched these records over another
+   * connection.
    */
   renewsAt(leader: NodeId): void {
     this.keepsLocks = true;
@@ -161,9 +165,9 @@ export class Worker {
     );
     if (!isOver) return;
     this.last = undefined;
-    // The member has finished the record that was on its last delivery attempt. It may hold only
-    // one such record at a time, so it may now be given another. Restart the long polls at the
-    // leaders, because the current polls ignore records that are on their last attempt.
+    // A member can hold only one record that is on its last delivery attempt. While it held this
+    // one, its long polls ignored all other such records. Restart the polls so that they include
+    // those records again.
     this.awaited.clear();
     this.changed.notifyAll();
   }
@@ -178,13 +182,16 @@ export class Worker {
     await this.end();
   }
 
-  /** Resolves when all reachable leaders have released this worker's records. */
+  /**
+   * Ends the worker and releases the records that it has acquired. Resolves once every reachable
+   * leader has released them.
+   */
   async end(ignoresLastFetch = false): Promise<void> {
     this.hasEnded = true;
     this.changed.notifyAll();
-    // If the client ignored the last fetch, its records must not count as a delivery attempt, so
-    // release them separately first. The next line releases all other records and does count an
-    // attempt. The leader handles the two calls in order.
+    // If the client never used the response to its last fetch, release those records first, without
+    // counting a delivery attempt. The second call releases all remaining records, and counts an
+    // attempt for each. The leader handles the two calls in order.
     if (ignoresLastFetch && this.latest) void this.release(this.latest.leader, this.latest.serial);
     await Promise.all(Array.from(this.requested, (leader) => this.release(leader)));
   }
@@ -202,10 +209,11 @@ export class Worker {
     try {
       const { response, isLast } = await leaderAt(leader).acquire(fetch);
       const held = isLast && response.partitions.find(({ acquired }) => acquired.length > 0);
-      // `held` is a record on its last delivery attempt. Remembering it in `last` keeps the worker
-      // from acquiring a second such record. This limit applies only to requests that set `lockMs`,
-      // so it does not apply to Kafka clients, which renew their locks and fetch from each leader
-      // separately.
+      // Remember a record that is on its last delivery attempt, so that the worker holds only one
+      // such record at a time.
+      //
+      // Kafka clients are exempt, because they renew their locks and fetch from each leader
+      // separately. They are recognized by the absence of `lockMs` in their requests.
       if (held && request.lockMs !== undefined) {
         const { topic, partition, acquired } = held;
         const untilMs = clock.monotonic() + response.lockMs;

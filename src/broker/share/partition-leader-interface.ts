@@ -24,7 +24,10 @@ export interface WorkerId {
 }
 
 export interface WorkerFetch extends WorkerId {
-  /** The sequence number of this request to acquire records, counted per worker. */
+  /**
+   * The sequence number of this fetch. Each worker (a share group member on one connection) numbers
+   * its own fetches.
+   */
   readonly serial: number;
   /**
    * True if the worker may be given a record that is on its last delivery attempt and is suspected
@@ -36,17 +39,19 @@ export interface WorkerFetch extends WorkerId {
 }
 
 /**
- * An acknowledge request as the partition leader receives it. `from` identifies the sending worker,
- * and is set if the member fetches with `keepsLocks`. The locks that the request renews are then
- * transferred to that worker.
+ * An acknowledge request as the partition leader receives it.
+ *
+ * `from` identifies the member and its current connection. It is set only for members whose record
+ * locks survive a reconnect (`keepsLocks`). When such a member renews a lock, the leader moves the
+ * lock to that connection.
  */
 export type WorkerAcknowledge = AcknowledgeRequest & { readonly from?: WorkerId | undefined };
 
 export interface Acquired {
   readonly response: FetchResponse;
   /**
-   * True if the response contains a single record that is on its last delivery attempt and may have
-   * crashed earlier consumers.
+   * True if the response holds just one record, which is on its last delivery attempt and is
+   * suspected of crashing the consumers that received it before.
    */
   readonly isLast: boolean;
 }
@@ -67,8 +72,8 @@ export interface ShareLeader {
    */
   release(worker: WorkerId, serial?: number): Promise<void>;
   /**
-   * Completes the per-partition progress that the coordinator has stored (`stored`) with
-   * information that only the partition leader has. The results are in the same order as `stored`.
+   * Takes a group's progress in each partition, as stored by the coordinator, and adds the details
+   * that only the partition leader knows. The results are in the same order as `stored`.
    */
   measure(
     groupId: string,

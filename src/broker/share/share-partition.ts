@@ -56,7 +56,10 @@ export interface SharePartitionModules {
   readonly callCoordinator: CallCoordinator;
   readonly writes: StateWrites;
   readonly recent: RecentBatches;
-  /** Returns increasing numbers, which are used to tell which of two events happened first. */
+  /**
+   * Returns the next value of a counter. The values serve as logical timestamps for ordering events
+   * on this broker.
+   */
   readonly nextStamp: () => number;
   readonly sendDeadLetters: (
     topic: string,
@@ -70,10 +73,12 @@ export interface SharePartitionModules {
 /** The properties of a fetch that determine which records it can receive. */
 export interface Fetcher {
   /**
-   * A logical timestamp (from `nextStamp`) of the member's first request to this broker over its
-   * connection. An operator may have reset the group's offsets just before that request. So the
-   * member gets records only if the coordinator has confirmed the partition's state since this
-   * timestamp.
+   * When the member first contacted this broker over its current connection, as a counter value
+   * from `nextStamp`.
+   *
+   * Suppose that an operator resets the group's offsets and then starts a consumer. This broker
+   * might still have the delivery state from before the reset. So the member gets no records until
+   * the coordinator has confirmed, after this point, that the state is still valid.
    */
   readonly stamp: number;
   readonly takesLast: boolean;
@@ -111,9 +116,9 @@ export class SharePartition implements Writer {
   private letters: DeadLetters | undefined;
   private token = '';
   /**
-   * The logical timestamp (from `nextStamp`) at which the coordinator last confirmed this
-   * partition's fencing token. A member with a later `stamp` gets no records until the token has
-   * been confirmed again.
+   * The logical time (from `nextStamp`) of the last successful check with the coordinator that this
+   * leader's delivery state is still current. A member that connected after that time gets no
+   * records until the next check, because the group's offsets might have been reset in between.
    */
   private confirmedStamp = 0;
   /**
@@ -195,10 +200,12 @@ export class SharePartition implements Writer {
   }
 
   /**
-   * Call this for each fetch. If the fetch is from a new member, the leader asks the coordinator
-   * whether the delivery state is still current. Without that check, a leader that hands out no
-   * records would write nothing to the coordinator, and would never learn that the group's offsets
-   * were reset.
+   * Call this for each fetch. When a new member fetches, this asks the coordinator whether the
+   * leader's delivery state is still current.
+   *
+   * Suppose that an operator has reset the group's offsets. The leader normally finds out when it
+   * next stores its state. But a leader with no records to deliver stores nothing, so without this
+   * check it would never find out.
    */
   visit({ stamp, prefersCommitted }: Fetcher): void {
     this.prefersCommitted ||= prefersCommitted;
@@ -225,8 +232,8 @@ export class SharePartition implements Writer {
   }
 
   /**
-   * Acquisitions run one at a time, so that two of them never read the same records. Throws
-   * BrokerErrors.
+   * Acquires records for a fetch and adds them to `collected`. Calls run one at a time, so that two
+   * fetches never read the same records. Rejects with a BrokerError on failure.
    */
   acquire(
     fetch: { budget: FetchBudget; lease: Lease; isWanted: () => boolean },
@@ -368,8 +375,9 @@ export class SharePartition implements Writer {
       this.letters = this.lettersOf(delivery);
       if (begun.isNew) delivery.version += 1;
       if (delivery.version === 0) this.confirmedStamp = stamp;
-      // Confirm the fencing token with the coordinator again, because a new member may have sent a
-      // fetch while the partition was opening.
+      // A new member gets no records until the coordinator has confirmed that our fencing token is
+      // still valid. Such a member may have sent a fetch while the partition was opening, so ask
+      // for that confirmation now.
       this.confirm();
       this.changed();
     } catch (error) {
@@ -463,8 +471,9 @@ export class SharePartition implements Writer {
   }
 
   /**
-   * Waits for the high watermark to advance. If the replica already has too many waiters, the
-   * readers find new records only when their wait times out.
+   * Asks the replica for a callback when the high watermark advances, in order to wake the waiting
+   * share fetches. The replica limits the number of such callbacks. If it is at that limit, the
+   * fetches see new records only when they time out.
    */
   private watchLog(): void {
     if (this.waiter !== undefined || this.isClosed) return;

@@ -50,7 +50,10 @@ interface Holder {
   readonly partitions: Set<SharePartition>;
   /** The callbacks that wake this worker's waiting fetches when the worker is removed. */
   readonly waiters: Set<() => void>;
-  /** The sequence numbers of this worker's acquisitions that are in flight and not canceled. */
+  /**
+   * The serial numbers of this worker's in-flight requests to acquire records. Canceling a request
+   * removes its number.
+   */
   readonly running: Set<number>;
   /**
    * The time after which this worker's entry may be removed if it holds no records. Fetches and
@@ -136,9 +139,9 @@ export class LeaderPartitions implements ShareLeader {
       sources.set(partitions.at(-1)!, partition!);
       if (collected.leavesLargeBatch) this.rotation.stay(groupId, tp);
     }
-    // Wait until the record locks are stored, unless the member prefetches (`aheadMax`). Only
-    // members with fast jobs prefetch, and those jobs finish before a new leader could redeliver
-    // the records.
+    // Wait until the record locks are stored, so that a new leader will not redeliver the records
+    // while they are being processed. A member that prefetches (`aheadMax`) skips this wait,
+    // because its jobs are short enough to finish before a failover completes.
     if (request.keepsLocks && !request.aheadMax) partitions = await onceStored(partitions, sources);
     const isDelivered = holder.running.delete(serial);
     for (const { batches } of partitions) this.modules.fetched(batches);
@@ -157,14 +160,15 @@ export class LeaderPartitions implements ShareLeader {
     const fetcher = fetcherOf(holder, fetch);
     const partitions = wanted.map((tp) => this.partitionOf(groupId, tp));
     for (const partition of partitions) partition.visit(fetcher);
-    // Records appear to be available, although the caller's last acquisition found none. Sleep
-    // briefly, so that a loop of such calls cannot starve the event loop.
+    // The caller uses this method to wait after it fails to acquire records. If records seem to be
+    // available anyway, return after 1 ms. Returning immediately could put the caller in a busy
+    // loop that blocks the event loop.
     if (partitions.some((partition) => partition.hasRecordsFor(fetcher))) return sleep(clock, 1);
     const changed = new Condition(clock);
     const woken = changed.wait({ timeoutMs: waitMsMax });
-    // Stop watching the partitions synchronously on wake-up. `Readers`, the queue of waiting
-    // workers, wakes a few workers at a time. It expects the woken workers to leave the queue
-    // before it wakes more.
+    // A woken worker must leave the queue of waiting workers (`Readers`) synchronously, so `wake`
+    // calls `stop` directly. The queue wakes only a few workers at a time, and would otherwise pick
+    // the same workers again.
     const stop = (): void => {
       for (const unwatch of watches) unwatch();
       holder.waiters.delete(wake);

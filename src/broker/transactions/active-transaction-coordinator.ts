@@ -1,10 +1,13 @@
 /**
- * The transaction coordinator for one leadership term. It applies decisions immediately
- * (transaction/coordinator-state-transitions.ts), so its in-memory state runs ahead of its log. A response is sent once
- * the state that it depends on is committed, and markers are sent once their Prepare record is
- * committed. If leadership is lost or an append fails, the coordinator shuts down. The next
- * coordinator starts from the committed state (the image), and completes every prepared
- * transaction.
+ * The transaction coordinator for one leadership term. It updates its in-memory state
+ * (transaction/coordinator-state-transitions.ts) immediately, before the change is committed to its
+ * log.
+ *
+ * A response is held until the changes that it depends on are committed. Likewise, a transaction's
+ * markers are sent only after its PrepareCommit or PrepareAbort record is committed.
+ *
+ * If leadership is lost or an append fails, the coordinator shuts down. The next coordinator starts
+ * from the committed state, and completes every prepared transaction.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { Term } from '../../model/branded-id-and-offset-types.ts';
@@ -53,11 +56,11 @@ export interface ActiveTransactionCoordinatorModules {
   readonly mark: MarkerDeliveryModules['mark'];
   readonly takeProducerId: () => Promise<ProducerIdentity>;
   /**
-   * Returns the time since `dateMs` that does not count toward the age of a transactional id,
-   * because the wall clock skipped it.
+   * Returns how far the wall clock has jumped forward since `dateMs`. That time is subtracted from
+   * the age of a transactional id, so that a clock jump does not expire the id early.
    */
   readonly skippedSince: (dateMs: number) => number;
-  /** Counts ended transactions for metrics. */
+  /** Called when a transaction has ended, to update the metrics. */
   readonly onCompleted: (outcome: 'commit' | 'abort' | 'time-out') => void;
 }
 
@@ -108,8 +111,8 @@ export class ActiveTransactionCoordinator {
   private isClosed = false;
 
   /**
-   * The transaction state that was replayed from the log (the image) must already reflect this
-   * leader's entire log.
+   * Before this is called, `image` (the state of all transactions) must have been replayed up to
+   * the end of this leader's log.
    */
   constructor(
     replica: Replica,
@@ -220,8 +223,8 @@ export class ActiveTransactionCoordinator {
   }
 
   /**
-   * Call this after the committed batch has been applied to the replayed transaction state (the
-   * image).
+   * Tells the coordinator that one of its batches has been committed. Call this only after the
+   * batch has been applied to `image`, the committed transaction state.
    */
   applied(batch: Uint8Array): void {
     this.log.applied(batch);

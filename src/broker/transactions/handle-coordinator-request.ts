@@ -47,9 +47,10 @@ export interface HandlerModules {
 }
 
 /**
- * How long the response to an EndTxn request waits for the markers to be written, so that the
- * producer can read what it has just committed. The outcome is already decided by then, so a
- * partition without a leader need not delay the response any longer.
+ * The maximum time that an EndTxn response waits for the transaction markers to be written. Waiting
+ * lets the client read the records that it has just committed. If the markers take longer, for
+ * example because a partition has no leader, the response is sent anyway. That is safe because the
+ * transaction's outcome is already decided.
  */
 const MARKERS_MS_MAX = 1000;
 
@@ -81,9 +82,9 @@ export async function handleRequest(
         id,
         (state, at) =>
           addsPartition ? add(state, request, [partition], at) : verify(state, request, partition),
-        // There is no need to confirm that this broker is still the coordinator. The partition
-        // leader can detect a stale response, because it knows the number of the last transaction
-        // that ended on its partition.
+        // Skip the check that this broker is still the coordinator. A stale response is harmless:
+        // it carries a transaction number, and the partition leader ignores the response if that
+        // transaction has already ended on its partition.
         { skipConfirmation: true },
       );
       return { kind: 'admit', transactionNumber };

@@ -1,6 +1,6 @@
 /**
- * Sends a transaction marker to the leader of a partition, and appends it to the log on that
- * leader.
+ * Writes transaction markers to partitions. If another broker leads the partition, the marker is
+ * forwarded to that broker.
  */
 import type { Host } from '../../host/multi-raft-host.ts';
 import { BrokerError } from '../../model/errors.ts';

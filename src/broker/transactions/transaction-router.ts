@@ -133,8 +133,8 @@ export class TransactionRouter {
   }
 
   /**
-   * If `__transaction_state` does not exist, no transactional id is known yet. Only an `init`
-   * request creates the topic.
+   * Returns the `__transaction_state` topic. If the topic does not exist, an `init` request creates
+   * it. Any other request fails, because its transactional id cannot be known yet.
    */
   private async topicFor({ kind }: SingleIdRequest): Promise<Topic> {
     const topic = kind === 'init' ? await this.ensureTopic() : await this.modules.topic.find();

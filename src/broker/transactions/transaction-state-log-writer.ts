@@ -1,7 +1,10 @@
 /**
- * Writes a coordinator's decisions to its partition. All changes in one turn of the event loop
- * share a batch, with one record per transactional id. This matters because a send to a hundred
- * partitions causes a hundred requests, and each record lists all partitions.
+ * Writes a transaction coordinator's state changes to its partition of `__transaction_state`.
+ * Changes in the same event loop turn are combined into one record per transactional id.
+ *
+ * Suppose that a producer sends to 100 partitions, which causes 100 requests to add a partition to
+ * its transaction. Without combining, the coordinator would write 100 records, and each would list
+ * all partitions added so far.
  */
 import { BrokerError } from '../../model/errors.ts';
 import { refusalOfAppend } from '../../partition/rejection-errors.ts';

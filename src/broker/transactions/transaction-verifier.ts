@@ -82,9 +82,11 @@ export class TransactionVerifier {
           await this.verify(replica, queue[0]!);
         queue.shift()!.append();
       } catch (error) {
-        // Reject the producer's queued batches too, because appending them would leave a sequence
-        // gap. After a non-retriable error, reject only the batches that were queued before the
-        // verification request was sent, because later batches may belong to the next transaction.
+        // Reject this batch and the producer's batches that are queued behind it, because appending
+        // those would leave a gap in the sequence numbers.
+        //
+        // If the error is not retriable, keep the batches that arrived after the verification
+        // request was sent. They may belong to the producer's next transaction.
         let left = error instanceof BrokerError && error.retriable ? queue.length : queuedBefore;
         for (; left > 0 && isSameProducer(queue[0]!.verification, verification); left -= 1) {
           queue.shift()!.reject(error);

@@ -7,8 +7,9 @@ import { finalLine, type LatencySummary } from './throughput-latency-summary.ts'
 export type Row = readonly [label: string, text: string];
 
 /**
- * Starts with throughput and latency, and always warns if they are unreliable. The verbose report
- * ends with a line in the format of kafka-producer-perf-test.
+ * Renders the report, starting with throughput and latency. It includes a warning if the client or
+ * other processes distorted those numbers. The verbose report ends with a line in the format of
+ * kafka-producer-perf-test.
  */
 export function renderReport(report: BenchReport, { isVerbose = false } = {}): string {
   const { latencyMs, shape, target, failedBatches, firstFailure } = report;

@@ -12,8 +12,8 @@ import { build, type Histogram } from 'hdr-histogram-js';
 import type { Clock } from '../../platform/clock.ts';
 
 /**
- * Calls `done` exactly once, possibly synchronously, with an error if the batch was not
- * acknowledged.
+ * Sends one batch. It must call `done` exactly once, and is allowed to do so synchronously. If the
+ * batch was not acknowledged, it passes the error to `done`.
  */
 export type Send = (sequence: number, done: (error?: unknown) => void) => void;
 

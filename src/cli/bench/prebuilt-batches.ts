@@ -22,8 +22,8 @@ export interface BatchShape {
 }
 
 /**
- * Equals the number of distinct frames in the baseline benchmark (`bench ceil`), so that both
- * benefit equally from caches.
+ * The number of distinct batches to build. The baseline benchmark (`bench ceil`) cycles through the
+ * same number of frames, so caching helps both benchmarks equally.
  */
 const BATCHES = 8;
 

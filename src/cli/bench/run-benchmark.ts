@@ -69,7 +69,10 @@ export interface Sender {
   readonly recordsPerBatch: number;
   readonly batchBytes: number;
   readonly batchBuildMicros: () => number;
-  /** The durability levels that the produce responses have reported so far. */
+  /**
+   * The acks levels that the broker has reported in its produce responses so far, such as
+   * `synced-on-majority`.
+   */
   readonly waitedFor: ReadonlySet<ProduceReceipt['waitedFor']>;
   /** Called when the warm-up ends, to discard what was recorded so far. */
   measurementStarts(): void;

@@ -54,8 +54,8 @@ export function finalLine(throughput: Throughput, latency: LatencySummary): stri
 }
 
 /**
- * Uses MB = 10^6 bytes. All benchmark output uses this unit, except the summary that `finalLine`
- * formats.
+ * Returns the throughput in decimal megabytes (10^6 bytes) per second. All benchmark output uses
+ * this unit except `finalLine`, which follows kafka-producer-perf-test and uses 2^20 bytes.
  */
 export function megabytesPerSecond(bytes: number, elapsedMs: number): number {
   return elapsedMs > 0 ? round(bytes / elapsedMs / 1000) : 0;

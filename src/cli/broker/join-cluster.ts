@@ -40,7 +40,7 @@ interface JoinOptions {
   readonly nodeId: number | undefined;
 }
 
-/** How a joining broker reaches the cluster, and what it asks for. */
+/** The options and cluster calls that are needed to register a new broker. */
 interface Admission {
   /** The node id to join with. Default: the next free id. */
   readonly nodeId: number | undefined;
@@ -149,7 +149,10 @@ function requireCluster(directory: string, meta: MetaProperties, clusterId: stri
   );
 }
 
-/** Returns the id under which the cluster now knows this broker. The controller gives each id to one directory only. */
+/**
+ * Formats the data directory if necessary, registers the broker, and returns its node id. The
+ * controller never gives the same node id to two data directories.
+ */
 export async function formatAndRegister(
   config: BrokerConfig,
   cluster: Cluster,

@@ -1,12 +1,15 @@
 /** Messages that a broker sends to its parent process over Node's IPC channel. */
 export const READY = 'ready';
-/** The cluster rejects this broker, for example because it was removed, so a restart would not help. */
+/**
+ * Sent when the cluster has rejected this broker, for example because the broker was removed. The
+ * parent process does not restart such a broker.
+ */
 export const EXCLUDED = 'excluded';
 
 /**
- * When one machine runs several brokers, `joined` tells the parent process that another of them has
- * been registered with the cluster and may now be started. The value is that broker's index on the
- * machine, counted from 1 (local-brokers/register-additional-brokers.ts).
+ * `{ joined: n }` is used when one machine runs several brokers. It tells the parent process that
+ * the machine's n-th broker (counting from 1) has been registered with the cluster and can be
+ * started (local-brokers/register-additional-brokers.ts).
  */
 export type BrokerMessage = typeof READY | typeof EXCLUDED | { readonly joined: number };
 

@@ -21,8 +21,8 @@ export async function readBrokerConfig(options: LocalOptions): Promise<BrokerCon
       : [{ origin: '--data', settings: { 'data.dir': resolve(options.data) } }];
   const { config: file } = options;
   const settings = {
-    // Health messages suggest this command for restarting other brokers, which were probably
-    // started in the same way as this one.
+    // By default, use the command that started this broker. Health messages show it to the operator
+    // as the way to restart another broker, which was probably started in the same way.
     'restart.command': startCommand(options),
     'flush.concurrency': defaultFlushConcurrency(process.env),
   };

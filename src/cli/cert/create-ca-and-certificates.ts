@@ -42,7 +42,7 @@ export interface Validity {
 export interface CertificateRequest extends Validity {
   /** The common name (CN). */
   readonly name: string;
-  /** The host names and addresses at which clients reach the owner; empty for users. */
+  /** The broker's host names and IP addresses. Empty for a user's certificate. */
   readonly hosts: readonly string[];
   /**
    * A broker's certificate is also a client certificate, for connecting to peers. A user's

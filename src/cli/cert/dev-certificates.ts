@@ -14,8 +14,8 @@ import {
 export interface DevCertificatesOptions {
   readonly directory: string;
   /**
-   * The brokers' host names. Default: the loopback names, unless a broker certificate already
-   * exists.
+   * The host names to put in the broker certificate. Default: localhost and the loopback addresses.
+   * It is an error to set this if a broker certificate already exists.
    */
   readonly hosts?: readonly string[];
   /**

@@ -148,8 +148,9 @@ function registerStart(broker: Command): void {
   addLocalOptions(start).action(async (options: StartOptions) => {
     const interrupted = stopOf(options);
     const config = await readBrokerConfig(options);
-    // Start watching for the stop file, which `broker stop` creates, before formatting. A broker
-    // with an empty data directory may wait for its seed brokers indefinitely.
+    // Start watching for the stop file (created by `broker stop`) before formatting the data
+    // directory. Formatting can wait indefinitely for the seed brokers, and the operator must be
+    // able to stop the broker during that wait.
     const stop = withStopFile(interrupted, config.dataDir);
     if (await formatOnce(config, withEnvironment(options), stop)) await run(config, options, stop);
   });

@@ -61,8 +61,9 @@ export function registerClusterMoves(cluster: Command): void {
       await retrying(finalize, { giveUpAfterMs: REGISTERED_MS_MAX, mayRepeat: isOldVersion });
     }
     const { sentence, older } = await readFromCluster(options, readUpgradeState);
-    // Check for older brokers in the CLI too. A metadata leader that runs the older version would
-    // see nothing to finalize and report no error.
+    // A successful finalize request does not prove that every broker is upgraded. If the metadata
+    // leader still runs the older version, it finds nothing to finalize and reports no error. So
+    // the CLI checks for older brokers itself.
     if (options.finalize === true && older.length > 0)
       throw new CliError(
         sentence,
@@ -73,9 +74,11 @@ export function registerClusterMoves(cluster: Command): void {
 }
 
 /**
- * How long to retry finalizing the upgrade. Upgraded brokers can briefly appear to be outdated,
- * because a metadata leader on the older version drops the version from their registrations. They
- * register again every 5 s until an upgraded broker has become the metadata leader.
+ * How long to retry if finalizing fails because a broker appears to run the old version.
+ *
+ * That can happen briefly after a rolling upgrade. If a broker registers while the metadata leader
+ * still runs the old version, the broker's version is not recorded. The broker therefore registers
+ * again every 5 s, until an upgraded metadata leader records it.
  */
 const REGISTERED_MS_MAX = 10_000;
 

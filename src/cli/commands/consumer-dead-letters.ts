@@ -111,8 +111,8 @@ function registerChange(parked: Command, change: Change): void {
       const what = countOf(rows.length, 'record');
       const question = `${change.verb} ${what}?`;
       await confirmAction(change, { columns: COLUMNS, rows, question }, options);
-      // Change only the records that were shown to the user. The request is safe to repeat after an
-      // error, because it no longer finds the records that were already handled.
+      // Change only the records that were shown to the user. Retrying after an error is safe,
+      // because records that were already handled are no longer parked and are skipped.
       const shown = rows.map(({ record }) => record);
       await changeCluster(options, (broker) =>
         changeParked(broker, topic, change.change, {
@@ -131,9 +131,11 @@ function groupOf({ retryIn }: Row): string | undefined {
 }
 
 /**
- * Throws if a record in the dead-letter topic `topic` would be retried for a group other than the
- * one that `topic` is named after. `retryParked` makes the same check record by record. Checking
- * all records first ensures that nothing is written if one is invalid.
+ * A dead-letter topic is named after its consumer group. This throws if any of its records would be
+ * sent to the retry topic of a different group.
+ *
+ * `retryParked` checks this too, but one record at a time. Checking all records up front ensures
+ * that nothing is written if one of them is invalid.
  */
 function checkGroups(topic: string, rows: readonly Row[]): void {
   const foreign = rows.find(

@@ -67,7 +67,8 @@ const MEMBER_COLUMNS: readonly Column<GroupMemberDescription>[] = [
 ];
 
 /**
- * With the new consumer protocol (KIP-848), each member has its own epoch and target assignment.
+ * The columns of the member table for a group that uses the new consumer protocol (KIP-848). They
+ * include each member's epoch and target assignment.
  */
 function reconcilingColumns({
   assignmentEpoch,

@@ -99,9 +99,11 @@ function registerHistory(raft: Command): void {
 }
 
 /**
- * Log positions are printed as offset+ordinal: `17` is the position just before offset 17, and
- * `17+1` is the position after one Raft marker there. A marker is a Raft entry that occupies no
- * offset.
+ * Formats a partition's Raft state as a table.
+ *
+ * A log position is printed as a plain offset, or in the form `17+1`. The number after the plus
+ * sign counts Raft's own entries, which have no Kafka offset. So `17` means everything below offset
+ * 17, and `17+1` includes one Raft entry after that.
  */
 export function renderPartition(partition: PartitionDescription): string {
   const leader = partition.leader === undefined ? 'no leader' : `leader ${partition.leader}`;

@@ -175,8 +175,9 @@ function registerChange(letters: Command, change: Change): void {
 }
 
 /**
- * Retries or deletes exactly the dead letters that were shown to the user. A failed step is not
- * repeated, because it may already have written its records back to their topic.
+ * Retries or deletes exactly the dead letters that were shown to the user. If a request to the
+ * broker fails, it is not sent again, because it might already have written the records back to
+ * their source topic.
  */
 async function execute(
   { queue, letters }: FoundLetters,

@@ -14,7 +14,10 @@ export interface Candidate {
 
 export type ReadNames = (kind: NameKind, options: BrokerOption) => Promise<readonly string[]>;
 
-/** Options earlier on the line that determine how to connect to the cluster. */
+/**
+ * The options that say how to connect to the cluster. If the user has already typed them,
+ * completion uses them to fetch names.
+ */
 const CONNECTION_OPTIONS: readonly string[] = [...['broker', 'user', 'passwordFile', 'tokenFile']];
 const ARGUMENTS: Readonly<Record<string, NameKind>> = {
   topic: 'topics',

@@ -38,8 +38,8 @@ export function parseUrls(text: string): string[] {
 }
 
 /**
- * `host:port` is treated as a WebSocket URL, and http as ws, because both are served on the same
- * port.
+ * Converts a broker address to a WebSocket URL. Both `host:port` and `http://host:port` become
+ * `ws://host:port`, because a broker serves HTTP and WebSocket on the same port.
  */
 function parseUrl(text: string): string {
   const full = /^[a-z]+:\/\//i.test(text) ? text : `ws://${text}`;

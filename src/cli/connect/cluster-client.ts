@@ -1,7 +1,8 @@
 /**
- * A self-reconnecting connection to any broker of a cluster. `use` reconnects if the last
- * connection closed, and switches brokers if the last one knew no leader. It never retries an
- * operation. Use `retrying` for operations that are safe to repeat.
+ * A connection to any one broker of a cluster, which reconnects when needed.
+ *
+ * `use` runs one operation and never retries it. If the broker does not know the leader, the next
+ * call goes to another broker. For operations that are safe to repeat, call `retrying`.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerApi } from '../../api/broker-api.ts';
@@ -54,8 +55,9 @@ export class ClusterClient {
   }
 
   /**
-   * Rejects with NoBrokerReachable or with the error from `call`. The next call tries to connect
-   * again.
+   * Runs `call` on the connected broker, and connects first if necessary. Rejects with the error
+   * from `call`, or with NoBrokerReachable if no connection can be opened. In that case, the next
+   * `use` tries to connect again.
    */
   async use<T>(call: (broker: BrokerApi) => Promise<T>): Promise<T> {
     const link = (this.link ??= this.open());
@@ -151,8 +153,8 @@ export async function retrying<T>(attempt: () => Promise<T>, options: RetryOptio
 }
 
 /**
- * At startup, a command tries to reach a broker for `START_CONNECT_MS_MAX`, and waits up to
- * `START_MS_MAX` for an election to finish.
+ * How long a command keeps retrying its first request while no broker is reachable. Other retriable
+ * errors, such as those during an election, are retried for `START_MS_MAX`.
  */
 const START_CONNECT_MS_MAX = 1_000;
 const START_MS_MAX = 5_000;

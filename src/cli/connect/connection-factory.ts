@@ -37,8 +37,8 @@ export class Connector {
 }
 
 /**
- * Compares the error's name instead of using instanceof, because the client's classes are loaded
- * lazily.
+ * True if the error is a SASL failure. This checks `errorName` rather than using `instanceof`,
+ * because the client's error classes are loaded lazily.
  */
 export function isLoginRejected(error: unknown): boolean {
   const { errorName = '' } = error as { readonly errorName?: string };

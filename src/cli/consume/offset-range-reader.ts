@@ -73,8 +73,8 @@ export class RangeReader extends TopicReader {
   }
 
   /**
-   * Returns the longest current outage. A lost connection is timed from the first call of this
-   * method that detects it.
+   * Returns the ongoing outage that began first, if there is one. If the connection to the cluster
+   * is lost, the outage's start time is the time at which this method first noticed the loss.
    */
   outage(): Outage | undefined {
     const { topic, ranges } = this.options;

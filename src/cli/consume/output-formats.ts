@@ -9,7 +9,10 @@ import { jsonLineOf } from '../../record/format-record-as-json-line.ts';
 import type { RecordView } from '../../record/iterate-records.ts';
 import type { DecodedParts } from '../../schema/record-decoder.ts';
 
-/** `key` and `value` are always the original bytes. */
+/**
+ * A record, plus its key and value as decoded with a schema (`decoded`), if available. `key` and
+ * `value` always hold the original bytes.
+ */
 export interface ConsumedRecord extends RecordView {
   readonly decoded?: DecodedParts;
 }

@@ -6,7 +6,10 @@ import type { StartAt } from './parse-offset-option.ts';
 
 export interface ReadRange {
   readonly start: number;
-  /** Exclusive end of the committed records at the time of the request. */
+  /**
+   * The partition's end offset (exclusive) at the time of the request. This is the last stable
+   * offset, or the high watermark with `readUncommitted`.
+   */
   readonly end: number;
   /**
    * Number of offsets after `end` that an open transaction holds back. Absent if there are none.

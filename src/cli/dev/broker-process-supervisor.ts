@@ -259,7 +259,10 @@ export class DevBrokers {
   }
 }
 
-/** True if a previously formatted directory is gone. It is not recreated (see broker-list-file.ts). */
+/**
+ * True if the broker's data directory has been deleted since it was formatted. `flotilla dev` does
+ * not start such a broker or format it again (see broker-list-file.ts).
+ */
 function isWiped(node: DevNode): boolean {
   return !existsSync(join(node.dataPath, 'meta.properties'));
 }

@@ -23,7 +23,10 @@ export interface ControlServer {
   close(): void;
 }
 
-/** Socket paths are limited to about 100 bytes, and the path of a data directory may be longer. */
+/**
+ * The length limit for the path of a Unix socket. If a path in the data directory would be too
+ * long, the socket is created in the temporary directory.
+ */
 const SOCKET_PATH_BYTES_MAX = 100;
 const REQUEST_CHARACTERS_MAX = 1000;
 

@@ -23,8 +23,8 @@ export interface BannerInput {
   readonly secondsToReady: number;
   readonly dataDirectory: string;
   /**
-   * Suffix for the example client commands: ` --broker ...` if they would not find the cluster
-   * otherwise, or empty.
+   * The ` --broker ...` option that is appended to the example client commands. Empty if those
+   * commands can find the cluster without it.
    */
   readonly brokerOption: string;
   /**

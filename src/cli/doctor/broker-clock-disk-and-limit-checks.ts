@@ -19,9 +19,9 @@ const FREE_SHARE_MIN = 0.1;
 const SYNC_SECONDS_MAX = 0.1;
 const OPEN_SHARE_MAX = 0.8;
 /**
- * The open file limit must be at least this fraction of `connections.max`. A fraction is enough,
- * because a broker rarely has that many connections. Also, the default `connections.max` equals a
- * common open file limit.
+ * The check reports a problem if the open file limit is below this fraction of `connections.max`.
+ * For example, 20,000 allowed connections require a limit of at least 10,000. The check does not
+ * require the full number, because a broker rarely reaches `connections.max`.
  */
 const CLIENTS_SHARE_MIN = 0.5;
 

@@ -22,9 +22,8 @@ function isExplained({ name, broker, finding }: Check, { away, reasons }: KnownC
     reasons.some((reason) => words.every((word) => reason.includes(word)));
   switch (name) {
     case 'health':
-      // The health report describes partitions as "missing their replicas on broker N" only if it
-      // also reports a problem with that broker. The missing replicas are then a consequence of
-      // that problem, and count as a duplicate.
+      // A finding about missing replicas on a broker is always a duplicate. The health report
+      // includes it only together with the problem on that broker that caused it.
       return / missing (?:its replica|their replicas) on broker /.test(finding);
     case 'websocket':
     case 'kafka-port':

@@ -16,7 +16,8 @@ import { ok, problem, type Check } from './check-result.ts';
 /** Maximum number of groups to report. `group list` shows the rest. */
 const GROUPS_MAX = 10;
 /**
- * Maximum number of groups to inspect, because each one queries the leaders of all its partitions.
+ * The maximum number of groups to inspect. Inspecting a group is expensive, because it sends
+ * requests to the leaders of all the group's partitions.
  */
 const CHECKED_MAX = 100;
 

@@ -155,9 +155,9 @@ async function certificateOfBroker(config: BrokerConfig): Promise<Check[]> {
     const own = [...voters, ...others].find((broker) => broker.nodeId === nodeId);
     const ports = { http: [config.httpPort], kafka: [] };
     const { host } = endpointOf(config, ports, own?.host ?? config.peerHost);
-    // The certificate may name either the broker's current host or the host recorded in
-    // meta.properties. If both are IP addresses, it must name the current one, because a different
-    // recorded address means that the broker has moved.
+    // Accept a certificate for the broker's current host or for the host in meta.properties. The
+    // exception is when both are IP addresses. If they differ, the broker has moved, so only the
+    // current address is accepted.
     const hasMoved = own !== undefined && isIP(host) !== 0 && isIP(own.host) !== 0;
     const hosts = own === undefined || hasMoved ? [host] : [host, own.host];
     if (peerSslNames.length > 0 || hosts.some((one) => isFor(certificate, one)))

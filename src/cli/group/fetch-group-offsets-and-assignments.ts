@@ -14,8 +14,8 @@ export interface GroupPartition extends TopicPartition {
   /** The group's committed offset, or undefined if it has none in this partition. */
   readonly committed: number | undefined;
   /**
-   * The partition's end offset, counting only committed records. Undefined if the partition no
-   * longer exists.
+   * The partition's high watermark. Undefined if the partition no longer exists, or if its offsets
+   * were not looked up because the group has too many partitions.
    */
   readonly end: number | undefined;
   /**
@@ -61,8 +61,8 @@ export async function groupPartitions(
 }
 
 /**
- * The partitions assigned to a member that uses the consumer protocol type. Empty while the group
- * rebalances.
+ * Decodes the partitions that are assigned to a consumer group member. The list is empty while the
+ * group rebalances.
  */
 export function partitionsOf({
   assignment,

@@ -95,8 +95,8 @@ export async function seekShares(
 }
 
 /**
- * Commits as an administrator instead of a member, so the coordinator rejects the commit if a
- * member has joined in the meantime.
+ * Commits the planned offsets. The commit carries no member id, so the coordinator rejects it if a
+ * consumer has joined the group since the plan was made.
  */
 export async function commitSeek(
   broker: BrokerApi,

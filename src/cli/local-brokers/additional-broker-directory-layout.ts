@@ -41,7 +41,10 @@ export async function storedRack(dataDir: string): Promise<string | undefined> {
   return bytes === undefined ? undefined : new TextDecoder().decode(bytes).trim();
 }
 
-/** Whether a broker has ever run in this directory. If so, the cluster has accepted its node id. */
+/**
+ * True if a broker has ever run on this data directory, which proves that the cluster accepted the
+ * node id stored there.
+ */
 export async function hasJoined(directory: string): Promise<boolean> {
   return existsSync(join(directory, META_PROPERTIES)) && !(await isUnused(disk, directory));
 }
@@ -61,8 +64,8 @@ export async function rejectStrandedBrokers(dataDir: string, brokers: number): P
   if (stranded.length === 0) return;
   const last = Math.max(...stranded);
   const path = join(directory, String(last));
-  // Show the stored node id only if the broker has joined. An interrupted join may have stored an
-  // id that now belongs to another machine's broker.
+  // Put the stored node id in the suggested command only if this broker finished joining the
+  // cluster. If the join was interrupted, the id might belong to a broker on another machine.
   const id = (await hasJoined(path)) ? (await readMetaProperties(disk, path)).nodeId : 'NODE_ID';
   throw new CliError(
     `${path} belongs to local broker ${last}, which may hold replicas and would not be started.`,

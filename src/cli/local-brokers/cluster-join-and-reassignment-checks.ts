@@ -9,7 +9,10 @@ import type { BrokerConfig } from '../../config/resolved-config.ts';
 import { racksBy } from '../../metadata/rack-aware-placement.ts';
 import type { NodeId, Uuid } from '../../model/branded-id-and-offset-types.ts';
 
-/** Brokers that report this metadata level or a higher one keep voters on separate machines. */
+/**
+ * The first metadata version (`level`) at which the controller knows that brokers can share a
+ * machine, and places the metadata voters on separate machines.
+ */
 const MACHINE_AWARE_LEVEL = 7;
 
 /**

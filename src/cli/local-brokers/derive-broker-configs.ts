@@ -87,8 +87,9 @@ function configAt(first: BrokerConfig, { portStep, rack }: Layout, at: number): 
 }
 
 /**
- * Compares only the ports of different brokers. Two listeners of one broker may share a port on
- * different addresses, which was validated when the configuration was loaded.
+ * Throws if two brokers would use the same port. Listeners of the same broker are not compared,
+ * because they are allowed to share a port on different addresses. They were already checked when
+ * the configuration was loaded.
  */
 function rejectSharedPorts(configs: readonly BrokerConfig[]): void {
   const addresses = boundAddresses(configs);

@@ -17,8 +17,8 @@ export interface LocalOptions {
 
 const BROKERS_MAX = 64;
 /**
- * The default distance between the ports of consecutive brokers. With a step of 1, the default peer
- * port 9090 would be shifted onto the Kafka port 9092.
+ * The default distance between the ports of consecutive brokers. A step of 1 would not work: the
+ * third broker's peer port (9090 + 2) would collide with the first broker's Kafka port (9092).
  */
 export const PORT_STEP = 100;
 

@@ -78,7 +78,10 @@ export async function enroll(
   await retry('local-brokers-not-balanced', balancer(first, modules), modules);
 }
 
-/** `attempt` resolves with the reason to try again, or with undefined when it is done. */
+/**
+ * Calls `attempt` repeatedly until it succeeds or the signal aborts. `attempt` resolves with
+ * undefined on success, and with the reason on failure.
+ */
 async function retry(
   event: string,
   attempt: () => Promise<string | undefined>,
@@ -110,9 +113,9 @@ async function joinOne(
     ? await readMetaProperties(disk, dataDir)
     : { directoryId: undefined };
   const cluster = await readCluster(broker);
-  // If `seeds` is configured, a new broker replaces a disconnected broker that has the same address
-  // (replace-wiped-broker.ts). The addresses of disconnected brokers then do not count as
-  // conflicts.
+  // If `seeds` is configured, the new broker is allowed to have the same address as a disconnected
+  // broker, because it will replace that broker (replace-wiped-broker.ts). So leave disconnected
+  // brokers out of the check for address conflicts.
   const replaceable = (await broker.describeCluster()).brokers
     .filter(({ isConnected }) => config.seeds.length > 0 && !isConnected)
     .map(({ nodeId }) => nodeId);

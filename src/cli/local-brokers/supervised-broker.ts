@@ -58,8 +58,8 @@ export class SupervisedBroker {
   }
 
   /**
-   * Does nothing if the broker is running or was stopped. A broker that the cluster excluded is
-   * started again, because its directory may now belong to a new broker.
+   * Starts the broker if it has not been started yet. Also restarts a broker that exited because
+   * the cluster excluded it, since its directory might have been given to a new broker.
    */
   start(): void {
     if (this.state === 'new' || this.state === 'excluded') this.spawn();

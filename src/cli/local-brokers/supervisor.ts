@@ -94,8 +94,8 @@ async function runBrokers(
 }
 
 /**
- * True if no broker has been able to serve. A configuration mistake should fail the command, as it
- * does with a single broker, instead of causing endless restarts.
+ * True if every broker that was started has failed without ever serving. The cause is probably a
+ * configuration mistake, so the command should fail instead of restarting the brokers forever.
  */
 function cannotRun(brokers: readonly SupervisedBroker[]): boolean {
   return brokers.every(

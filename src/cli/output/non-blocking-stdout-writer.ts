@@ -20,8 +20,9 @@ const STDOUT = 1;
 let pendingWrites = 0;
 
 /**
- * Avoids `process.stdout`, because accessing it makes a pipe non-blocking, even for other processes
- * that write to it.
+ * True if standard output is a terminal. Do not use `process.stdout.isTTY` for this. Merely
+ * accessing `process.stdout` switches a pipe to non-blocking mode, which also affects other
+ * processes that write to that pipe.
  */
 export function isTerminal(): boolean {
   return isatty(STDOUT);

@@ -100,8 +100,8 @@ function isExpected(error: Error): boolean {
 }
 
 /**
- * Commander has already printed help and version output itself, but leaves usage errors for this
- * function to print.
+ * Formats a usage error from Commander. Commander also throws after it has printed the help or the
+ * version, and in those cases there is nothing more to print.
  */
 function renderUsageError(error: CommanderError, helpCommand: string): RenderedError {
   if (error.exitCode === 0) return { text: '', exitCode: 0 };

@@ -124,8 +124,8 @@ export class LineProducer implements PartitionQueueObserver {
   }
 
   /**
-   * `partition` is the one specified in the record, if any. The caller has checked that the record
-   * fits in a batch.
+   * Adds a record to the pending records of its partition. Pass `partition` only if the input line
+   * specified one. The caller must already have checked that the record fits in a batch.
    */
   append(record: NewRecord, line: number, partition?: number): void {
     const chosen = this.chooser.choose(record.key, partition);
@@ -266,8 +266,8 @@ export class LineProducer implements PartitionQueueObserver {
 }
 
 /**
- * Whether batches are idempotent. With acks=0 they are not, because the producer would never learn
- * of a sequence gap.
+ * Whether to send idempotent batches, which carry sequence numbers. With acks=0, idempotence is
+ * off: the producer gets no responses, so it would never see an out-of-order sequence error.
  */
 function hasSequence(acks: Acks): boolean {
   return acks !== 0;

@@ -30,7 +30,9 @@ const WAITED_FOR: Readonly<Record<Acks, string>> = {
 };
 
 export class ProduceReport {
-  /** Lines read and bytes of their values, regardless of outcome. */
+  /**
+   * The number of input lines read and the total size of their values, including lines that failed.
+   */
   lines = 0;
   bytes = 0;
   acknowledgedRecords = 0;
@@ -107,7 +109,7 @@ export class ProduceReport {
     this.printError(`${lines}: rejected: ${batch.reason}`);
   }
 
-  /** A blank line in JSON input, which has no record. */
+  /** Counts a blank line in JSON input. Such a line produces no record. */
   blankLine(): void {
     this.blankLines += 1;
   }

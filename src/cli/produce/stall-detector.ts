@@ -1,7 +1,9 @@
 /**
- * Detects when the `produce` command is stalled. It reports what the command is waiting for and,
- * after an interruption, gives up on unacknowledged records. Without it, the command would be
- * silent until the delivery timeout.
+ * Detects when the records of the `produce` command are no longer being acknowledged, and prints
+ * what the command is waiting for. Otherwise the command would be silent until the delivery
+ * timeout.
+ *
+ * If the user has pressed Ctrl-C, a stall ends the wait for the remaining acknowledgments.
  */
 import { countOf } from '../../base/format-units.ts';
 import { CliError } from '../cli-error.ts';

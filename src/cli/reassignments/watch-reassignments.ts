@@ -21,7 +21,8 @@ import { rateColumns, RateMeter } from './replication-throttle.ts';
 /** The exit code if moves are still running or blocked. */
 export const MOVING_EXIT_CODE = 10;
 /**
- * The default time to wait while all moves are blocked. It is longer than a broker restart takes.
+ * By default, the command gives up after all moves have been blocked for this long. This leaves
+ * enough time for a broker to restart.
  */
 export const STALL_TIMEOUT_S = 120;
 const WATCH_MS = 1000;

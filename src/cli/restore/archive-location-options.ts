@@ -44,7 +44,8 @@ export async function withStore<T>(
   { from: url, ...location }: SourceOptions,
   use: (store: ObjectStore) => Promise<T>,
 ): Promise<T> {
-  // Commander's own error would quote the address, which may contain a password.
+  // Validate the endpoint here and not in Commander's option parser. Commander would print the
+  // invalid URL, which might contain a password.
   if (location.endpoint !== undefined && !isEndpoint(location.endpoint)) {
     throw new CliError(`--endpoint must be ${ENDPOINT_FORMAT}.`);
   }

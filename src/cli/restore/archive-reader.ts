@@ -23,9 +23,10 @@ export class ArchiveSource {
 
   /**
    * Selects the cluster whose archive to read, because several clusters can archive to the same
-   * object store URL. The cluster with the id `ignored` is skipped unless it is the only one. This
-   * excludes the cluster that is being restored, which often writes its own archive to the URL that
-   * it restores from.
+   * object store URL.
+   *
+   * A cluster that is being restored often writes its own archive to the URL that it restores from.
+   * Pass its id as `ignored` to skip that archive, unless it is the only one.
    */
   static async find(store: ObjectStore, wanted?: string, ignored?: string): Promise<ArchiveSource> {
     const all = await clustersIn(store);

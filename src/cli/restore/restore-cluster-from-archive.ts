@@ -106,8 +106,8 @@ async function attempt(job: RestoreJob, request: RestoreRequest): Promise<Restor
 interface Selection {
   readonly newest: Catalog;
   /**
-   * The catalogs (snapshots of the metadata and group offsets), newest first. The first element
-   * refers to `newest`.
+   * References to the archive's catalogs (snapshots of the metadata and group offsets). The list
+   * starts with the catalog in `newest` and continues with the older ones.
    */
   readonly catalogs: readonly CatalogRef[];
   readonly archived: readonly Topic[];

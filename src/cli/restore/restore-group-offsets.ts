@@ -1,8 +1,11 @@
 /**
- * Restores the offsets of consumer groups and share groups. The offsets come from a catalog, which
- * is a periodic snapshot of the metadata and group offsets in the archive. Partitions are archived
- * at different moments, so the restore uses a catalog that all restored partitions have caught up
- * with. A group may then repeat work, but it never skips a record whose results were lost.
+ * Restores the offsets of consumer groups and share groups from a catalog, which is a periodic
+ * snapshot of the metadata and group offsets in the archive.
+ *
+ * The newest catalog is not always safe to use. Suppose that a group read a record and wrote a
+ * result to another topic, but that result was never archived. The newest offsets would make the
+ * group skip the record. So the restore uses a catalog that is old enough for all records written
+ * before it to be in the archive. A group might then process some records twice.
  */
 import type {
   Catalog,
@@ -32,11 +35,12 @@ const IN_USE: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * A catalog is a snapshot of the metadata and group offsets. This function returns the newest
- * catalog that is not ahead of the archived log of any restored partition.
+ * Chooses the catalog (a periodic snapshot of the metadata and group offsets) from which to restore
+ * the offsets. It is the newest one whose log end offsets are all covered by the archived records.
+ * If there is none, this warns and returns the oldest.
  *
- * The first element of `catalogs` refers to `newest`. `topics` must include the topics that an
- * earlier restore attempt completed, because they also affect the choice.
+ * `catalogs` is ordered newest first, and `newest` is its first entry, already loaded. `topics`
+ * must list all restored topics, including any that an earlier attempt restored.
  */
 export async function findSafeCatalog(
   { source, warn }: RestoreJob,
@@ -79,10 +83,9 @@ export async function restoreGroups(
       if (topic === undefined) return [];
       const { partition } = latest;
       const { start = 0, end = 0 } = topic.heads[partition] ?? {};
-      // `earlier` holds the offsets from the `safe` catalog, the metadata snapshot that the
-      // restored partitions have caught up with. Use the lower of that offset and the latest one,
-      // because the group may have been rewound since that snapshot. If the snapshot has no offset
-      // for this partition, use the log start.
+      // Normally use the offset from the `safe` catalog (`earlier`), or the log start if that
+      // catalog has none. If the newest catalog has a lower offset, the group was rewound in
+      // between, so use that lower offset.
       const { offset = start, metadata = '' } = earlier.get(keyOf(latest)) ?? {};
       const chosen = latest.offset <= offset ? latest : { offset, metadata };
       const clamped = Math.min(Math.max(chosen.offset, start), end);

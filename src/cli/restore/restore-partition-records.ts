@@ -1,4 +1,7 @@
-/** Copies the records of one partition, starting wherever its log ends. */
+/**
+ * Restores the records of one partition from the archive. If the partition already has records, the
+ * restore resumes at its log end offset.
+ */
 import type { Head } from '../../archive/partition-manifest.ts';
 import type { StoredPartition } from '../../archive/partition-object-io.ts';
 import { deleteRecords, importRecords } from '../../broker/admin-operation-registry.ts';
@@ -46,8 +49,9 @@ export async function restoreRecords(
       return false;
     }
   };
-  // Find the log end offset by appending an empty list of batches until `logEnd` matches. The
-  // successful call also waits until the log is committed up to that offset.
+  // Find out where the log ends by appending nothing. Each failed attempt sets `logEnd` to the
+  // actual log end offset. The attempt that succeeds also waits until the log is committed up to
+  // that offset.
   while (!(await append([], logEnd)));
   let reportedTo = 0;
   const report = (to: number, bytes: number): void => {
@@ -65,9 +69,9 @@ export async function restoreRecords(
     if (kept === undefined) return;
     const configs = await broker.describeTopicConfig(topic);
     const policy = configs.find((config) => config.name === 'cleanup.policy')?.value;
-    // The broker rejected the request to delete the records below the archive's start offset. That
-    // rejection is permanent only if `cleanup.policy` is exactly `compact`, so throw a retriable
-    // error for any other policy.
+    // The broker refused to delete the records before the archive's start offset. If
+    // `cleanup.policy` is exactly `compact`, it will always refuse, so only print a warning. With
+    // any other policy, throw a retriable error so that the deletion is tried again.
     if (policy !== 'compact') throw new BrokerError('REQUEST_TIMED_OUT', kept.reason);
     warn(`${name} starts at offset 0 instead of ${head.start}: ${kept.reason}`);
   });
@@ -80,7 +84,10 @@ interface Target {
   readonly report: (to: number, bytes: number) => void;
 }
 
-/** Returns false if the log has lost uncommitted batches in a failover, so the caller must start over. */
+/**
+ * Copies the archived objects into the partition's log. Returns false if a failover has removed
+ * batches that were copied but not yet committed. The caller must then call this function again.
+ */
 async function copyObjects(stored: StoredPartition, head: Head, target: Target): Promise<boolean> {
   const { name, logEnd, append, report } = target;
   let previousEnd = 0;

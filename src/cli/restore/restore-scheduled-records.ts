@@ -51,9 +51,10 @@ export async function restoreScheduled(
 }
 
 /**
- * Returns the scheduled records that are still pending. A record that was delivered after its
- * target partition was last archived counts as pending too, because the restored topic does not
- * have it. broker/scheduled-records/due-record-delivery.ts describes the claim records that track a delivery.
+ * Returns the scheduled records that the restore must schedule again. These are the undelivered
+ * records, and the records that were delivered too late to be in their target partition's archive.
+ *
+ * See broker/scheduled-records/due-record-delivery.ts for how the log records a delivery.
  */
 async function pendingIn(
   partition: StoredPartition,

@@ -34,8 +34,9 @@ export async function restoreGroupConfigs(
     try {
       await use((broker) => broker.ask(changeGroupConfigs, { groupId, changes }));
     } catch (error) {
-      // Only warn about an invalid config, because the allowed ranges depend on the settings of
-      // this cluster's brokers.
+      // An invalid config causes a warning but does not fail the restore. The allowed ranges depend
+      // on broker settings, so a value that was valid in the original cluster can be invalid in
+      // this one.
       if (!isBrokerError(error) || error.errorName !== 'INVALID_CONFIG') throw error;
       warn(`The configs of the group ${groupId} were not restored: ${error.message}`);
     }

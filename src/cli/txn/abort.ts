@@ -67,7 +67,8 @@ export async function abortHanging(wanted: Wanted, options: AbortOptions): Promi
 }
 
 /**
- * Rejects a transaction that is not hanging, because its coordinator could still commit it in other
+ * Finds the hanging transaction to abort, or throws. A transaction that is not hanging must not be
+ * aborted in a single partition, because its coordinator could still commit it in the other
  * partitions.
  */
 async function findHanging(broker: BrokerApi, wanted: Wanted): Promise<TransactionView> {

@@ -28,8 +28,9 @@ export async function fetchTopicOffsets(
 }
 
 /**
- * Returns the end of the partition if no record is at or after the timestamp, or if no timestamp is
- * given. As in Kafka, -1 means latest and -2 means earliest.
+ * Returns the first offset at or after the timestamp for each partition. If there is no such
+ * record, or no timestamp is given, returns the partition's end offset. As in Kafka, the timestamp
+ * -1 means latest and -2 means earliest.
  */
 export async function fetchTopicOffsetsByTimestamp(
   cluster: Cluster,

@@ -13,7 +13,7 @@ export async function listGroups(cluster: Cluster): Promise<{ groups: GroupOverv
   return { groups: groups.map(({ groupId, protocolType }) => ({ groupId, protocolType })) };
 }
 
-/** A group that does not exist is 'Dead'. */
+/** A group that does not exist is reported with the state 'Dead', not as an error. */
 export async function describeGroups(
   cluster: Cluster,
   groupIds: string[],

@@ -113,9 +113,11 @@ class BrowserConnection implements Connection {
   }
 
   /**
-   * True if the send buffer has made progress since the last call. Always false if the buffer was
-   * empty at the last call: bytes written to an empty buffer are sent immediately, so they do not
-   * prove that the peer is reading.
+   * True if bytes have left the send buffer since the last call, which shows that the peer is
+   * reading.
+   *
+   * Returns false if the buffer was empty at the last call. In that case, new bytes are sent
+   * immediately whether or not the peer is reading.
    */
   hasMoved(): boolean {
     const { bufferedBytes, seen } = this;

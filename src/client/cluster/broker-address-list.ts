@@ -67,10 +67,11 @@ export class BrokerList {
   }
 
   /**
-   * Returns the configured broker addresses. The `brokers` option may be a function that depends on
-   * a service that is temporarily down. If that function fails or returns no addresses, this method
-   * returns an empty list so that the discovered brokers are used. If no brokers have been
-   * discovered, it throws a retriable error.
+   * Returns the broker addresses from the `brokers` option.
+   *
+   * The option can be a function, which might fail temporarily or return no addresses. In that
+   * case, the result is an empty list, and the client uses the brokers that it discovered earlier.
+   * If it has discovered none, this method throws a retriable error.
    */
   private async given(): Promise<readonly string[]> {
     const { configured } = this;

@@ -1,12 +1,12 @@
 /**
- * The cluster as seen by one client. The client has one connection at a time, to the first broker
- * that responds, and replaces it when it is lost. Any broker accepts any request, so losing a
- * broker only costs a new connection.
+ * Manages a client's connection to the cluster. The client has one connection at a time, to the
+ * first broker that responds. Any broker accepts any request, so if that connection is lost, the
+ * client simply connects to another broker.
  *
  *   closed -- connect --> connecting --> connected -- lost or draining --> connecting ... ; disconnect --> closed
  *
- * When a broker drains, the client moves to another one while the outstanding responses still
- * arrive.
+ * A broker that is shutting down (draining) notifies the client. The client then connects to
+ * another broker, but keeps the old connection open for the outstanding responses.
  */
 import type { TopicDescription } from '../../api/broker-api.ts';
 import { listenForAbort } from '../../base/on-abort.ts';
@@ -55,8 +55,8 @@ export interface ClusterOptions {
   readonly requestTimeoutMs: number;
   readonly metadataMaxAgeMs: number;
   /**
-   * How long one attempt of a request waits for a connection. If undefined, it waits until the
-   * current round of connection attempts ends.
+   * How long each attempt to send a request waits for a connection. If undefined, it waits until
+   * the client has connected or has failed to reach any broker.
    */
   readonly connectionWaitMsMax?: number;
   readonly retry: RetryOptions;
@@ -121,9 +121,12 @@ export class Cluster {
    */
   private life: AbortController | undefined;
   /**
-   * The abort controller (`life`) for which `reconnect` is running, so that only one reconnect loop
-   * runs per `connect` call. A boolean would not work, because a loop that `disconnect` aborted may
-   * still be waiting for a socket to close after the next `connect`.
+   * Prevents two reconnect loops from running for the same `connect` call. While a loop runs, this
+   * field holds the `life` that the loop belongs to.
+   *
+   * A boolean would not work. Suppose that the application calls `disconnect` and then `connect`.
+   * The old loop might still be waiting for a socket to close, and a boolean would keep the new
+   * loop from starting.
    */
   private connectingFor: AbortController | undefined;
   /**
@@ -223,7 +226,8 @@ export class Cluster {
   }
 
   /**
-   * Waits for the current round of connection attempts, and rejects if no broker responds in it.
+   * Returns the current connection. If the client is reconnecting, waits for the new connection,
+   * and rejects if this round of attempts reaches no broker.
    */
   async connection(signal?: AbortSignal): Promise<FlotillaConnection> {
     if (this.current) return this.current;
@@ -274,8 +278,8 @@ export class Cluster {
     const once = async (): Promise<T> =>
       this.send(api, await this.connectionWithTimeout(signal), call, { signal });
     if (override === false) return once();
-    // Without the signal, a request that is waiting to retry would outlive the client and keep the
-    // process alive.
+    // If the caller passed no signal, stop retrying when the client disconnects. Otherwise the
+    // retry timer would keep the process alive.
     return retry(platform, options, once, signal ?? this.life?.signal);
   }
 
@@ -322,9 +326,9 @@ export class Cluster {
   }
 
   /**
-   * Counts a rejected subscription as a failed request in the broker health tracking, which may
-   * make the client switch brokers. `startedMs` is when the subscribed partition became
-   * unavailable.
+   * Called when the broker rejects a subscription. This counts as a failed request, and the client
+   * switches to another broker if such failures go on for too long. `startedMs` is when the
+   * subscription's partition became unavailable.
    */
   refused(
     error: BrokerError,
@@ -374,9 +378,8 @@ export class Cluster {
     const unlisten = listenForAbort(life, close);
     const latest = platform.clock.setTimer(requestTimeoutMs, close);
     const grace = platform.clock.setTimer(LEAVE_GRACE_MS, () => {
-      // Close immediately if this is still the current connection, which means that no other broker
-      // has responded yet. New requests would keep using the connection, so it might never become
-      // idle.
+      // If no other broker has responded yet, this is still the current connection and new requests
+      // keep using it. It might then never become idle, so close it without waiting.
       if (connection === this.current || this.inFlight.hasProduces(connection)) close();
       else this.inFlight.whenIdle(connection, close);
     });
@@ -546,8 +549,8 @@ export class Cluster {
 }
 
 /**
- * Adds a timeout, because the `brokers` function may call a service that never responds. The timer
- * does not outlive the client.
+ * Wraps the application's `brokers` function in a timeout, because it might call a service that
+ * never responds. The timer is canceled when the client disconnects.
  */
 function resolveBrokersWithTimeout(
   brokers: readonly string[] | BrokersFunction,

@@ -45,8 +45,8 @@ export class BrokerHealth {
   private readonly outSinceMs = new Map<string, number>();
   private graceMs = UNHEALTHY_MS;
   /**
-   * The partition (or `ALL`) whose failed requests made the client switch away from the previous
-   * broker.
+   * The partition whose failing requests made the client switch away from the previous broker. The
+   * value is `ALL` if those requests were not for a specific partition.
    */
   private leftFor: string | undefined;
   private leftMs = -Infinity;

@@ -184,8 +184,9 @@ export class BrokerClient implements api.BrokerApi {
   }
 
   /**
-   * Delivers a JSON view of the HTTP API whenever it changes; see client/http-endpoint-subscriptions.ts. Throws
-   * if the connection has ended.
+   * Subscribes to an HTTP API path, such as `/v1/topics`, and delivers its JSON response whenever
+   * the response changes (client/http-endpoint-subscriptions.ts). Throws if the connection has
+   * ended.
    */
   watch(options: WatchOptions): Watch {
     return this.views.open(options);
@@ -390,8 +391,8 @@ export class BrokerClient implements api.BrokerApi {
   }
 
   /**
-   * An oversized frame would make the broker close the connection, which fails all other requests
-   * in flight.
+   * Throws if the request exceeds the broker's frame size limit. Sending it would make the broker
+   * close the connection, and all other requests in flight would fail.
    */
   private checkSize(chunks: readonly Uint8Array[]): void {
     const bytesMax = this.serverHello?.limits.frameBytesMax;

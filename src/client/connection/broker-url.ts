@@ -1,6 +1,9 @@
 import type { BrokerDescription, ClusterDescription } from '../../api/broker-api.ts';
 
-/** Discovered brokers use the same URL scheme as the broker that reported them. */
+/**
+ * Returns the WebSocket scheme that matches `url`. The client uses the same scheme for the other
+ * brokers that it discovers through that URL.
+ */
 export function schemeOf(url: string): 'ws' | 'wss' {
   return /^(wss|https):/i.test(url) ? 'wss' : 'ws';
 }

@@ -26,7 +26,7 @@ export interface LivenessOptions {
  */
 const RATE_MIN = 8;
 
-/** The longest time that transferring `bytes` may take. */
+/** Returns the time to allow for transferring `bytes`, assuming the slowest link. */
 export function transferMs(bytes: number): number {
   return bytes / RATE_MIN;
 }

@@ -137,7 +137,9 @@ export function hasLogin({ sasl, getToken }: LoginOptions): boolean {
   return Boolean(sasl || getToken);
 }
 
-/** Imported on demand, so that applications without a login do not load the code. */
+/**
+ * Imports the login code on demand, so that applications that do not authenticate never load it.
+ */
 export async function prepareLogin(options: LoginSettings): Promise<Login> {
   const { Login } = await import('../login/connection-authenticator.ts');
   return Login.prepare(options);

@@ -10,8 +10,8 @@ interface Pending {
 
 const CORRELATION_ID_MAX = 0xffff_ffff;
 /**
- * The maximum number of requests awaiting a response. A caller that reaches it is evidently not
- * waiting for responses.
+ * The maximum number of in-flight requests on a connection. It stops a caller that keeps sending
+ * requests without awaiting the responses.
  */
 const PENDING_MAX = 65_536;
 

@@ -64,8 +64,8 @@ export class Subscriptions {
       () => subscription.start!,
       (error: unknown) => {
         this.active.delete(id);
-        // The broker may still start the subscription later, and would then send records that
-        // nothing reads.
+        // Unsubscribe after a timeout. The broker might still start the subscription later, and
+        // would then send records that nobody reads.
         if (isTimeout(error)) void this.requests.unsubscribe(id).catch(() => undefined);
         throw error;
       },

@@ -1,14 +1,12 @@
 /**
- * Implements `for await (const batch of consumer.stream())`. The loop acts as the handler and pulls
- * batches.
+ * Implements `for await (const batch of consumer.stream())`.
  *
- *   new -- next --> open -- abort --> ending -- next --> over
+ * The stream opens when the loop requests its first batch. It ends when the loop exits, when the
+ * consumer stops, or when the consumer crashes and does not restart. If the abort signal fires, the
+ * loop can finish its current batch before the stream ends.
  *
- * Any state goes directly to `over` when the loop exits, or the consumer stops or crashes without
- * restarting.
- *
- * An abort lets the loop finish its current batch. Stopping the consumer does not wait for the
- * loop, because the loop itself may be the caller.
+ * Stopping the consumer does not wait for the loop. The loop's own body might be stopping the
+ * consumer, and waiting would then deadlock.
  */
 import { deferred, type Deferred } from '../deferred.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
@@ -22,8 +20,8 @@ export interface StreamSource {
   /** Stops the consumer, which in turn calls `end` on the stream. */
   stop(): Promise<void>;
   /**
-   * Rejects if the worker's partition was revoked, because its resolved offsets can no longer be
-   * committed.
+   * Commits the offsets that have been processed. Rejects if the worker's partition has been
+   * revoked.
    */
   commitResolved(worker: PartitionWorker): Promise<void>;
 }
@@ -31,7 +29,10 @@ export interface StreamSource {
 interface Offer {
   readonly batch: KafkaBatch;
   readonly worker: PartitionWorker;
-  /** Resolved to release the partition worker that is waiting for this batch to be handled. */
+  /**
+   * Resolved once the batch has been handled. The partition's `worker` waits for this before it
+   * continues.
+   */
   readonly done: Deferred<void>;
 }
 

@@ -9,7 +9,10 @@ import { reasonOf } from './handler-failure-policy.ts';
 import type { KafkaBatch } from './kafkajs-batch-adapter.ts';
 import type { PartitionWorker } from './partition-worker.ts';
 
-/** Internal handlers also receive the partition's worker. */
+/**
+ * The config of `consumer.run`, except that `eachBatch` also receives the partition's worker. That
+ * argument is for use inside the client library.
+ */
 export interface RunConfig extends Omit<ConsumerRunConfig, 'eachBatch'> {
   eachBatch?: (payload: EachBatchPayload, worker: PartitionWorker) => Promise<void>;
 }
@@ -27,8 +30,8 @@ export interface RunnerHost {
    */
   autoCommitIfDue(): Promise<void> | undefined;
   /**
-   * Commits the offsets. Rejects if the worker's partition was revoked, because another member may
-   * have advanced further.
+   * Commits the offsets. Rejects if the worker's partition was revoked, because the partition's new
+   * owner might already have committed a later offset.
    */
   commit(offsets: Offsets, worker: PartitionWorker): Promise<void>;
   uncommittedOffsets(): Offsets;

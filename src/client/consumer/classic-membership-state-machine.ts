@@ -7,8 +7,10 @@
  *
  * Any state can go to `left` (on request) or `failed` (a retry cannot help).
  *
- * The generation is available from `stable` to the end of `revoking`, and only while it is valid.
- * Every commit reads it first, so nothing is committed for a generation that is known to be lost.
+ * An offset commit needs the member's generation. The state machine exposes it only in `stable` and
+ * `revoking`, and withdraws it once it is known to be lost. So a member that knows it was fenced
+ * commits nothing.
+ *
  * Heartbeats have their own timer and continue while partitions are being revoked.
  */
 import type {

@@ -184,8 +184,9 @@ export class ClassicOwnership extends GroupOwnership<Session> {
       );
     }
     const { topics } = this.host;
-    // New partitions of known topics are assigned below. A newly discovered topic changes the
-    // subscription, so it needs another rebalance.
+    // Refresh the metadata, so that this assignment includes any new partitions. If the refresh
+    // finds a new topic that matches a subscription pattern, the subscription has changed and
+    // another rebalance is needed.
     if ((await topics.refresh()) === 'topics') this.member.subscriptionChanged(true);
     // Members may subscribe to different topics, and only the leader knows all of them.
     const memberTopics = members.flatMap(({ metadata }) => decodeMemberMetadata(metadata).topics);

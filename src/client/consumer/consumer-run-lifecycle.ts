@@ -1,6 +1,6 @@
 /**
- * One run of a consumer, from `run` until `stop` or a crash: the source of its partitions, and the
- * handlers that process them.
+ * Manages a consumer from the call to `run` until it stops or crashes. It sets up how the consumer
+ * gets its partitions, and runs the application's handlers on them.
  */
 import type { OffsetToCommit } from '../../api/group/requests.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
@@ -41,7 +41,10 @@ export interface RunOptions {
   readonly paused: PausedPartitions;
   /** Seeks made while the consumer has no partitions. They apply to its next assignment. */
   readonly seeks: PartitionMap<FeedStart>;
-  /** The running handlers, including those abandoned by earlier runs. */
+  /**
+   * The message handlers that are still running, by partition. This includes handlers that were
+   * started before the consumer last stopped or crashed.
+   */
   readonly handlers: PartitionMap<Set<Promise<void>>>;
   /** Resolves when no `for await` loop over `consumer.stream()` is processing a batch. */
   readonly looping: () => Promise<void>;

@@ -1,6 +1,6 @@
 /**
- * Passes one record to the application's `eachMessage`, possibly concurrently with others. Used for
- * `concurrency` and `retryLater`.
+ * Passes one record to the application's `eachMessage` handler. Several such calls can run at the
+ * same time. The consumer uses this file when the `concurrency` or `retryLater` option is set.
  */
 import type { ConsumerContext } from './consumer-context.ts';
 import {
@@ -28,15 +28,17 @@ export function createRecordWorkers(
   options: RecordHandlerOptions,
 ): (worker: WorkerOptions, partition: PartitionStart) => RecordWorker {
   const handler = recordHandler(options);
-  // With `retryLater`, a worker only sees a failure if the record could not be written to its next
-  // retry topic. The record must not be lost, so retry forever.
+  // With `retryLater`, a record whose handler fails is written to a retry topic. So the worker sees
+  // a failure only if that write fails too. In that case it retries forever, because the record
+  // must not be lost.
   const rules = options.retries === undefined ? {} : { retriesMax: Infinity };
   const last = new PartitionMap<RecordWorker>();
   return (basics, { start, note }) => {
-    // The new worker is normally given the partition's previous worker, whose handlers may still be
-    // running. After a seek it is not, because the records must be handled again even if those
-    // handlers are still processing them. A seek is recognized by an undefined `note` (the
-    // committed offset's metadata, which lists the records that are already finished).
+    // Give the new worker the partition's previous worker, so that it knows which handlers are
+    // still running. After a seek, omit the previous worker, because the records must be handled
+    // again in any case.
+    //
+    // `note` is the metadata of the committed offset, and is undefined after a seek.
     const before = note === undefined ? undefined : last.get(basics.tp);
     const begin = { start, before, ...(note !== undefined && { note }) };
     const worker = new RecordWorker({ ...basics, ...rules }, handler, begin);

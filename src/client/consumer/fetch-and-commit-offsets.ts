@@ -16,8 +16,9 @@ import { groupByTopic, PartitionMap } from './topic-partition-map.ts';
 import type { Positions } from './processed-and-committed-offsets.ts';
 
 /**
- * The default commit interval. Offsets are also committed in the middle of a batch, because a batch
- * may be minutes of work that a crash would repeat.
+ * The default interval between offset commits. The consumer commits even while it is partway
+ * through a batch. A batch can take minutes to process, and all that work would otherwise be
+ * repeated after a crash.
  */
 const COMMIT_INTERVAL_MS = 1000;
 /**
@@ -26,8 +27,9 @@ const COMMIT_INTERVAL_MS = 1000;
  */
 const LAST_COMMIT_MS_MAX = 10_000;
 /**
- * The delay before fetching committed offsets again while an open transaction may still change
- * them. The coordinator also waits for such a transaction before it responds.
+ * The delay between attempts to fetch committed offsets that an open transaction could still
+ * change. It can be short, because the coordinator itself waits for the transaction before it
+ * responds.
  */
 const UNSTABLE_PAUSE_MS = 100;
 
@@ -60,9 +62,9 @@ export class GroupOffsets {
   }
 
   /**
-   * Applies pending seeks: a partition with a pending seek starts at the seek's target instead of
-   * its committed offset. The caller must call the returned `noteSeeks` function once it has
-   * started consuming the partitions.
+   * Replaces a partition's start position with the target of its pending seek, if it has one. Call
+   * the returned `noteSeeks` function after starting to consume the partitions. It records the seek
+   * targets as the consumer's positions.
    */
   withSeeks(committed: readonly PartitionStart[]): {
     readonly partitions: PartitionStart[];
@@ -184,9 +186,10 @@ export class GroupOffsets {
 }
 
 /**
- * How long handlers may keep running on revoked partitions. The group waits for `rebalanceTimeout`,
- * and the rebalance may have started up to one heartbeat interval ago. The result also leaves time
- * for the final commit.
+ * How long handlers may keep running after their partitions are revoked. The consumer must finish
+ * within `rebalanceTimeout`. Two heartbeat intervals are subtracted from that: one because the
+ * consumer may learn of the rebalance that late, and one for the final offset commit. The result is
+ * at least half of `rebalanceTimeout`.
  */
 export function revokeTimeoutMs({ rebalanceTimeout, heartbeatInterval }: ConsumerSettings): number {
   return Math.max(rebalanceTimeout - 2 * heartbeatInterval, rebalanceTimeout / 2);

@@ -1,7 +1,10 @@
 /**
- * What the classic and the new group protocol have in common: committing offsets, stopping, and
- * tracking zombie handlers, which still run on a partition that the member has lost. A subclass
- * drives its own membership state machine, and starts a session whenever it has joined the group.
+ * The base class for group membership under both the classic protocol and the new consumer protocol
+ * (KIP-848). It commits offsets and stops the member. It also tracks zombie handlers: message
+ * handlers that are still running for a partition that the member has lost.
+ *
+ * Each subclass runs its own membership state machine, and starts a session each time it joins the
+ * group.
  */
 import type { OffsetToCommit } from '../../api/group/requests.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
@@ -50,8 +53,9 @@ export abstract class GroupOwnership<Session extends ActiveSession>
   protected stopping: Promise<void> | undefined;
   private rebalanceStartMs = 0;
   /**
-   * The handlers that were still running when this member stopped. Handlers that start later belong
-   * to the next call of the consumer's `run`.
+   * The message handlers that were still running when this member stopped. Undefined until it
+   * stops. `hasZombie` uses this list to tell them apart from the handlers that a later
+   * `consumer.run()` starts.
    */
   private abandonedHandlers: Promise<void>[] | undefined;
 
@@ -124,8 +128,9 @@ export abstract class GroupOwnership<Session extends ActiveSession>
   ): Promise<void>;
 
   /**
-   * Tells the open transactions that they may now contain records that were consumed in this group
-   * session.
+   * Registers this group session with every open transaction of the client. A transaction might
+   * process records that were consumed in the session, so it must be able to detect that a
+   * rebalance has revoked their partition.
    */
   protected addToTransactions(session: MemberSession): void {
     for (const history of this.context.client.members.histories) history.set(session, this);
@@ -143,10 +148,10 @@ export abstract class GroupOwnership<Session extends ActiveSession>
 
   protected async leave(): Promise<void> {
     await this.endSession();
-    // A message handler that is still running may yet send offsets to a transaction. The
-    // transaction finds the member that owns those offsets in `running`, so keep this member there
-    // until its handlers finish. Otherwise the offsets would be committed without a membership
-    // check, while other members read the same records.
+    // Keep this member in `running` until its message handlers finish, because a handler might
+    // still send offsets to a transaction. The transaction looks in `running` for the member that
+    // owns those offsets. If it found none, it would commit them without a membership check, even
+    // though another member may own the partition by then.
     this.abandonedHandlers = this.host.runningHandlers();
     const { running } = this.context.client.members;
     void Promise.all(this.abandonedHandlers).then(() => running.delete(this));

@@ -46,18 +46,20 @@ export function retryAfter(
 }
 
 /**
- * A TypeError with a `cause` does not count as a bug, because that is how `fetch` reports network
- * failures.
+ * True if the error indicates a bug in the application. Errors with a `cause` are excluded, because
+ * `fetch` reports network failures as a TypeError with a `cause`.
  */
 function isFaultOfProgram({ name, cause }: Error): boolean {
   return UNRECOVERABLE.has(name) && cause === undefined;
 }
 
 /**
- * True if the handler threw an application error with `retriable: false`. Errors from the client
- * library never count as final. For them, the flag only means that the failed call must not be
- * repeated. Running the handler again may still succeed, because the producer may have reconnected
- * or the leader may be back.
+ * True if the record must not be retried, because the handler threw an error of its own with
+ * `retriable: false`.
+ *
+ * The flag is ignored on errors from this client library, where it applies only to the call that
+ * failed. For example, a `send` inside the handler can fail and then succeed on the handler's next
+ * attempt, after the producer has reconnected.
  */
 export function isFinal(thrown: unknown): boolean {
   const { retriable } = Object(thrown) as { retriable?: unknown };

@@ -118,7 +118,8 @@ function* recordsOf(bytes: Uint8Array): Generator<RecordView, void, undefined> {
 }
 
 /**
- * Produces the same messages as `iterate`, without passing each record through three generators.
+ * Decodes the records from offset `from` onward and appends them to `messages`. The result is the
+ * same as with `iterate`, but this avoids the overhead of its nested generators.
  */
 function decodeInto(messages: KafkaMessage[], bytes: Bytes, from: number): void {
   try {

@@ -51,7 +51,10 @@ interface Job {
   failures: number;
 }
 
-/** A running handler call, which may outlast its worker's ownership of the partition. */
+/**
+ * One call of the application's handler. The call can still be running after its partition has been
+ * revoked.
+ */
 interface HandlerCall {
   /** The record's leader epoch. The same offset with another epoch is a different record. */
   readonly epoch: number;
@@ -80,7 +83,10 @@ export interface StartPosition {
   readonly before?: RecordWorker | undefined;
 }
 
-/** How often to recheck delayed records whose due time is not known yet. */
+/**
+ * A record from a retry topic is held back while its original partition is paused. This is how
+ * often such records are checked again.
+ */
 const RECHECK_MS = 1000;
 /**
  * Converts record keys to strings, so that records can be grouped by key. Unlike UTF-8, latin1 maps
@@ -102,13 +108,16 @@ export class RecordWorker implements Worker {
   private records: FinishedRecords | undefined;
   private readonly order = new KeyOrder<Job>();
   /**
-   * The handler calls, by record offset. Initially, it holds the calls that were still running when
-   * the previous worker stopped.
+   * The calls to the application's handler, by record offset. When this worker replaces an earlier
+   * one for the same partition, it takes over that worker's unfinished calls.
    */
   private readonly handlerCalls: Map<number, HandlerCall>;
   private readonly timers = new Set<Timer>();
   private dueTimer: Timer | undefined;
-  /** Delayed records whose due time is not known yet. Other records may overtake them. */
+  /**
+   * Records from a retry topic that must wait because their original partition is paused. They are
+   * set aside so that other records can proceed, and are checked again every second.
+   */
   private deferredJobs: Job[] = [];
   private runningCount = 0;
   /**
@@ -120,9 +129,9 @@ export class RecordWorker implements Worker {
   private seekTo: FeedStart | undefined;
   private isStopped = false;
   /**
-   * True while a handler from an earlier group generation is still running on the partition, and
-   * this worker does not know which record it is processing (the call is not in `handlerCalls`). No
-   * new handler starts in the meantime.
+   * True while the whole partition waits for a handler from an earlier group generation to finish.
+   * This is necessary when the worker does not know which record that handler is processing,
+   * because the worker then cannot tell which key to block.
    */
   private isHeld = false;
   private readonly knowsHandlerCalls: boolean;
@@ -163,9 +172,9 @@ export class RecordWorker implements Worker {
   }
 
   /**
-   * Waits for the handlers from an earlier group generation. `until` settles when they have
-   * finished. If this worker knows which records they are processing, only the keys of those
-   * records are blocked. Otherwise the whole partition is blocked.
+   * Pauses the whole partition until the handlers that were started before the last rebalance have
+   * finished, which is when `until` settles. The pause is skipped if this worker knows which
+   * records those handlers are processing, because it then blocks only those records' keys.
    */
   hold(until: Promise<unknown>): void {
     if (this.knowsHandlerCalls) return;
@@ -346,7 +355,10 @@ export class RecordWorker implements Worker {
     if (!this.isStopped) this.order.finish(job);
   }
 
-  /** True if a handler of the previous worker is still processing this job's record. */
+  /**
+   * True if a handler call that the partition's previous worker started is still processing this
+   * job's record. In that case, this worker takes over the result when the call ends.
+   */
   private isBusy(job: Job): boolean {
     const work = this.handlerCalls.get(job.offset);
     if (work?.isFinished !== undefined || work?.epoch !== job.batch.epoch) return false;

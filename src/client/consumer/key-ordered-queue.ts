@@ -8,10 +8,7 @@ interface Keyed {
 }
 
 export class KeyOrder<Job extends Keyed> {
-  /**
-   * The jobs that are ready to start, at most one per key. They are sorted so that the earliest is
-   * last.
-   */
+  /** The jobs that are ready to start, at most one per key, in descending offset order. */
   private startable: Job[] = [];
   /**
    * For each key, the jobs queued behind the one that is startable, running, or waiting for a

@@ -1,6 +1,7 @@
 /**
- * Encodes the opaque fields of the group protocol as Kafka consumers do (consumer protocol version
- * 0, which is a prefix of the later versions), so that a group can mix different clients.
+ * Encodes and decodes the subscription and assignment bytes in JoinGroup and SyncGroup. They use
+ * Kafka's consumer protocol format, so this client can share a group with other Kafka clients. Only
+ * the fields of version 0 are handled. Later versions just append more fields.
  */
 import { ByteReader } from '../../base/byte-reader.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';

@@ -15,9 +15,9 @@ interface Range {
 }
 
 /**
- * The maximum length of the list of finished records (the note) in an offset commit's metadata. It
- * is below the brokers' default limit of 4,096. Finished records that do not fit into the list are
- * handled again after a crash.
+ * The maximum length of the note, which lists the finished records in an offset commit's metadata.
+ * By default, brokers accept up to 4,096 bytes of metadata. Records that do not fit into the note
+ * are processed again after a crash.
  */
 const NOTE_LENGTH_MAX = 4000;
 const NOTE = /^finished (\d+)\/(\d+):((?: \d+\+\d+)*)$/;
@@ -28,9 +28,11 @@ export class FinishedRecords {
   /** All offsets below this one have been read. */
   private end: number;
   /**
-   * The highest leader epoch seen, either in a batch or in the commit metadata that lists finished
-   * records. That list is valid only for records up to its epoch, so `enter` discards it (`ahead`)
-   * when a batch has a later epoch.
+   * The highest leader epoch seen so far. It starts as the epoch in the commit metadata, if that
+   * metadata lists finished records.
+   *
+   * The list (`ahead`) does not apply to records of later epochs. So `enter` clears it when a batch
+   * has a higher epoch than this one.
    */
   private epoch = -1;
   /**
@@ -38,7 +40,10 @@ export class FinishedRecords {
    * commit. Older epochs are dropped as that offset advances.
    */
   private epochs: { readonly start: number; readonly epoch: number }[] = [];
-  /** Ranges at or after `end` that the commit metadata listed as already finished. */
+  /**
+   * The offset ranges that a previous consumer finished, according to the commit metadata, and that
+   * this consumer has not reached yet. Their records are skipped.
+   */
   private ahead: Range[] = [];
   /** The total number of finished records. */
   count = 0;

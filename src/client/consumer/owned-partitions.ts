@@ -1,8 +1,10 @@
 /**
- * The partitions that this consumer currently owns, and the handlers running on them. With the
- * classic protocol, an instance lasts for one assignment. Otherwise it lasts for the whole group
- * membership or, without a group, until the consumer stops. At most `concurrency` partitions are
- * processed at a time, and the others are queued.
+ * The partitions that this consumer currently owns, and the handlers running on them. At most
+ * `concurrency` partitions are processed at a time, and the others are queued.
+ *
+ * With the classic group protocol, each assignment gets a new instance of this class. With the new
+ * consumer protocol, one instance lasts as long as the group membership. Without a group, it lasts
+ * until the consumer stops.
  */
 import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';
 import type { Timer } from '../../platform/clock.ts';
@@ -48,8 +50,8 @@ export interface PartitionStart {
   readonly start: FeedStart;
   readonly committed?: number;
   /**
-   * The metadata of the committed offset. It lists the later records that the previous consumer had
-   * already finished.
+   * The metadata string that was committed with the offset. It lists any records beyond that offset
+   * that the previous consumer had already processed out of order.
    */
   readonly note?: string;
 }
@@ -70,8 +72,8 @@ const CREDIT_BYTES_MAX = 2 ** 30;
  */
 const CREDIT_RECORDS = 100_000;
 /**
- * The maximum backoff between subscribe attempts. A longer one would stall a partition that already
- * has a leader again.
+ * The maximum backoff between subscribe attempts. It is short, so that consumption resumes soon
+ * after a partition has a leader again.
  */
 const REJECTED_MS_MAX = 5000;
 
@@ -84,7 +86,7 @@ export class Consumption {
   private readonly queue = new Set<Worker>();
   private readonly urgent = new Set<Worker>();
   private readonly handling = new Set<Promise<void>>();
-  /** Workers whose partitions are being revoked. */
+  /** The `Worker` of each partition that is being revoked. */
   private readonly leaving = new Set<Worker>();
   private readonly unlisten: () => void;
   private isStopped = false;
@@ -128,7 +130,10 @@ export class Consumption {
     return this.workers.has(tp);
   }
 
-  /** True if this assignment started the handler and it is still running. */
+  /**
+   * True if `handler` is still running and was started by this instance, not by the instance for an
+   * earlier assignment.
+   */
   isHandling(handler: Promise<void>): boolean {
     return this.handling.has(handler);
   }
@@ -315,7 +320,10 @@ export class Consumption {
     return worker.isUrgent ? this.urgent : this.queue;
   }
 
-  /** Serves partitions round-robin. A partition with more records goes to the back of the queue. */
+  /**
+   * Serves partitions round-robin. After its turn, a partition that still has records goes to the
+   * back of the queue.
+   */
   private dispatch(): void {
     while (this.handling.size < this.options.concurrency) {
       const worker = firstOf(this.urgent) ?? firstOf(this.queue);

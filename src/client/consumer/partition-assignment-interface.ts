@@ -43,7 +43,7 @@ export interface OwnershipHost {
 }
 
 export interface Ownership {
-  /** The currently owned partitions. */
+  /** The object that fetches and processes the partitions that this consumer currently owns. */
   readonly consumption: Consumption | undefined;
   /** Resolves after the first assignment, or when it is clear that none will come. */
   start(): Promise<void>;

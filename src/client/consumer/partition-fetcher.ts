@@ -3,10 +3,10 @@
  * where it was interrupted. No record is repeated or silently skipped: records lost to retention or
  * truncation are reported as a gap.
  *
- * Credit-based flow control limits memory use. The credit covers the data that the broker may still
- * send, the buffered data, and the data that the application is processing. Their total exceeds the
- * credit by at most one batch. So the broker stops sending when the application stops taking
- * records, and a paused partition costs nothing.
+ * Flow control limits memory use. The client grants the broker a byte budget (credit), and the
+ * broker stops sending when it is used up, exceeding it by at most one batch. Bytes count against
+ * the budget until the application has finished processing them. So the broker stops sending when
+ * the application stops taking records, and a paused partition costs nothing.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { Offset, Term, Uuid } from '../../model/branded-id-and-offset-types.ts';
@@ -68,8 +68,8 @@ export interface FeedLink {
 
 export interface FeedListener {
   /**
-   * Called when the subscription starts at offset `at`. `end` is set if the broker resolved
-   * 'earliest' or 'latest' to that offset.
+   * Called when the subscription starts at offset `at`. If the subscription asked to start at
+   * 'earliest' or 'latest', `end` says which of the two.
    */
   started(end: 'earliest' | 'latest' | undefined, at: number): void;
   /** Called when records are available. */
@@ -156,8 +156,9 @@ export class PartitionFeed {
   }
 
   /**
-   * Takes at least one batch if there is any, and more up to `bytesMax`. The caller must return
-   * them with `putBack`.
+   * Removes batches from the buffer and returns them, up to `bytesMax` but at least one. Returns
+   * undefined if the buffer is empty. Afterward, the caller must call `putBack` to report how far
+   * it has processed them.
    */
   take(bytesMax: number): TakenBatches | undefined {
     if (this.held.length === 0) return undefined;
@@ -268,10 +269,11 @@ export class PartitionFeed {
     this.retries = 0;
     this.topicId = start.topicId;
     this.highWatermark = start.highWatermark;
-    // If the subscription started at 'earliest' or 'latest', pass that value to the listener, which
-    // then moves the application's position to the start offset. Do not pass it while the
-    // application is still processing records from an earlier subscription, because the position
-    // must stay within those records.
+    // `end` is 'earliest' or 'latest' if the subscription asked to start there. It tells the
+    // listener to move the consumer's position to the start offset.
+    //
+    // Leave `end` undefined while records from an earlier subscription are still being processed.
+    // Otherwise the position would jump away from those unfinished records.
     const end = typeof this.next === 'string' && this.usedRecords === 0 ? this.next : undefined;
     const lastEpoch = typeof this.next === 'string' ? undefined : this.next.lastEpoch;
     this.next =

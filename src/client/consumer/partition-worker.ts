@@ -26,7 +26,7 @@ export interface Worker {
    * next connection.
    */
   attach(link: FeedLink | undefined): void;
-  /** Rechecks whether the worker is ready. */
+  /** Notifies the consumer if this worker has work to do, so that the consumer calls `process`. */
   wake(): void;
   hold(until: Promise<unknown>): void;
   seek(start: FeedStart): void;

@@ -14,37 +14,39 @@ interface Entry {
   leaderEpoch: number | undefined;
   committed: number | undefined;
   /**
-   * The starting offset for counting the records that have been processed (resolved) but not
-   * committed yet.
+   * The last committed offset, or the first delivered offset if nothing has been committed. The
+   * number of processed but uncommitted records is `resolved - countedFrom`.
    */
   countedFrom: number | undefined;
   /**
-   * Tracks the individual finished records if they can finish out of order. If set, it takes
-   * precedence over `resolved`.
+   * Set if the records of this partition are processed concurrently, and can therefore finish out
+   * of order. It tracks which records have finished, and the offset to commit then comes from here
+   * instead of from `resolved`.
    */
   records: FinishedRecords | undefined;
   /**
-   * The state of `records` at the last offset commit. `note` is the commit metadata, which lists
-   * the finished records, and `noted` is the number of records that were finished at that time.
+   * `note` is the metadata string of the last offset commit, which lists the records that finished
+   * out of order. `noted` is the value that `records.count` had for that commit.
    */
   note: string;
   noted: number;
   /**
-   * The number of records that were finished when the in-flight offset commit was built. It is
-   * copied to `noted` when that commit succeeds.
+   * The value of `records.count` when the latest offset commit was prepared. It is copied to
+   * `noted` once that commit succeeds.
    */
   noting: number;
   /**
-   * The open transaction that includes an offset commit for this partition. If the consumer
-   * committed an offset itself, that would replace the transaction's offset.
+   * Set while an open transaction includes an offset commit for this partition. During that time
+   * the consumer commits no offsets for the partition itself, because they would overwrite the
+   * transaction's offset.
    */
   transaction: object | undefined;
   /** The offset that a transaction has committed. The consumer commits nothing below it. */
   floor: number;
   /**
-   * True from a seek until the new position is committed. Even a seek to an offset at or above
-   * `committed` may rewind the group, because another client may have committed a higher offset in
-   * the meantime.
+   * True from a seek until the new position is committed. That commit must be allowed to lower the
+   * group's offset, even if the position is above `committed`. For example, `committed` is 10,
+   * another client commits 50, and this consumer seeks to 20.
    */
   didSeek: boolean;
 }
@@ -85,15 +87,15 @@ export class Positions {
     return view;
   }
 
-  /** True if the resolved offset differs from the committed one. */
+  /** True if the partition's processed offset (`resolved`) differs from its committed offset. */
   isUncommitted(tp: TopicPartition): boolean {
     const entry = this.entries.get(tp);
     return entry?.resolved !== undefined && entry.resolved !== entry.committed;
   }
 
   /**
-   * From now on, the partition's resolved offset is derived from `records`, which tracks records
-   * that finish out of order.
+   * Attaches a tracker for records that finish out of order. The partition's offset to commit then
+   * comes from that tracker.
    */
   follow(tp: TopicPartition, records: FinishedRecords): void {
     const entry = this.entries.get(tp);
@@ -109,10 +111,12 @@ export class Positions {
   }
 
   /**
-   * Called when reading starts at the earliest or latest offset. `at` is the actual start offset.
-   * It is included in the next commit, because "earliest" and "latest" change over time. Returns
-   * false if there is nothing to commit, for example because a restarted consumer would read the
-   * same records anyway.
+   * Called when reading starts at "earliest" or "latest", which the broker has resolved to the
+   * offset `at`. That offset goes into the next commit, because a restarted consumer could
+   * otherwise start at a different offset.
+   *
+   * Returns false if no commit is needed. For example, a new consumer that starts at "earliest"
+   * would start there again after a restart.
    */
   startAt(tp: TopicPartition, end: 'earliest' | 'latest', at: number): boolean {
     const entry = this.entries.get(tp);
@@ -126,8 +130,8 @@ export class Positions {
   }
 
   /**
-   * Records the first offset delivered to the application, from which uncommitted records are
-   * counted. Does nothing if that offset is already set.
+   * Remembers the first offset that was delivered to the application. Until the partition has a
+   * committed offset, `uncommittedCount` counts records from there. Later calls have no effect.
    */
   begin(tp: TopicPartition, offset: number): void {
     const entry = this.entries.get(tp);
@@ -191,8 +195,8 @@ export class Positions {
   }
 
   /**
-   * Called on a seek. From then on, the consumer may commit an offset below the one that a
-   * transaction has committed.
+   * Called on a seek, to allow the committed offset to move backward. Without a seek, the consumer
+   * never commits an offset lower than one that a transaction has committed.
    */
   mayRewind(tp: TopicPartition): void {
     const entry = this.entries.get(tp);
@@ -200,8 +204,9 @@ export class Positions {
   }
 
   /**
-   * The offsets for an automatic commit. Only a deliberate move backward, such as a seek, may lower
-   * the committed offset.
+   * Returns the offsets for an automatic commit. They are normally marked `onlyForward`, so that
+   * the coordinator never lowers the group's committed offset. The mark is omitted if the
+   * application has moved backward or called `seek`.
    */
   toCommit(): OffsetToCommit[] {
     return this.uncommitted().flatMap((one): OffsetToCommit[] => {

@@ -88,8 +88,8 @@ export class SubscribedTopics {
     this.reserved = reserved;
     for (const name of own) {
       const metadata = await this.context.cluster.topics.partitionsOf(name);
-      // Stop if `run` was called again while the metadata was being fetched. That call has replaced
-      // the list of retry topics.
+      // Stop if a later call of `setOwn` has replaced the list of retry topics during the `await`.
+      // That happens when the application calls `consumer.run()` again.
       if (this.own !== own) return;
       const partitions = metadata.map(({ partitionId }) => partitionId);
       this.topics.set(name, { fromBeginning: true, partitions });

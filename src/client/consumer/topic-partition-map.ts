@@ -49,7 +49,10 @@ function keyOf({ topic, partition }: TopicPartition): string {
   return `${partition}/${topic}`;
 }
 
-/** Lists partitions as kafkajs does: by topic, in the order of their numbers. */
+/**
+ * Groups the partitions by topic, as kafkajs does. Each topic's partition numbers are sorted in
+ * ascending order.
+ */
 export function groupByTopic(
   tps: readonly TopicPartition[],
 ): { topic: string; partitions: number[] }[] {

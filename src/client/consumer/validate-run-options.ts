@@ -13,7 +13,8 @@ export function isByRecord({ concurrency, retryLater }: RunConfig): boolean {
 }
 
 export function checkRun(run: RunConfig, { groupId }: ConsumerConfig): void {
-  // As in kafkajs, `autoCommit: null` means false.
+  // The default for `autoCommit` applies only if it is undefined. As in kafkajs, null turns
+  // auto-commit off.
   const { eachMessage, eachBatch, concurrency, retryLater, autoCommit = true } = run;
   if (typeof eachMessage !== 'function' && typeof eachBatch !== 'function') {
     throw new KafkaJSNonRetriableError('run needs a function as eachMessage or eachBatch.');

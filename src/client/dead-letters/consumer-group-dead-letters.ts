@@ -34,7 +34,7 @@ export interface ParkedRecord {
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;
   readonly headers: readonly RecordHeader[];
-  /** The partition of the parked topic that holds this record. */
+  /** The topic and partition in which the record is stored now that it has been set aside. */
   readonly place: TopicPartition;
 }
 
@@ -109,10 +109,12 @@ export async function changeParked(
 }
 
 /**
- * Returns the retry topic that the record's headers name. Throws a BrokerError unless that topic
- * belongs to the expected group: `groupId` if set, or else the group that owns the parked topic.
- * Without this check, a client could forge the headers and make an operator's retry write to a
- * topic that the client has no permission for.
+ * Returns the retry topic that is named in the record's headers, after checking that the topic
+ * belongs to the right group. The right group is `groupId` or, by default, the owner of the topic
+ * that holds the record. Throws a BrokerError if the check fails.
+ *
+ * A client can forge headers. Without the check, it could name a topic that it is not allowed to
+ * write to, and an operator's retry would write the record there.
  */
 function retryTopicFor({ id, facts, place }: ParkedRecord, groupId?: string): string {
   if (facts.retryIn === undefined) {

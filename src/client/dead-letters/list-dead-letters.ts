@@ -43,8 +43,8 @@ export interface DeadLetter {
   readonly id: string;
   readonly source: RecordLocation;
   /**
-   * The location of the dead letter itself. Brokers write it at least once, so `repeats` lists the
-   * offsets of its duplicates in that partition.
+   * Where the dead letter is stored in the dead-letter topic. A broker can write the same dead
+   * letter more than once, and `repeats` lists the offsets of the extra copies.
    */
   readonly place: RecordLocation;
   readonly repeats: readonly number[];
@@ -66,8 +66,9 @@ export interface DeadLetterQueue extends Pick<ScanOptions, 'decompress'> {
   /** The dead-letter topic. */
   readonly topic: string;
   /**
-   * If true, a dead letter whose original record is gone is retried using the copy of the record
-   * that it contains, even though anyone with write access to `topic` could have forged that copy.
+   * If true, a dead letter can be retried even after its original record has been deleted. The
+   * retry then uses the copy of the record inside the dead letter. This is a risk, because anyone
+   * who can write to `topic` can forge that copy.
    */
   readonly trustsCopies?: boolean;
   /** Supplies the timestamps of written records. Default: `Date.now`. */
@@ -104,9 +105,10 @@ export async function listDeadLetters(
         const letter = letterIn(record, tp);
         if (letter) open.set(record.offset, letter);
       } else if (group === undefined) {
-        // A record without a group header may be a receipt, which marks dead letters as resolved.
-        // Records with a group header are never treated as receipts, because they are dead letters,
-        // and their original producer could have set the receipt header.
+        // Check whether this record is a receipt, which lists the offsets of resolved dead letters.
+        // Only records without a group header are checked. A dead letter always has that header, so
+        // a producer cannot forge a receipt by adding the receipt header to a record that is later
+        // dead-lettered.
         const settled = textOf(record, SETTLED_HEADER)?.split(',') ?? [];
         for (const offset of settled) open.delete(wholeNumber(offset) ?? -1);
       }

@@ -1,6 +1,6 @@
 /**
- * Writes records for operator tools over any connection, preserving the order within each
- * partition.
+ * Produces the records that an operator's action on dead letters needs to write, such as a retry.
+ * It uses a plain broker connection, and preserves the order within each partition.
  */
 import type { BrokerApi } from '../../api/broker-api.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
@@ -39,8 +39,8 @@ export class Batches {
 }
 
 /**
- * Compresses a large batch, because a record that arrived compressed may exceed the topic's size
- * limit otherwise.
+ * Compresses the batch if it is large. A record that was originally produced with compression might
+ * exceed the topic's size limit if it is written back uncompressed.
  */
 async function packed(batch: Uint8Array): Promise<Uint8Array> {
   const { GZIP } = CompressionTypes;

@@ -9,16 +9,19 @@ import { recordsOf, type Reader, type ScanOptions } from './scan-partition-recor
 import { fingerprintOf, type DeadLetter, type RecordLocation } from './list-dead-letters.ts';
 
 /**
- * `mismatched`: the topic has a different record at that offset, or has not reached it, so the dead
- * letter is forged or the topic was re-created. `gone`: the record was deleted, or this client may
- * not read it.
+ * The result of looking up a dead letter's original record in the source topic.
+ *
+ * `mismatched` means that the offset holds a different record or does not exist yet. Either the
+ * dead letter is forged or the topic was re-created.
+ *
+ * `gone` means that the record was deleted, or that this client is not authorized to read it.
  */
 export type Original = RecordView | 'mismatched' | 'gone';
 
 interface Cursor {
   readonly name: string;
   readonly records: AsyncGenerator<RecordView, void, undefined>;
-  /** The partition has no records between this offset and the cursor's next record (`next`). */
+  /** The offset that was last looked up. `next` is the first record at or after this offset. */
   from: number;
   next: RecordView | 'unread' | 'end';
 }

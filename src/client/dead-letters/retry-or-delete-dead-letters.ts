@@ -137,13 +137,12 @@ async function writeReceipt(
   receipt.add(
     { topic, partition },
     {
-      // This receipt record marks the dead letters as settled (retried or deleted). It has a unique
-      // key and a non-null value, so that compaction does not remove it.
+      // Give the receipt a unique key and a non-null value, so that compaction does not remove it.
       key: encoder.encode(`${SETTLED_HEADER} ${offset}`),
       value: new Uint8Array(),
       headers: [{ key: SETTLED_HEADER, value: encoder.encode(offsets.join(',')) }],
-      // Retention uses this timestamp. It must not be older than the dead letters that this record
-      // marks as settled, even if the local clock is behind.
+      // Make this record at least as new as the dead letters that it marks as settled, even if the
+      // local clock is behind. Otherwise retention could delete this record before them.
       timestampMs: letters.reduce((latest, { atMs }) => Math.max(latest, atMs), nowMs),
     },
   );

@@ -49,7 +49,8 @@ export function createSocketFactory(
 }
 
 /**
- * Accepts any value, because untyped callers may pass something like an unset environment variable.
+ * Parses a ws: or wss: URL, and throws for anything else. The parameter is `unknown` because a
+ * JavaScript caller might pass `undefined`, for example from an unset environment variable.
  */
 function checkedUrl(url: unknown): URL {
   const parsed = typeof url === 'string' && URL.canParse(url) ? new URL(url) : undefined;

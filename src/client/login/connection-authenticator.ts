@@ -43,9 +43,9 @@ export class Login {
   }
 
   /**
-   * Performs the handshake (hello) and logs in. A client that has credentials calls this instead of
-   * its own `sendHello`. Returns the hello response that the broker sends after the login has
-   * succeeded.
+   * Sends the hello request that opens a connection, and then authenticates. A client with
+   * credentials calls this instead of `BrokerClient.sendHello`. Returns the broker's hello response
+   * for the authenticated connection.
    */
   async sendHello(client: BrokerClient, clientVersion: string): Promise<HelloResponse> {
     const { token } = this.first;

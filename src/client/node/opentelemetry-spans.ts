@@ -72,10 +72,11 @@ export class Spans {
   }
 
   /**
-   * Calls `send` synchronously, with copies of the messages to which the span's trace context has
-   * been added. A message may already have a trace context, for example if it comes from an outbox
-   * table. OpenTelemetry's conventions forbid replacing that context, so the span links to it
-   * instead.
+   * Starts a span and calls `send` synchronously. The span's trace context is added to a copy of
+   * each message.
+   *
+   * A message that already has a trace context, such as one from an outbox table, is sent
+   * unchanged, and the span links to that context. OpenTelemetry's conventions forbid replacing it.
    */
   async send(
     topicMessages: TopicMessages[],
@@ -136,8 +137,8 @@ export class Spans {
   }
 
   /**
-   * The records in a batch can come from many producers, so the span starts a new trace and links
-   * to the producers' traces.
+   * Runs the `eachBatch` handler in a span. A batch can hold records from many producers, so the
+   * span has no single parent. It starts a new trace, with links to the producers' traces.
    */
   processBatch<Result>(
     { batch }: EachBatchPayload,
@@ -228,8 +229,9 @@ function inject(context: Context): Record<string, string> {
 }
 
 /**
- * Adds the trace context headers from `carrier`, except those that the application has set itself.
- * Invalid headers are left as they are, so that the producer still rejects them.
+ * Returns the message with the trace context headers from `carrier` added. A header that the
+ * application has set itself is not overwritten. If `message.headers` has an invalid type, the
+ * message is returned unchanged, so that the producer still rejects it.
  */
 function withHeaders(message: Message, carrier: Record<string, string>): Message {
   const { key, value, partition, timestamp } = message;

@@ -1,6 +1,9 @@
 /**
- * Adds spans to producers and consumers by wrapping their public methods. This keeps tracing out of
- * the browser builds. The application may register its SDK at any time, so each call checks for it.
+ * Adds OpenTelemetry spans to producers and consumers by wrapping their public methods. Because the
+ * wrappers are separate from the clients, browser builds contain no tracing code.
+ *
+ * The application can register an OpenTelemetry SDK at any time, so every call checks whether one
+ * is registered.
  */
 import type { Consumer, ConsumerRunConfig } from '../types/consumer.ts';
 import type { Producer, Transaction } from '../types/producer.ts';
@@ -54,7 +57,10 @@ function traceSender<Traced extends Sender>(sender: Traced, spans: Spans): Trace
   return sender;
 }
 
-/** Copies an options object. Spreading alone would drop options that are getters of a class. */
+/**
+ * Copies an options object and applies `changes`. The object might be a class instance with
+ * getters, which a spread does not copy, so the proxy reads missing properties from the original.
+ */
 function copyOf<Options extends object>(options: Options, changes?: Partial<Options>): Options {
   return new Proxy(
     { ...options, ...changes },

@@ -16,20 +16,25 @@ export type Outcome =
  */
 export interface SliceOwner {
   /**
-   * Called before this caller's records for `partition` are added to batches. Returns the
-   * RecordMetadata that the caller will report for the partition. If the records span several
-   * batches, only the slice in the first batch refers to that object.
+   * Called before the caller's records for `partition` are added to batches. Returns the object in
+   * which the caller collects the result for that partition.
+   *
+   * The object is later passed to `settle` as the `metadata` of the first slice. Any further slices
+   * have no `metadata`.
    */
   addPartition(partition: number): RecordMetadata | undefined;
   /**
-   * Called once for each slice (the owner's records that go into one batch), before `settle` is
-   * called for any of them.
+   * Called each time the caller's records go into another batch, so that the caller knows how many
+   * `settle` calls to expect.
    */
   sliceAdded(): void;
   settle(part: BatchSlice, outcome: Outcome): void;
 }
 
-/** The records of one `add` call that went into the same batch. */
+/**
+ * The records that one caller passes to a partition queue's `add` method can be split across
+ * several batches. A slice is the part that went into one batch.
+ */
 export interface BatchSlice {
   readonly owner: SliceOwner;
   readonly metadata: RecordMetadata | undefined;

@@ -1,7 +1,7 @@
 /**
- * Holds the sends to one topic that must wait, because its partitions are not known yet or the
- * buffer is full. They proceed in call order. Each one reserves buffer space first, so an outage
- * cannot exhaust memory.
+ * Queues the `send()` calls for one topic while the topic's partitions are unknown or the
+ * producer's buffer is full. The calls proceed in the order in which they were made. Each call
+ * reserves buffer space before it waits for the partitions, so an outage cannot exhaust memory.
  */
 import type { Clock } from '../../platform/clock.ts';
 import { type Deferred, deferred } from '../deferred.ts';

@@ -27,9 +27,11 @@ export function isSequenceError(error: Error): boolean {
 }
 
 /**
- * True if the error means that the previous batch was lost. With acks=1, a leader that dies may
- * lose batches that it had acknowledged. If the previous batch is missing from the log, the
- * rejected batch is missing too, because a log holds a producer's batches in order.
+ * True if the error shows that the producer's previous batch was lost. This can happen with acks=1,
+ * when a leader acknowledges a batch and then dies before replicating it.
+ *
+ * The caller can then safely resend the rejected batch. No earlier attempt of it can be in the log,
+ * because a batch is never written without the batch before it.
  */
 export function isPreviousBatchLost(error: Error, acks: Acks): boolean {
   return acks === 1 && typeOf(error) === 'OUT_OF_ORDER_SEQUENCE_NUMBER';

@@ -79,8 +79,9 @@ function isList(headers: object): boolean {
 }
 
 /**
- * Returns undefined for "now". kafkajs also treats 0 and false that way. In Kafka, -1 means that a
- * record has no timestamp.
+ * Validates a message's timestamp. Returns undefined if the current time should be used, which is
+ * the case if the timestamp is missing or, as in kafkajs, 0 or false. The value -1 is allowed,
+ * because Kafka uses it for "no timestamp".
  */
 function timestampOf(given: unknown): number | undefined {
   if (given === undefined || given === null || given === 0 || given === false) return undefined;

@@ -16,7 +16,8 @@ export class Sequencer {
   private nextSequence = 0;
 
   /**
-   * `identify` must return a producer id other than `spentId`, the id that can no longer be used.
+   * `identify` obtains a producer id and epoch. If the previous id can no longer be used, it is
+   * passed as `spentId`, and `identify` must return a different id.
    */
   constructor(identify: (spentId: number | undefined) => Promise<ProducerIdentity>) {
     this.identify = identify;

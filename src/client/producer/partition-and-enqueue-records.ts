@@ -30,7 +30,7 @@ interface Sending extends Queued {
   readonly options: SendOptions;
 }
 
-/** The dependencies that are passed to a transaction's sender. */
+/** Constructor options for a `RecordSender` that sends the records of one transaction. */
 interface Given {
   readonly buffer: SendBuffer;
   readonly accumulator: Pick<RecordAccumulatorOptions, 'identify'>;
@@ -80,8 +80,8 @@ export class RecordSender {
 
   /**
    * Creates a sender for one transaction. The new sender starts its sequence numbers at 0 and
-   * shares this sender's buffer. It invokes the `writes` callback before it sends its first batch
-   * to each partition.
+   * shares this sender's buffer. `writes` is a callback that reports that the transaction is
+   * writing records. It is called before the first batch is sent to each partition.
    */
   inEpoch(identity: ProducerIdentity, writes: () => void): RecordSender {
     const { cluster, settings, partitioner, buffer } = this;
@@ -259,8 +259,9 @@ function isKnown(assignment: Assignment, partitions: readonly PartitionMetadata[
 }
 
 /**
- * Tries a direct index first: partitions are usually in order, a topic may have thousands, and this
- * runs for every record.
+ * True if the list contains the partition. This runs for every record, and a topic can have
+ * thousands of partitions. The list is usually sorted by id, so try `partitions[partition]` before
+ * scanning it.
  */
 function has(partitions: readonly PartitionMetadata[], partition: number): boolean {
   if (partitions[partition]?.partitionId === partition) return true;

@@ -1,20 +1,20 @@
 /**
- * One producer's queue for one partition. Records are sent in batches, in order. Failed batches are
- * resent in order until their outcome is known, and new batches wait for that.
+ * One producer's queue for one partition. Records are sent in batches, in order. After a failure,
+ * the queue waits for all outstanding responses (state `settling`). It then resends the failed
+ * batches in order (state `working`), before any new batch.
  *
- *   sending --failure--> settling --all responses received--> working --resent--> sending
- *
- * A batch with a sequence number (KIP-98) may be resent any number of times with the same bytes and
- * sequence, so up to `maxInFlight` batches are in flight at once. Without sequence numbers, only
- * one batch is in flight, because a retry could otherwise land after the next batch.
+ * A batch with a sequence number (KIP-98) is safe to resend unchanged, so up to `maxInFlight`
+ * batches can be in flight. Without sequence numbers, only one batch is in flight, because a retry
+ * could otherwise land after the next batch.
  *
  * A batch that fails permanently leaves a gap in the sequence. The queue then bumps its epoch and
- * restarts at sequence 0 (KIP-360), which also fences late copies. Batches after the gap cannot
- * have been written and are resent. The exception: if the outcome of the failed batch is unknown,
- * later batches with an unknown outcome fail with it, because resending them could write them
- * twice.
+ * restarts at sequence 0 (KIP-360). The new epoch also fences delayed requests. The later batches
+ * are resent, because the broker cannot have accepted them after a gap.
  *
- * In a transaction, the coordinator controls the epoch, so a gap fails all later batches.
+ * However, if the outcome of the failed batch is unknown, the broker might have seen no gap. Later
+ * batches whose outcome is also unknown then fail, because resending them could write duplicates.
+ *
+ * In a transaction, only the coordinator can bump the epoch, so a gap fails all later batches.
  */
 import { invariant } from '../../base/invariant.ts';
 import type { ProduceReceipt, ProducerIdentity } from '../../api/broker-api.ts';
@@ -105,7 +105,10 @@ export class PartitionQueue {
   private readonly lifetime = new AbortController();
   private state: 'sending' | 'settling' | 'working' | 'closed' = 'sending';
   private unanswered = 0;
-  /** The connection of the batches in flight. A batch on another connection could overtake them. */
+  /**
+   * The connection that the in-flight batches were sent on. Until their responses arrive, new
+   * batches must use the same connection, or they could reach the broker out of order.
+   */
   private connection: FlotillaConnection | undefined;
   private backoff: JitteredBackoff;
   private linger: Timer | undefined;
@@ -353,7 +356,8 @@ export class PartitionQueue {
     const { error, failedAttempts } = head;
     if (error === undefined) return;
     if (head.isRefused) {
-      // This attempt was rejected, but an earlier one may have been written.
+      // The broker rejected the latest attempt. If an earlier attempt might have been written,
+      // report the outcome as unknown.
       if (head.hasUnknownOutcome && !classify.isOutcomeUnknown(error))
         head.refuse(outcomeUnknown(error));
       return;
@@ -373,9 +377,9 @@ export class PartitionQueue {
       const last = mayHaveBeenWritten ? outcomeUnknown(error) : error;
       head.refuse(new KafkaJSNumberOfRetriesExceeded(last, facts));
     } else if (head.options.transaction) {
-      // In a transaction, the only sequence-related error that fails the batch is a stale producer
-      // epoch. An out-of-order sequence error may just mean that the batch overtook its
-      // predecessor, so in that case the batch is resent unchanged.
+      // In a transaction, fail the batch if its producer epoch is stale. After an out-of-order
+      // sequence error, resend the batch unchanged, because it might simply have arrived before the
+      // previous batch.
       if (classify.typeOf(error) === 'INVALID_PRODUCER_EPOCH') head.refuse(error);
     } else if (
       isSequence &&
@@ -424,12 +428,14 @@ export class PartitionQueue {
   }
 
   /**
-   * Prepares the remaining batches of a transaction for resending after the batch `dropped` was
-   * removed.
+   * Resets the remaining batches of a transaction for resending, after the batch `dropped` was
+   * removed from the queue.
    *
-   * If `dropped` was split, its parts reuse its sequence numbers, so the later batches are
-   * unaffected. Otherwise it leaves a gap in the sequence, and the later batches would need a new
-   * producer id. They then fail, because a transaction cannot change its producer id.
+   * If `dropped` was split into smaller batches, those reuse its sequence numbers, and the
+   * transaction continues.
+   *
+   * Otherwise, its sequence numbers are missing, and only a new producer id could restart the
+   * sequence. A transaction cannot change its producer id, so the remaining batches will fail.
    */
   private continueInTransaction(dropped: OutboxBatch, wasSplit: boolean): void {
     if (wasSplit) this.sequencer.rewindTo(dropped);

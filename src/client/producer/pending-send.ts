@@ -11,7 +11,10 @@ export interface DeliveryOptions {
 
 export class Delivery implements SliceOwner {
   readonly options: DeliveryOptions;
-  /** Resolves with one entry per partition, in the order in which they were added. */
+  /**
+   * Resolves with the metadata for each partition that was written to, in the order of the
+   * `addPartition` calls.
+   */
   readonly promise: Promise<RecordMetadata[]>;
   private readonly owner: { ended(delivery: Delivery): void };
   private readonly metadata: RecordMetadata[] = [];

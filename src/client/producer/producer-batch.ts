@@ -1,6 +1,7 @@
 /**
- * One outgoing batch. It accepts records until it is finished. After that its bytes do not change,
- * except for the producer epoch and sequence if it has to be restarted.
+ * One outgoing batch. It accepts records until it is finished. After that, only its producer epoch
+ * and sequence number can change, which happens if the producer has to restart its sequence before
+ * resending the batch.
  */
 import { invariant } from '../../base/invariant.ts';
 import type { Acks } from '../../api/broker-api.ts';
@@ -38,7 +39,10 @@ export class OutboxBatch {
   readonly parts: BatchSlice[] = [];
   /** The encoded batch. */
   bytes: Uint8Array | undefined;
-  /** True when the batch is ready to send, and has its sequence if it needs one. */
+  /**
+   * True once the batch is ready to send: it is encoded and, if the producer is idempotent, it has
+   * a sequence number.
+   */
   isSealed = false;
   isAwaitingResponse = false;
   /** When the batch was last sent, on the monotonic clock. */
@@ -105,9 +109,8 @@ export class OutboxBatch {
   }
 
   /**
-   * Records that the batch's records from `firstIndex` on belong to `owner`, so that `owner` is
-   * notified of the batch's outcome. Such a slice holds the records that one `add` call put into
-   * this batch.
+   * Registers `owner` to be notified of this batch's outcome. Call this after appending the owner's
+   * records. `firstIndex` is the index of the first of those records in this batch.
    */
   endPart(
     owner: SliceOwner,

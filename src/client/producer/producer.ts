@@ -137,7 +137,10 @@ class FlotillaProducer {
     await Promise.all([this.sender.flush(), this.transactions?.flush(), scheduled]);
   }
 
-  /** Loads the scheduling code on first use. */
+  /**
+   * Runs `call` with the module that schedules records for later delivery. The module is imported
+   * on first use.
+   */
   async scheduling<Result>(
     call: (all: typeof Schedule, sending: Schedule.Sending) => Promise<Result>,
   ): Promise<Result> {

@@ -97,7 +97,10 @@ export async function cancel(
   return { cancelled };
 }
 
-/** Retries send the same request id, so the brokers apply the request once. */
+/**
+ * Sends a schedule or cancel request. Every retry carries the same request id, so the brokers apply
+ * the request only once.
+ */
 async function send(cluster: Cluster, request: flotilla.cluster.v1.ClusterRequest.$Properties) {
   const bytes = ClusterRequest.encode(request).finish();
   const response = await cluster.request('Produce', (broker) => broker.administer(bytes));
@@ -112,7 +115,11 @@ async function partitionsOf({ cluster, sender }: Sending, { topic, messages }: S
   return sender.partitionsOf(topic);
 }
 
-/** An estimate is enough, because the broker's limit for a request is several times REQUEST_BYTES. */
+/**
+ * Estimates the size of a record, so that records can be split into requests of about
+ * `REQUEST_BYTES`. The estimate can be rough, because the broker accepts requests several times
+ * that size.
+ */
 function sizeOf({ key, value, headers = [] }: NewRecord): number {
   let bytes = (key?.length ?? 0) + (value?.length ?? 0);
   for (const header of headers) bytes += 10 + header.key.length + (header.value?.length ?? 0);

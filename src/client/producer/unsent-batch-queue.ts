@@ -25,9 +25,10 @@ const CAPACITY_BYTES_MIN = 1024;
  */
 const PIPELINED_BYTES = 16 * 1024;
 /**
- * While a partition has fewer than this many batches queued or in flight, a new batch is limited to
- * FIRST_BATCH_BYTES. If one large batch took all queued records, the brokers would be idle while
- * the client builds the next one, and then the client would be idle while it waits for the brokers.
+ * The first few batches of a burst are kept small, so that the brokers can process one while the
+ * client builds the next. With one large batch, each side would sit idle while the other works. A
+ * new batch is limited to FIRST_BATCH_BYTES if the partition has fewer than FIRST_BATCHES batches
+ * queued or in flight.
  */
 const FIRST_BATCHES = 3;
 const FIRST_BATCH_BYTES = 64 * 1024;
@@ -84,8 +85,9 @@ export class BatchQueue {
   shift(): OutboxBatch | undefined {
     const batch = this.batches.shift();
     const { sizeBytes = 0, bytesMax = 0 } = batch ?? {};
-    // `lastBytes` is the estimate for the size of the next batch. Do not lower the estimate if this
-    // batch was small only because it had a reduced size limit. Later batches can be larger again.
+    // Remember this batch's size in `lastBytes`, which is used to size the next batch's buffer.
+    // Some batches get a lower size limit than usual. If this batch was small only because of such
+    // a limit, do not let it lower `lastBytes`.
     const wasCutShort = bytesMax < this.batchBytesMax && sizeBytes * 2 > bytesMax;
     if (!wasCutShort || sizeBytes > this.lastBytes) this.lastBytes = sizeBytes;
     if (this.batches.length === 0) this.isFlushing = false;
@@ -102,8 +104,9 @@ export class BatchQueue {
   }
 
   /**
-   * Returns 0 if the first batch may be sent now, or else the longest time that it still has to
-   * wait. Undefined means that it must wait until no batch is in flight.
+   * Returns the remaining linger time of the first batch, or 0 if the batch can be sent now.
+   * Returns undefined if the queue is empty, or if the batch must wait until no other batch is in
+   * flight.
    */
   waitMs(isIdle: boolean): number | undefined {
     const { head } = this;

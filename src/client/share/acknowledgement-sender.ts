@@ -29,8 +29,9 @@ export interface Entry {
   readonly offset: number;
   readonly disposition: Disposition;
   /**
-   * The number of the last fetch that delivered the record. It is set if the acknowledgement must
-   * not apply to a later redelivery of the record.
+   * Fetches are numbered. If this is set, the acknowledgement applies only to a delivery from this
+   * fetch or an earlier one. That keeps a delayed release or reject from affecting a later
+   * redelivery of the record.
    */
   readonly upToFetch: number | undefined;
   /** When the lock expires, on the monotonic clock. */
@@ -63,9 +64,9 @@ export class Acknowledgements {
   private isClosed = false;
 
   /**
-   * `onBacklogReduced` is called when a partition turns out to have no leader. Its pending
-   * acknowledgements then no longer count toward `backlog`, so the worker may be able to fetch
-   * again.
+   * `onBacklogReduced` tells the worker that it might be able to fetch again. It is called when a
+   * partition is found to have no leader, because `backlog` excludes the acknowledgements for such
+   * a partition.
    */
   constructor(context: MemberContext, onBacklogReduced: () => void) {
     this.context = context;
@@ -174,16 +175,17 @@ export class Acknowledgements {
   }
 
   /**
-   * Reports the result of a lock renewal to `cluster`, which tracks the health of the broker that
-   * the client is connected to. If that broker keeps failing to reach the partition leader, the
-   * client switches to another broker before the locks expire.
+   * Tells `cluster` whether a lock renewal succeeded. Renewals go through the broker that the
+   * client is connected to. If that broker repeatedly fails to reach the partition leader,
+   * `cluster` switches to another broker before the locks expire.
    */
   private reportRenewal(entry: Entry, problem: Problem | undefined): void {
     if (entry.disposition.type !== 'renew') return;
     const { cluster, platform } = this.context;
     const about = keyOf(entry.partition);
-    // The outage is timed from the first failed response, so that an ordinary failover does not
-    // make the client switch brokers.
+    // Count the failure from now, when the response arrived, and not from when the request was
+    // sent. Otherwise, an ordinary leader failover could look like a long outage and make the
+    // client switch brokers.
     const startedMs = platform.clock.monotonic();
     if (problem === undefined || !ERRORS[problem.name].retriable) cluster.pushed(about);
     else cluster.refused(new BrokerError(problem.name, problem.message), { startedMs, about });

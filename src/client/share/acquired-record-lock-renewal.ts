@@ -22,10 +22,12 @@ const GAP: Disposition = { type: 'gap' };
 const RENEW: Disposition = { type: 'renew' };
 const RENEW_EVERY_MS = 1000;
 /**
- * How long a lock renewal may go unconfirmed before the job is aborted. When a lock loses its
- * connection, the broker keeps the lock for another `LOCK_GRACE_MS`. Three renewal periods are
- * subtracted from that time: the connection may have been lost one period before the renewal was
- * sent, the check may run one period late, and one period is a safety margin.
+ * How long a lock renewal may go unconfirmed before the job is aborted. The job must stop before
+ * the broker releases its lock, which happens `LOCK_GRACE_MS` after the connection is lost.
+ *
+ * The limit is three renewal periods shorter than that. The connection may have been lost one
+ * period before the renewal was sent. The worker may notice the timeout one period late. The third
+ * period is a safety margin.
  */
 const UNRENEWED_MS_MAX = LOCK_GRACE_MS - 3 * RENEW_EVERY_MS;
 /**
@@ -50,8 +52,9 @@ interface Held {
   /** The number of the last fetch that delivered the record. */
   fetchNumber: number;
   /**
-   * False for a suspect record (one that may have crashed its workers) until its job starts,
-   * because a renewal tells the leader that the job has started.
+   * Whether the periodic lock renewal includes this record. A record that might have crashed
+   * earlier workers is excluded until its handler is about to start. The broker takes the first
+   * renewal of such a record as the start of its last delivery attempt.
    */
   isRenewable: boolean;
   /** When the pending renewal was first sent. */
@@ -63,9 +66,10 @@ export class AcquiredRecords {
   private readonly host: DeliveryHost;
   private readonly acknowledgements: Acknowledgements;
   /**
-   * Separate queues for releasing records that no handler has started, and for renewing locks. The
-   * broker does not have to store these requests, so they should not wait in the main
-   * acknowledgement queue while the coordinator is unavailable.
+   * `returns` is the queue for releasing records that no handler has started, and `renewals` is the
+   * queue for renewing locks. They are separate from `acknowledgements`, which is blocked while the
+   * coordinator is unavailable. These two kinds of requests do not need the coordinator to store
+   * anything, so they should not wait.
    */
   private readonly returns: Acknowledgements;
   private readonly renewals: Acknowledgements;
@@ -85,7 +89,10 @@ export class AcquiredRecords {
     this.renewals = new Acknowledgements(context, () => undefined);
   }
 
-  /** The number of pending acknowledgements that should throttle further fetches. */
+  /**
+   * The number of pending acknowledgements, not counting partitions that have no leader. The worker
+   * stops fetching while this number is too high.
+   */
   get backlog(): number {
     return this.acknowledgements.backlog;
   }
@@ -145,17 +152,16 @@ export class AcquiredRecords {
       const key = `${keyOf(place)}/${offset}`;
       const known = this.held.get(key);
       if (known !== undefined) {
-        // The leader lost track of the lock and delivered the record again. The handler that is
-        // already running continues under the new lock.
+        // The leader lost track of this worker's lock, and delivered the same record again. A
+        // handler is already running for the record, so do not start a second one.
         known.fetchNumber = fetchNumber;
         continue;
       }
       const acknowledge = (disposition: Disposition): Promise<boolean> => {
-        // A release or a reject may reach the leader after this worker has acquired the record
-        // again. `upToFetch` is the number of the last fetch that delivered the record, and keeps
-        // the acknowledgement from affecting a later delivery. An accept needs no such limit,
-        // because the record was processed successfully even if the leader has since delivered it
-        // again.
+        // Suppose that a release or reject is delayed, and this worker acquires the same record
+        // again in the meantime. The late acknowledgement must not affect the new delivery, so
+        // `upToFetch` limits it to the fetches made so far. An accept needs no such limit, because
+        // the record has been processed successfully either way.
         const isFailure = disposition.type === 'release' || disposition.type === 'reject';
         const upToFetch = isFailure ? (this.held.get(key)?.fetchNumber ?? fetchNumber) : undefined;
         this.held.delete(key);
@@ -245,9 +251,9 @@ export class AcquiredRecords {
   }
 
   /**
-   * Aborts a job whose lock could not be renewed, and releases its record. The job itself has not
-   * failed. So if the leader still holds the lock for this worker, the release does not count as a
-   * delivery attempt.
+   * Aborts a job whose lock could not be renewed, and releases its record. The release is marked as
+   * UNSTARTED, because the job itself did not fail. If this worker still holds the lock, the leader
+   * then does not count the delivery attempt.
    */
   private giveUp({ delivery }: Held, why: string): void {
     if (delivery.isOver) return;

@@ -85,8 +85,9 @@ export class ShareWorker {
         await running.stopped;
         return step;
       },
-      // Release unacknowledged records immediately, because the application's `for await` loop may
-      // have exited with an exception.
+      // Called when the application leaves its `for await` loop early. The cause might be an
+      // exception, so do not wait for acknowledgements. Release the unacknowledged records
+      // immediately.
       return: async () => {
         running.hasLeftLoop = running.stopped === undefined;
         await this.halt(running, 0);

@@ -10,7 +10,10 @@ import { KafkaBatch } from '../consumer/kafkajs-batch-adapter.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
 import type { KafkaMessage } from '../types/consumer.ts';
 
-/** With neither `message` nor `error`, the log has no record at this offset. */
+/**
+ * A record that the member has acquired. If `message` and `error` are both undefined, the log has
+ * no record at this offset.
+ */
 export interface AcquiredRecord {
   readonly offset: number;
   readonly attempt: number;

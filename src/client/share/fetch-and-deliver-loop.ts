@@ -21,14 +21,14 @@ import { PrefetchBuffer } from './prefetch-buffer.ts';
 import type { Receiver } from './handler-and-iterator-delivery.ts';
 
 /**
- * How many acknowledgements may be pending for each job that the worker can run concurrently. This
- * limits how many finished records are redelivered after a crash.
+ * The number of pending acknowledgements that is allowed per unit of `concurrency`. At the limit,
+ * the worker stops fetching. This bounds how many finished records are redelivered after a crash.
  */
 const UNCONFIRMED_PER_SLOT = 8;
 /**
- * The number of additional acknowledgements that may be pending for each prefetched record. It is 2
- * because the worker handles one set of prefetched records while the acknowledgements of the
- * previous set are being stored.
+ * Each prefetched record raises the limit on pending acknowledgements by this number. It is 2 to
+ * cover two sets of prefetched records: the set that the worker is handling, and the previous set,
+ * whose acknowledgements are still being stored.
  */
 const UNCONFIRMED_AHEAD = 2;
 /**
@@ -158,8 +158,9 @@ export class ShareRun {
   }
 
   /**
-   * Completes the worker's shutdown after the grace period. Jobs that are still running are
-   * aborted, which counts as a delivery attempt only if `hasFailed` is set. Never rejects.
+   * Completes the worker's shutdown after the grace period, and aborts the jobs that are still
+   * running. If `hasFailed` is true, each aborted job counts as a delivery attempt. The returned
+   * promise never rejects.
    */
   async finish(hasFailed: boolean): Promise<void> {
     const why = new KafkaJSError('The worker stopped before the record was handled.');
@@ -245,10 +246,10 @@ export class ShareRun {
     if (delivery.isOver) this.suspect = undefined;
     if (delivery.isOver || suspect.isStarting) return;
     suspect.isStarting = true;
-    // This job may have crashed earlier workers and is on its last attempt. The leader counts that
-    // attempt only when it receives a lock renewal, so renew the lock right before starting the
-    // job. If another job crashes the worker before the renewal, this job does not lose its
-    // attempt.
+    // This job is on its last attempt, and might be what crashed the workers that tried it before.
+    // The leader counts this attempt only once the worker renews the job's lock. So renew the lock
+    // just before the job starts. That way, the job keeps its last attempt if a different job
+    // crashes this worker first.
     void delivery.renew().then(() => {
       this.assignSlots([delivery]);
       this.wake();

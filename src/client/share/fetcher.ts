@@ -74,8 +74,9 @@ export class Fetcher {
   }
 
   /**
-   * Ends a waiting fetch and detaches the worker's locks from this connection. A broker that is
-   * shutting down waits for this request. Never rejects.
+   * Tells the broker that the worker has stopped fetching on this connection. The broker ends any
+   * waiting fetch, and the worker's record locks are no longer tied to the connection. A broker
+   * that is shutting down waits for this request. This method never rejects.
    */
   async release(): Promise<void> {
     if (this.isClosed) return;

@@ -7,8 +7,9 @@ export interface Receiver {
   /** How many records the receiver can accept now. */
   readonly demand: number;
   /**
-   * True if the receiver accepts a record whenever it is below its concurrency limit, so records
-   * may be prefetched.
+   * True if records may be prefetched for this receiver. This is the case for a handler, which
+   * takes the next record as soon as it can. It is false for a `for await` loop, which might not
+   * ask for another record.
    */
   readonly isEager: boolean;
   /** The receiver calls `ended` when the application is done with the record. */

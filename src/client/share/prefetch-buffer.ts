@@ -18,7 +18,11 @@ export class PrefetchBuffer {
   private readonly clock: Clock;
   private readonly sizeMax: number;
   private deliveries: Delivery[] = [];
-  /** How many records were added since the buffer was empty, and when the first one arrived. */
+  /**
+   * Measures how fast the buffer drains. `atMs` is when it stopped being empty, and `count` is the
+   * number of records added since then. `timer` releases the records if they wait too long.
+   * Undefined while the buffer is empty.
+   */
   private filled: { count: number; readonly atMs: number; readonly timer: Timer } | undefined;
   private size = 1;
   private wasQuick = false;

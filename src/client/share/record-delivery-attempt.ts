@@ -91,8 +91,8 @@ export class Delivery {
   }
 
   /**
-   * Renews the lock on the record. If the lock has been lost, aborts the job and resolves with
-   * false.
+   * Renews the lock on the record. If the lock has been lost, aborts the handler's signal and
+   * resolves with false.
    */
   renew(): Promise<boolean> {
     return this.arrival.renew();

@@ -1,6 +1,6 @@
 /**
- * Requests permits to start jobs from the group coordinator, so that the group's rate limit applies
- * across all workers.
+ * Enforces a share group's rate limit across all of its workers. Before a worker starts a job, it
+ * must get a permit from the group coordinator.
  */
 import type { Timer } from '../../platform/clock.ts';
 import {

@@ -1,6 +1,6 @@
 /**
- * Sends share group requests over one connection. The connection sees only their encoded bytes,
- * which keeps the bundle small for applications that do not use share groups.
+ * Sends share group requests over one connection. They are encoded and decoded here rather than in
+ * the connection class, so that applications without share groups do not have to bundle the codec.
  */
 import { BrokerError } from '../../model/errors.ts';
 import { decodeShareResponse, encodeShareRequest } from '../../api/share/codec.ts';

@@ -133,8 +133,9 @@ class Changes implements AsyncIterableIterator<TableChange> {
   private readonly left: () => void;
   private readonly keys = new Set<string>();
   /**
-   * The same iterator is reused for every key. A new iterator would first have to skip the set's
-   * internal slots of all deleted keys, so draining the set would take quadratic time.
+   * The iterator over `keys`, which is kept between calls. Each delivered key is deleted from the
+   * set, and a new iterator would have to skip over all the deleted entries. Creating one per key
+   * would therefore take quadratic time.
    */
   private cursor = this.keys.values();
   private nextChange: Deferred<void> = deferred();

@@ -4,12 +4,12 @@ import type { Cluster } from '../cluster/broker-connections-and-metadata.ts';
 import type { FeedStart } from '../consumer/partition-fetcher.ts';
 import type { WantedRecords } from './read-options.ts';
 
-/** The range of a partition to read. */
+/** The range of offsets to read from one partition. */
 export interface Span {
   readonly start: FeedStart;
   /**
-   * The exclusive end: the partition's current end, or the start of its first open transaction. 0
-   * if the end is not needed.
+   * The partition's last stable offset, which is the exclusive end of the range. It is 0 if the
+   * read does not need an end offset.
    */
   readonly end: number;
 }

@@ -40,8 +40,8 @@ const CREDIT_BYTES_MAX = 1024 * 1024;
 const CREDIT_BYTES_MIN = 16 * 1024;
 const CREDIT_RECORDS = 100_000;
 /**
- * How often to check for new partitions. Producers write to a new partition as soon as they know of
- * it.
+ * How often to check whether partitions have been added to the topic. Records in a new partition
+ * are not read until the next check.
  */
 const NEW_PARTITIONS_MS = 10_000;
 /**
@@ -77,9 +77,13 @@ export class TopicReader {
   }
 
   /**
-   * Yields batches in order within each partition, and 'current' once all records that existed at
-   * the start have been delivered. Requesting the next batch releases the previous one. Throws
-   * kafkajs errors, or the signal's abort reason.
+   * Yields the topic's batches, in order within each partition. Requesting the next batch releases
+   * the previous one.
+   *
+   * If the `marksNow` option is set, it also yields the string 'current' when it has delivered all
+   * records that existed when the read began.
+   *
+   * Throws kafkajs errors, or the signal's abort reason.
    */
   async *batches(signal: AbortSignal): AsyncGenerator<KafkaBatch | 'current', void, undefined> {
     let unlisten = (): void => undefined;
@@ -282,8 +286,9 @@ export class TopicReader {
 }
 
 /**
- * The error for a truncated or re-created log. Continuing would repeat records or mix those of two
- * topics.
+ * Builds the error for a log that was truncated, or a topic that was recreated, during the read.
+ * The read must fail, because continuing would repeat records or mix records from the old and the
+ * new topic.
  */
 function logChangedError(tp: TopicPartition, { from }: Gap): Error {
   return new KafkaJSOffsetOutOfRange(

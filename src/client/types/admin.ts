@@ -257,8 +257,8 @@ export interface Admin {
   readonly events: AdminEvents;
 
   /**
-   * A Flotilla extension, like all methods below. Rejects with GROUP_ID_NOT_FOUND if there is no
-   * such share group.
+   * Describes a share group, or rejects with GROUP_ID_NOT_FOUND if it does not exist. This method
+   * and the following ones are Flotilla extensions to the kafkajs API.
    */
   describeShareGroup(groupId: string): Promise<ShareGroupDescription>;
   /**

@@ -280,8 +280,8 @@ export interface ConsumerRunConfig {
    */
   autoCommit?: boolean;
   /**
-   * The time between commits within a batch, in ms. There is no default if `autoCommitThreshold` is
-   * set.
+   * The time between commits within a batch, in ms. The default applies only if
+   * `autoCommitThreshold` is not set.
    * @default 1000
    */
   autoCommitInterval?: number | null;
@@ -365,9 +365,13 @@ export interface ConsumerPayloads extends ClientPayloadsOf<'consumer'> {
     topic: string;
     partition: number;
     /**
-     * 'gap': retention removed the records in [from, to). 'truncated': the records that were read
-     * from offset `from` on are no longer in the log. 'out-of-range': the log ends before `from`.
-     * The last two mean that this is a different log, because the topic was re-created.
+     * Why the consumer cannot continue at offset `from`.
+     *
+     * 'gap' means that retention removed the records in [from, to).
+     *
+     * 'truncated' means that the records that the consumer has read from that offset on are no
+     * longer in the log. 'out-of-range' means that the log ends before that offset. Both of these
+     * happen when the topic was deleted and created again.
      */
     kind: 'gap' | 'truncated' | 'out-of-range';
     from: string;

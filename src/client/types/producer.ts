@@ -145,7 +145,8 @@ export interface ProducerRecord extends Abortable {
    */
   compression?: CompressionTypes;
   /**
-   * Adds a `trace` with a timing breakdown to each receipt.
+   * If true, each `RecordMetadata` that `send` returns has a `trace`, which shows how long each
+   * step of the write took.
    * @default false
    */
   trace?: boolean;

@@ -15,8 +15,9 @@ export interface ShareConsumerConfig {
    */
   concurrency?: number;
   /**
-   * How many more records the worker may prefetch while its handler is fast. With `0`, it fetches
-   * only what it can start immediately.
+   * The maximum number of records that the worker prefetches in addition to those that it is
+   * handling. The worker prefetches only while its handler finishes quickly. `0` turns prefetching
+   * off.
    * @default 100
    */
   fetchAhead?: number;
@@ -74,8 +75,8 @@ export interface SharedMessage extends KafkaMessage {
   /** The number of this delivery attempt, starting at 1. */
   readonly attempt: number;
   /**
-   * Aborted when the worker knows that it no longer holds the record: `handlerTimeout` expired,
-   * `stop` was called, or no broker renewed the record's lock.
+   * An abort signal that fires when the consumer loses its lock on the record. That happens if
+   * `handlerTimeout` expires, if `stop` is called, or if no broker renews the lock.
    */
   readonly signal: AbortSignal;
   /** Marks the record as successfully processed. */
@@ -151,10 +152,13 @@ export interface RetriedDeadLetters {
   /** The ids of the retried dead letters, such as `orders/0/17`. */
   retried: string[];
   /**
-   * The dead letters that were not retried, each with a reason. `foreign`: the group does not read
-   * the source topic. `mismatched`: the dead letter differs from the original record. `unverified`:
-   * the original record is gone (see `trustCopies`). `lacking`: the original record is gone, and
-   * the dead letter contains no copy of it.
+   * The dead letters that were not retried, each with a reason:
+   *
+   * - `foreign`: the group does not read the source topic.
+   * - `mismatched`: the dead letter differs from the original record.
+   * - `unverified`: the original record is gone. The dead letter has a copy, but `trustCopies` is
+   * not set.
+   * - `lacking`: the original record is gone, and the dead letter has no copy.
    */
   skipped: { id: string; reason: 'foreign' | 'mismatched' | 'unverified' | 'lacking' }[];
 }

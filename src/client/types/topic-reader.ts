@@ -37,7 +37,10 @@ export interface ReadRecord extends KafkaMessage {
   readonly partition: number;
 }
 
-/** The result of `kafka.read()`. `break` closes the connection and stops all background work. */
+/**
+ * The result of `kafka.read()`, for use in a `for await` loop. Leaving the loop with `break` closes
+ * the connection and stops all background work.
+ */
 export type RecordLoop = AsyncIterableIterator<ReadRecord> & AsyncDisposable;
 
 export interface TableOptions {

@@ -15,7 +15,10 @@ import type { BlockedReason } from '../broker-client/permission-denied-reasons.t
 const SALT_BYTES = 24;
 const SUGGESTED_BYTES = 18;
 
-/** Web Crypto is available only in secure contexts. */
+/**
+ * Returns the reason why this page cannot set passwords, or undefined if it can. Deriving the
+ * credentials needs Web Crypto, which is available only in secure contexts.
+ */
 export function passwordBlocker(): BlockedReason | undefined {
   if ((globalThis as { isSecureContext?: boolean }).isSecureContext !== false) return undefined;
   return {

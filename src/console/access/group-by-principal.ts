@@ -44,8 +44,8 @@ export function personOf(principal: string, known: Known): Person {
 }
 
 /**
- * Returns `alice` for `User:alice`, and `everybody` for `User:*`. Kafka's tools can also create
- * other principal types.
+ * Returns `alice` for `User:alice`, and `everybody` for `User:*`. Other principal types, which
+ * Kafka's tools can create, are returned unchanged.
  */
 export function nameOf(principal: string): string {
   if (principal === USER_PREFIX + WILDCARD) return 'everybody';

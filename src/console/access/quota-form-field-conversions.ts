@@ -29,8 +29,9 @@ function field(label: string, unit: number): LimitField {
 }
 
 /**
- * Builds a quota change from the form. `entity` is the user or client id to use if the form has no
- * fields for them. Throws an Error with a message for the user.
+ * Builds a quota change from the form. The user and client id come from `entity` if it has them,
+ * and otherwise from the form. If both are missing, throws an Error whose message can be shown in
+ * the form.
  */
 export function limitsFrom(
   text: (field: string) => string,

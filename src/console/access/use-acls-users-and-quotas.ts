@@ -6,8 +6,7 @@ const INTERVAL_MS = 2000;
 
 export interface AccessView {
   /**
-   * The access settings that the page has loaded. Undefined until all three requests for them have
-   * succeeded or failed.
+   * The loaded ACLs, users and quotas. Undefined until all three requests have succeeded or failed.
    */
   readonly known: Known | undefined;
   /** The list of users, or undefined if it is currently unavailable. */

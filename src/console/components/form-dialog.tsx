@@ -19,8 +19,9 @@ export interface FormDialogProps {
   readonly kind?: 'main' | 'danger';
   readonly isIncomplete?: boolean;
   /**
-   * Receives a function that returns a field's value by name. Resolves with an optional address to
-   * navigate to, or rejects with a message for the user.
+   * Called when the form is submitted. `text(name)` returns the value of a form field. If the
+   * promise resolves with a route, the console navigates to it. If it rejects, the dialog shows the
+   * error message.
    */
   readonly submit: (text: (name: string) => string) => Promise<string | void>;
   readonly onClose: () => void;
@@ -87,8 +88,8 @@ export function FormDialog(props: FormDialogProps) {
 interface PutBackDialogProps {
   readonly title: string;
   /**
-   * The label of the check box with which the user agrees to retry a record whose origin cannot be
-   * verified. If there is no label, the check box is not shown.
+   * The label of the "trust" check box. The user must check that box to retry a dead letter whose
+   * origin cannot be verified. If there is no label, the box is hidden.
    */
   readonly trustLabel: ComponentChildren;
   /**
@@ -104,7 +105,7 @@ interface PutBackDialogProps {
   readonly children: ComponentChildren;
 }
 
-/** Asks for confirmation before a parked record or a dead letter is retried. */
+/** Asks for confirmation before retrying a record that consumers failed to process. */
 export function PutBackDialog({
   title,
   trustLabel,

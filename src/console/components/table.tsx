@@ -34,7 +34,7 @@ export interface TableProps<Row> {
   readonly rows: readonly Row[];
   readonly columns: readonly Column<Row>[];
   readonly keyOf: (row: Row) => string;
-  /** The page of a row; the first column links to it. */
+  /** Returns the URL of a row's detail page. The first column links to that URL. */
   readonly hrefOf?: (row: Row) => string | undefined;
   /** The singular noun for a row, such as `partition`. If set, the table has a filter field. */
   readonly noun?: string;

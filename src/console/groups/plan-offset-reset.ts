@@ -55,8 +55,8 @@ export function planMoves(partitions: readonly PartitionRow[], to: MoveTo): read
 }
 
 /**
- * Describes the effect of an offset reset on one partition, such as `reads 12 again`. If the group
- * has no committed offset, it simply starts at the new offset.
+ * Describes the effect of an offset reset on one partition, such as `rereads 12` or `skips 5`.
+ * Returns `starts here` if the group has no committed offset.
  */
 export function effectOf({ from, to }: Move): string {
   if (from === null) return 'starts here';

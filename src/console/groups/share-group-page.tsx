@@ -106,7 +106,10 @@ export function Queue({ group }: { readonly group: GroupView }) {
   );
 }
 
-/** Uses a list instead of a table, because reasons are long and must also fit on a phone. */
+/**
+ * Shows the records that are being processed or waiting for a retry. It uses a list, because a
+ * table with long failure reasons would not fit on a phone.
+ */
 function Unfinished({ ranges, total }: { readonly ranges: readonly Range[]; total: number }) {
   const shownMax = useSignal(SHOWN_FIRST);
   if (ranges.length === 0)

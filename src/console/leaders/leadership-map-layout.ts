@@ -37,8 +37,8 @@ const NAME_HEIGHT_PX = 14;
  */
 export const LABEL_PX = 16;
 /**
- * The smallest cell size at which topic labels are shown. The layout shrinks the cells as far as
- * this size if that makes each broker's cells fit on one line.
+ * The layout shrinks the cells so that each broker's cells fit on one line, which topic labels
+ * require. It does not shrink them below this size for that purpose.
  */
 const LABELED_CELL_PX_MIN = 9;
 const GAP_PX = 8;

@@ -20,7 +20,10 @@ import { write } from '../broker-client/send-mutating-request.ts';
 import type { ProduceTarget } from './produce-dialog.tsx';
 import type { ReadRecord } from './reader/decode-records-to-rows.ts';
 
-/** Returns undefined if the record is not a parked record. */
+/**
+ * Reads the failure details from the headers of a dead-lettered (parked) record. Returns undefined
+ * for any other record.
+ */
 export function parkedFacts({ headers }: ReadRecord): RetryFacts | undefined {
   const decoder = new TextDecoder();
   const facts = factsIn((name) => {

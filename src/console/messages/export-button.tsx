@@ -16,8 +16,8 @@ import { viewErrorOf } from './to-display-error.ts';
 import { whenConnected } from './wait-for-connection.ts';
 
 /**
- * The size limit of an export, because the browser holds the whole file in memory until it is
- * saved.
+ * The size limit of an export. A limit is needed because the browser holds the whole file in memory
+ * until it is saved.
  */
 const BYTES_MAX = 200_000_000;
 const LINES_MAX = 500_000;

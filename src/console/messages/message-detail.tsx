@@ -125,8 +125,8 @@ function Value({
   const content = useMemo(() => contentWithSent(value, sent), [value, sent]);
   const view = useSignal<View>(content.views[0]!);
   const save = (): void => {
-    // For a value that was decoded with a schema, save the JSON only from the JSON view. The text
-    // and hex views save the original bytes, which is also what they show.
+    // If the value was decoded with a schema, save what the current view shows: the decoded JSON in
+    // the JSON view, and the original bytes in the text and hex views.
     const isJson = sent === value ? content.views[0] === 'json' : view.value === 'json';
     saveFile(isJson ? `${name}.json` : name, [new Uint8Array(isJson ? value : sent)]);
   };

@@ -78,7 +78,10 @@ function lineOf(bytes: Uint8Array): string | undefined {
   return text === undefined || /[\r\n]/.test(text) ? undefined : text;
 }
 
-/** Formats a header the way `recordFrom` parses it. */
+/**
+ * Formats a header as a `key: value` line for the form. Returns undefined if that line could not be
+ * parsed back into the same header.
+ */
 function lineOfHeader({ key, value }: RecordHeader): string | undefined {
   const text = value === null ? undefined : lineOf(value);
   const isPlain = /^[^\s:](?:[^\r\n:]*[^\s:])?$/.test(key) && text?.trim() === text;

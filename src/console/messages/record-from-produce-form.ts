@@ -67,8 +67,8 @@ function bytesFrom(field: 'key' | 'value', base64: string): Uint8Array {
 }
 
 /**
- * Points to the line of an invalid token. Returns an empty string if all tokens are valid but in
- * the wrong order.
+ * Returns a suffix for the error message, such as ": see line 3", that locates the first invalid
+ * JSON token. Returns an empty string if every token is valid on its own.
  */
 function errorLocation(text: string): string {
   const tokens = new JsonTokens(text);

@@ -1,6 +1,7 @@
 /**
- * Counts dead letters and parked records for the overview. Brokers do not track these counts, so
- * this reads the topics. It is loaded lazily, because it needs the record codecs.
+ * Counts failed records for the overview page: the dead letters of share groups, and the records
+ * that consumer groups set aside ("parked") after their last retry. Brokers do not track these
+ * counts, so this module reads the topics. It is loaded lazily, because it needs the record codecs.
  */
 import { decompressBatch as decompress } from '../../client/codecs/batch-compression.ts';
 import { groupOfParkedTopic } from '../../client/consumer/retries/retry-headers.ts';

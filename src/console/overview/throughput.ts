@@ -16,8 +16,9 @@ export interface Throughput {
 const NOW_SECONDS = 5;
 
 /**
- * Clock skew between brokers is corrected only if it exceeds this many seconds. A smaller skew is
- * harmless, because a second is counted only once every broker has reported it.
+ * If two brokers' clocks differ by more than this, their traffic samples are shifted to line up. A
+ * smaller difference only delays the totals, because the total for a given second is computed once
+ * every broker has reported that second.
  */
 const APART_SECONDS_MAX = 10;
 

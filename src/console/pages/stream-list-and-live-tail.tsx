@@ -29,8 +29,8 @@ interface StreamPage {
 
 const CHARACTERS_MAX = 50_000;
 /**
- * The delay before the next page of stream data is requested. Each request opens a new watch (a
- * subscription to updates of that page), and the broker allows only a few watches per connection.
+ * The delay before the next page of stream data is requested. The delay is needed because each page
+ * is read through a new subscription, and the broker allows only a few of those per connection.
  */
 const PAGE_INTERVAL_MS = 100;
 

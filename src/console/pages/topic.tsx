@@ -46,8 +46,8 @@ export function Topic({ topic: name }: { readonly topic: string }) {
           )}
         </div>
         {!isGone && topic?.isInternal === false && (
-          // The component is keyed by topic id, because the topic may be recreated under the same
-          // name while a dialog is open.
+          // The topic might be deleted and recreated under the same name while a dialog is open.
+          // Using the topic id as the `key` resets this component when that happens.
           <TopicActions key={topic.topicId} topic={topic} />
         )}
       </header>

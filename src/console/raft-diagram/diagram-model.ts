@@ -1,13 +1,13 @@
 /**
- * The data for the diagram of one Raft group at one moment. The partition page builds it from live
- * brokers and learn mode from simulated servers, so it depends on neither.
+ * The data for the diagram of one Raft group at one moment. The same diagram shows live brokers on
+ * the partition page and simulated servers in the Raft tutorial.
  *
  * Log positions are boundaries between entries: 0 is before the first entry, and `end` is after the
- * last. A commit of 3 therefore means that entries 0, 1 and 2 are committed, and a nextIndex of 3
+ * last. So a commit position of 3 means that entries 0, 1 and 2 are committed, and a nextIndex of 3
  * means that entry 3 is sent next.
  */
 export interface RaftPicture {
-  /** One to nine servers, in their order in the ring. */
+  /** One to nine servers. The diagram draws them around a circle in this order. */
   readonly servers: readonly ServerPicture[];
   readonly messages: readonly MessagePicture[];
   /** Pairs of servers that cannot reach each other. */

@@ -94,7 +94,10 @@ export function pointOfMessage(ring: Ring, message: MessagePicture, track = 0): 
   return { x: start.x + (end.x - start.x) * share, y: start.y + (end.y - start.y) * share };
 }
 
-/** Messages closer together than this fraction of their path would overlap. */
+/**
+ * Two messages on the same path overlap in the diagram if they are less than 10% of the path's
+ * length apart.
+ */
 const TOGETHER = 0.1;
 
 /** Returns the number of earlier messages in the diagram that `message` would overlap. */

@@ -19,7 +19,8 @@ export function pressable<E extends SVGElement>(
   if (press === undefined) return {};
   return {
     role: 'button',
-    // SVG attribute names are case-sensitive.
+    // Use `tabindex` rather than `tabIndex`, because attribute names are case-sensitive on SVG
+    // elements.
     tabindex: 0,
     'aria-label': label,
     onClick: press,

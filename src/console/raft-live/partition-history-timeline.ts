@@ -1,6 +1,6 @@
 /**
- * Turns a partition's history into a list of moments. A moment is a point in time with its events
- * and the state of the servers after them.
+ * Turns a partition's history into a timeline. Each point on the timeline has the events that
+ * happened at that time, and the resulting state of the servers.
  */
 import type { BrokerEvent } from '../../api/views/partition-and-group-history.ts';
 import { describeEvent } from '../../api/views/partition-event-text.ts';
@@ -24,8 +24,9 @@ type Past = ReadonlyMap<number, PastServer>;
 const UNKNOWN_SERVER: PastServer = { role: 'unknown', term: undefined, vote: undefined };
 
 /**
- * `events` must be oldest first. `members` are the brokers that currently have replicas. Events in
- * the same millisecond form one moment.
+ * Builds the timeline from `events`, which must be sorted oldest first. Events in the same
+ * millisecond share one point on the timeline. `members` are the brokers that currently have
+ * replicas.
  */
 export function historyPointsOf(
   events: readonly BrokerEvent[],

@@ -1,4 +1,4 @@
-/** Describes a Raft message using the terms and log indexes of the Raft paper. */
+/** Describes a Raft message in words, using the Raft paper's terminology and log indexes. */
 import type { Position } from '../../model/log-position.ts';
 import type { LightMessage } from '../../raft/raft-trace-event-types.ts';
 import type { MessagePicture } from '../raft-diagram/diagram-model.ts';

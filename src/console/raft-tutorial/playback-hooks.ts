@@ -2,11 +2,15 @@ import { effect } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import type { Playback } from './playback-state.ts';
 
-/** With `prefers-reduced-motion`, playback steps from event to event instead of animating. */
+/**
+ * The time between steps at normal speed. If the user has set `prefers-reduced-motion`, playback
+ * jumps from one event to the next instead of animating.
+ */
 const STEP_MS = 700;
 /**
- * Caps the time per frame, so that playback resumes where it was after the browser suspends the
- * page. The cap is generous, because slow machines have low frame rates.
+ * The most that playback advances in one animation frame. Without this limit, playback would jump
+ * ahead after the browser had suspended the page. The limit is high so that a low frame rate does
+ * not slow playback down.
  */
 const FRAME_MS_MAX = 1000;
 
@@ -53,8 +57,8 @@ function sliding(playback: Playback): () => void {
   let frame = requestAnimationFrame(function next(now) {
     playback.pass(Math.min(Math.max(0, now - last), FRAME_MS_MAX));
     last = now;
-    // Request another frame only while playing. If playback has just paused at a chapter, nothing
-    // would cancel that request.
+    // `pass` pauses playback when it reaches a new chapter, and pausing runs the cleanup function
+    // below. A frame requested after that would never be canceled, so check first.
     if (playback.isPlaying.peek()) frame = requestAnimationFrame(next);
   });
   return () => cancelAnimationFrame(frame);

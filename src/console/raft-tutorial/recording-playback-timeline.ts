@@ -39,7 +39,10 @@ export class RecordedTimeline implements Timeline {
   readonly ticksPerSecond = TICKS_PER_SECOND;
   readonly isOpen = false;
   readonly chapterStarts = [];
-  /** The recorded event times, and the timeline tick for each. */
+  /**
+   * The times of the recorded events in milliseconds, in ascending order. `ticks[i]` is the
+   * playback position that corresponds to `times[i]`.
+   */
   private readonly times: readonly number[];
   private readonly ticks: readonly number[];
   private readonly frames: readonly Frame[];

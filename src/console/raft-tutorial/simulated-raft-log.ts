@@ -49,8 +49,8 @@ export class StoredLog implements LogIndex {
   }
 
   /**
-   * The number of entries that end at or before `position`, which is the log index in the Raft
-   * paper. Undefined if no entry ends there.
+   * Returns the log index, as in the Raft paper, of the entry that ends at `position`. The first
+   * entry has index 1. Returns undefined if no entry ends there.
    */
   indexOf(position: Position): number | undefined {
     if (isSamePosition(position, ORIGIN)) return 0;

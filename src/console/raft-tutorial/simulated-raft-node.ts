@@ -20,7 +20,10 @@ import { TIMES } from './raft-timeouts.ts';
 export interface ServerStart {
   readonly term: number;
   readonly vote?: number;
-  /** The terms of the entries. Entries with the same index and term are identical. */
+  /**
+   * The server's log, given as the term of each entry. For example, [1, 1, 2] is two entries from
+   * term 1 followed by one from term 2.
+   */
   readonly log: readonly number[];
 }
 

@@ -26,7 +26,8 @@ export class Rates {
     const isNew = value === null || (last !== undefined && value < last.value);
     const kept = isNew ? [] : before;
     if (value !== null) kept.push({ atMs, value });
-    // Keep one sample from before the window, as its starting point.
+    // Drop the samples that are older than the averaging window, except the newest of them. The
+    // rate is measured from that sample.
     while (kept.length > 2 && kept[1]!.atMs <= atMs - OVER_MS) kept.shift();
     this.readings.set(name, kept);
   }

@@ -50,8 +50,8 @@ function found<T>(value: T | undefined): T {
 }
 
 /**
- * In a classic group, subscriptions and assignments are encoded in the members' own protocol, so
- * they are omitted.
+ * Describes the group's members. For a classic group, subscriptions and assignments are left out,
+ * because they are opaque bytes whose format the clients choose.
  */
 function membersOf({ group, signs }: GroupView): object[] {
   const signsOf = new Map(signs?.members.map((member) => [member.memberId, member]));

@@ -205,9 +205,9 @@ const NAMED_ROUTES: readonly NamedRoute[] = [
 ];
 
 /**
- * Throws if the client may not describe the group. This is checked before the group is described,
- * because the group description would report a denial only as an error name, without a helpful
- * message.
+ * Throws if the client lacks permission to describe the group. The broker's describe call checks
+ * the same permission, but it returns only an error code. Checking here first gives the client a
+ * helpful message.
  */
 function checkGroup(access: Access, name: string): void {
   access.check('describe', { kind: 'group', name });

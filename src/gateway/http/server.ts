@@ -132,8 +132,8 @@ export interface HttpGatewayOptions {
 }
 
 /**
- * Replaces the server's own `listen` with another source of connections. Resolves with the address
- * at which they arrive.
+ * A function that is called in place of `server.listen`, so that a test cluster can pass its own
+ * sockets to the HTTP server. It resolves with the address that clients connect to.
  */
 export type ListenForHttp = (server: Server) => Promise<Address>;
 

@@ -1,8 +1,10 @@
 /**
- * Helpers for AddRaftVoter and RemoveRaftVoter. Flotilla chooses the voters of the metadata
- * partition itself (broker/metadata/raft-membership-reconciler.ts), and would undo a manual change within a
- * second. So neither request changes anything. The response says whether the desired state already
- * holds, and otherwise which command or setting achieves it.
+ * Shared code for AddRaftVoter and RemoveRaftVoter. Neither request changes anything, because
+ * Flotilla chooses the voters of the metadata partition itself and would undo a manual change
+ * within a second (broker/metadata/raft-membership-reconciler.ts).
+ *
+ * The response says whether the voters are already as requested. If they are not, it names the
+ * command or setting that would change them.
  */
 import type { PartitionDescription } from '../../api/broker-api.ts';
 import type { BrokerEntry } from '../../api/views/broker-status-and-traffic-types.ts';

@@ -21,8 +21,8 @@ export interface KafkaNode {
 export type Naming = (broker: BrokerDescription) => KafkaNode | undefined;
 
 /**
- * Over TCP, each broker has its own address, which depends on the listener that the client
- * connected to.
+ * Advertises each broker to a TCP client with the host and port that the broker has for `listener`,
+ * the listener that the client connected to.
  */
 export function byAddress(listener: string): Naming {
   return (broker) => {

@@ -1,7 +1,7 @@
 /**
  * Relays a client's connection through this broker to another broker that the client asked for.
- * Bytes pass unchanged in both directions. If one end stops reading, the relay applies backpressure
- * only to the other end of the same connection, and only for a limited time.
+ * Bytes pass unchanged in both directions. If one side stops reading, the relay pauses the other
+ * side, without affecting other clients. A client that stops reading for too long is disconnected.
  */
 import type { Clock } from '../../platform/clock.ts';
 import type { Tunnel } from '../../host/peers/client-connection-tunnel.ts';
@@ -32,10 +32,9 @@ export class Relay {
     this.client = client;
     this.tunnel = tunnel;
     this.stall = new SlowReaderWatch(clock, {
-      // Tells the slow-reader check whether the client is still reading. If the connection does not
-      // count the bytes that the client has read, a shrinking send buffer counts as progress. This
-      // is accurate because the relay pauses the tunnel to the other broker while the client is
-      // behind, so nothing is added to that buffer.
+      // A number that grows as long as the client keeps reading. If the connection does not count
+      // the bytes read, use the negated size of its send buffer. While the client is behind, the
+      // relay adds nothing to that buffer, so every read makes the buffer smaller.
       takenBytes: () => client.takenBytes ?? -client.bufferedBytes,
       giveUp: (reason) => this.end(reason, CLOSE.tryAgainLater),
     });

@@ -58,9 +58,9 @@ export function rejectRepeats(
 }
 
 /**
- * Changes a topic's configs, where `decide` computes the change from the current configs. It reads
- * them from the newest metadata, so that it does not overwrite a recent change that was made
- * through another broker.
+ * Changes a topic's configs. `decide` receives the current configs and returns the change to make.
+ * The current configs come from the newest metadata, so a recent change made through another broker
+ * is not overwritten.
  */
 export async function changeFromNewest(
   broker: LocalBroker,

@@ -24,9 +24,11 @@ export interface Workarounds {
   readonly failsOnLeaderlessPartition?: true;
   /**
    * Whether a broker forwards the client's Fetch, ListOffsets and DeleteRecords requests to the
-   * partition leader. With `always`, every broker forwards them. With `if-misdirected`, a broker
-   * forwards them only if the client may have been told that this broker leads every partition
-   * (kafkajs-leader-change-workaround.ts).
+   * partition leader. With `always`, every broker forwards them.
+   *
+   * `if-misdirected` is for kafkajs, which is told that a single broker leads all partitions
+   * (kafkajs-leader-change-workaround.ts). A broker then forwards only if the client might take it
+   * for that leader.
    */
   readonly forwardsReads?: 'always' | 'if-misdirected';
   /**
@@ -49,17 +51,21 @@ export interface Workarounds {
    * partition's earliest offset.
    */
   readonly commitsEarliest?: true;
-  /** The client does not look for a new coordinator, so its transactional requests are forwarded. */
+  /**
+   * The client keeps using the old broker after its transaction coordinator has moved. So that
+   * broker forwards the client's transactional requests to the new coordinator.
+   */
   readonly needsCoordinatorForwarding?: true;
   /**
-   * The client never retries an EndTxn, and fails permanently if its connection closes during one.
-   * If set, the broker closes the connection once the transaction coordinator has moved, so that a
-   * valid EndTxn is not mistaken for a late one (stale-transaction-request-guard.ts).
+   * The client never retries an EndTxn, so the broker must not reject a valid one as stale. That
+   * could happen if the transaction coordinator moves to another broker and back. To prevent it,
+   * the broker closes the connection when the coordinator moves away
+   * (stale-transaction-request-guard.ts).
    */
   readonly neverRepeatsEndTxn?: true;
   /**
-   * The client reuses the sequence numbers of a failed send, so a batch with the same sequence
-   * numbers as an aborted batch is not a retry.
+   * After a failed send, the client reuses the same sequence numbers for new records. So if a batch
+   * has the sequence numbers of an aborted batch, the broker must not discard it as a duplicate.
    */
   readonly reusesSequences?: true;
   /**
@@ -172,7 +178,10 @@ export const PLATFORMATIC_VERSIONS: Versions = {
 const LIBRDKAFKA_NAMES = /rdkafka|^confluent-kafka/;
 const LIBRDKAFKA_2_10_METADATA_VERSION = 13;
 const KAFKA_PYTHON_FETCH_VERSION = 4;
-/** Used by kafka-go's `Reader` and `Conn`, which begin every connection with ApiVersions 0. */
+/**
+ * The Fetch version that kafka-go's `Reader` and `Conn` use. They are recognized by this version
+ * together with the ApiVersions v0 request that they send first on every connection.
+ */
 const KAFKA_GO_FETCH_VERSION = 10;
 
 /** Identifies the client of one connection from its requests. */
@@ -239,24 +248,26 @@ function isKafkajsFetch({ sessionEpoch, topics }: RequestBody<'Fetch'>): boolean
 }
 
 /**
- * True for sarama's first request: a Metadata request for all topics, with auto-creation off. A
- * kafkajs admin client can send the same first request and be mistaken for sarama. It then sees the
- * real partition leaders instead of getting the kafkajs workaround
- * (kafkajs-leader-change-workaround.ts). That is safe, because an admin client produces no records.
+ * True if the request looks like sarama's first one: a Metadata request for all topics, with
+ * auto-creation off.
+ *
+ * A kafkajs admin client can send the same request, and is then mistaken for sarama. As a result,
+ * it does not get the workaround in kafkajs-leader-change-workaround.ts. That does no harm, because
+ * an admin client produces no records.
  */
 function isSaramaBootstrap({ name, body }: KafkaRequest): boolean {
   return name === 'Metadata' && body.topics === null && !body.allowAutoTopicCreation;
 }
 
 /**
- * True if the version of a Fetch, ListOffsets or DeleteRecords request suggests that the client
- * uses Metadata v6, as kafkajs does.
+ * True if the version of this request suggests that the client uses Metadata v6, as kafkajs does.
  *
- * Such a client may be sending the request to the wrong broker. If a broker mistakes a client for
- * kafkajs, it reports one broker as the leader of every partition
- * (kafkajs-leader-change-workaround.ts). This happens if the client's first requests look like
- * those of kafkajs. During a rolling upgrade, older brokers do it for every client that uses
- * Metadata v6.
+ * A broker can mistake such a client for kafkajs, and tell it that one broker leads every partition
+ * (kafkajs-leader-change-workaround.ts). The client then sends all its reads to that broker, which
+ * has to forward them.
+ *
+ * The mistake happens if the client's first requests look like those of kafkajs. Older broker
+ * versions make it for every client that uses Metadata v6.
  */
 function mayFollowMetadata6({ name, version, body }: KafkaRequest): boolean {
   if (name === 'Fetch') {

@@ -8,13 +8,13 @@ import * as handlers from './api-handler-registry.ts';
 
 const HANDLERS: { readonly [Name in ApiName]?: Handler<Name> } = handlers;
 
-/** The APIs that have a handler, in the order of their keys. */
+/** The APIs that have a handler, sorted by Kafka API key. */
 export const SERVED: readonly ApiName[] = API_NAMES.filter((name) => Object.hasOwn(HANDLERS, name));
 
 /**
- * Returns the response frame including its size prefix, or undefined if the request has no
- * response. Rejects with Disconnect. `throttle` receives the response size and returns how many
- * milliseconds the client must wait.
+ * Handles a request and returns the response frame with its size prefix, or undefined if the
+ * request has no response. Throws a `Disconnect` error if the connection must be closed. `throttle`
+ * receives the response size and returns how many milliseconds the client must wait.
  */
 export async function handleRequest(
   request: KafkaRequest,

@@ -45,8 +45,9 @@ export function withSkippableEnd(
   if (batches.every((batch) => recordsCountAt(batch) > 0)) return outcome;
   const passable = emptyBatchAs === 'control-record' ? controlBatch : earlierBatch;
   if (passable === earlierBatch) {
-    // If the response has real records, drop the empty batches instead of replacing them.
-    // kafka-python would not skip a synthetic record that follows real records.
+    // If the response has real records, simply drop the empty batches. A substitute batch contains
+    // a dummy record, and kafka-python would pass that record to the application if it came after
+    // real ones.
     const withRecords = batches.filter((batch) => recordsCountAt(batch) > 0);
     if (withRecords.length > 0) return { ...outcome, batches: withRecords };
   }

@@ -8,9 +8,9 @@ const SHOWN_CHARACTERS_MAX = 1000;
 type ErrorOverrides = Partial<Record<ErrorName, ErrorName>>;
 
 /**
- * For partition reads and writes. On NOT_LEADER_OR_FOLLOWER, a client refreshes its metadata and
- * retries. The Java consumer treats LEADER_NOT_AVAILABLE as an unexpected error, and no client
- * expects throttling errors here.
+ * Replaces errors that clients do not expect from a partition read or write with errors that make
+ * them retry. The Java consumer does not handle LEADER_NOT_AVAILABLE here, and no client handles
+ * THROTTLING_QUOTA_EXCEEDED.
  */
 const PARTITION_ERRORS: ErrorOverrides = {
   LEADER_NOT_AVAILABLE: 'NOT_LEADER_OR_FOLLOWER',
@@ -81,9 +81,10 @@ export function groupError(
 }
 
 /**
- * Maps the error of a heartbeat request. A broker may advertise the heartbeat API before it has
- * received the metadata that enables it. Clients treat UNSUPPORTED_VERSION as fatal, so in that
- * case they get a retriable error instead.
+ * Maps the error of a heartbeat request. A broker can advertise the heartbeat API (`isAnnounced`)
+ * before it has received the metadata that enables the API. A heartbeat then fails with
+ * UNSUPPORTED_VERSION, which is fatal for clients. This function replaces that error with a
+ * retriable one.
  */
 export function heartbeatError(error: unknown, isAnnounced: boolean): Rejection {
   const overrides: ErrorOverrides = isAnnounced

@@ -64,8 +64,7 @@ export interface ConnectionMemoryModules {
   readonly limits: KafkaLimits;
   readonly clock: Clock;
   /**
-   * Called when a fetch gets fewer bytes than it could have, because the shared memory is
-   * exhausted.
+   * Called when a fetch's byte limit is reduced because the gateway's shared memory is exhausted.
    */
   readonly cutShort: () => void;
 }

@@ -1,11 +1,11 @@
 /**
- * Serves one connection's long poll over partitions with different leaders. Each partition has its
- * own poll at its leader, and the results are buffered here for the next fetch. A poll outlives the
- * fetch that started it, so the next fetch reuses it instead of starting a duplicate.
+ * Serves a connection's Fetch requests when the requested partitions have different leaders. This
+ * broker long-polls the leader of each partition and buffers the records for the client's next
+ * Fetch. If a poll is still open when the next Fetch arrives, that Fetch reuses it.
  *
- * The buffer holds at most one fetch's worth of bytes, and only for a limited time. When the
- * gateway's response memory is exhausted, the buffer is dropped and partitions with records are
- * read one at a time.
+ * The buffer holds at most one Fetch response's worth of bytes, and only for a limited time. If the
+ * gateway runs out of memory for responses, the buffer is dropped, and the partitions that have
+ * records are read one at a time.
  */
 import type { FetchResult } from '../../api/broker-api.ts';
 import type {
@@ -41,8 +41,8 @@ export interface ReadAheadModules {
 }
 
 /**
- * The length of a poll, which bounds the time to notice a leader that has silently become
- * unreachable.
+ * The maximum duration of a long poll. If a leader becomes unreachable without closing the
+ * connection, the gateway notices only when the poll times out.
  */
 const POLL_MS = 5000;
 /**
@@ -117,8 +117,9 @@ export class ReadAhead {
   private waitMsMax = POLL_MS;
   private readonly drop = (): void => {
     for (const [key, cursor] of this.cursors) {
-      // Replace the partition's cursor instead of emptying its buffer. Otherwise a poll that is
-      // still in flight would add its records after the dropped ones and leave a gap.
+      // Drop the buffered records by replacing the cursor, so that the result of any poll in flight
+      // is discarded too. If only the buffer were emptied, that poll would refill it with later
+      // records, and the dropped records would be skipped.
       if (cursor.bytes > 0)
         this.cursors.set(key, cursorAt({ ...cursor.tp, ...cursor }, cursor.state));
     }
@@ -163,8 +164,9 @@ export class ReadAhead {
   }
 
   /**
-   * Hands buffered batches to the fetch, along with the memory that is reserved for them. Batches
-   * that remain in the buffer are dropped if the gateway's response memory is exhausted.
+   * Moves buffered batches into the fetch response, and counts their memory against the fetch
+   * instead of the buffer. If the gateway's response memory is exhausted, any batches left in the
+   * buffer are then dropped.
    */
   private take(cursors: readonly Cursor[], request: ReadRequest): readonly ReadOutcome[] {
     const { memory } = this.modules;
@@ -197,8 +199,8 @@ export class ReadAhead {
 
   /**
    * Returns a cursor (the read position and the buffered records) for each partition in the fetch.
-   * A partition keeps its buffered records if they start at the fetch offset and the client may
-   * still read them. The cursors of partitions that the client no longer fetches are dropped.
+   * An existing cursor is reused if it is at the fetch offset, has the same isolation level, and
+   * the client is still authorized to read the partition. All other existing cursors are dropped.
    */
   private cursorsOf(partitions: readonly PartitionRead[], share: number): readonly Cursor[] {
     const kept = new Map<string, Cursor>();
@@ -269,10 +271,11 @@ export class ReadAhead {
   }
 
   /**
-   * Returns how long a poll at the leader may wait. A `read_committed` poll does not return when
-   * records of an open transaction advance the high watermark, so the consumer would see the new
-   * high watermark late. To avoid that, a `read_committed` poll waits only about as long as the
-   * consumer's own fetches do.
+   * Returns how long a long poll at the leader may wait.
+   *
+   * A `read_committed` poll keeps waiting when the only new records belong to an open transaction.
+   * Until the poll returns, the consumer sees an outdated high watermark. So such a poll waits only
+   * about as long as the consumer's own fetch.
    */
   private pollMsOf({ tp }: Cursor): number {
     return tp.readUncommitted
@@ -357,10 +360,11 @@ function isFull({ bytes, bytesMax }: Cursor): boolean {
 }
 
 /**
- * Returns the time until which a fetch keeps waiting, even if it could already respond. The fetch
- * waits for two kinds of polls to the partition leaders, because both should return soon. One is
- * the first poll of a partition. The other is a poll of a partition that is known to have more
- * records, which the fetch waits for only if no partition has records buffered.
+ * Returns the earliest time at which the fetch can respond, or 0 if there is no reason to delay it.
+ *
+ * The fetch waits up to `SLOW_PARTITION_MS` for polls that should return soon. It waits for the
+ * first poll of each partition. If nothing is buffered yet, it also waits for partitions that are
+ * known to have more records.
  */
 function dueMs(cursors: readonly Cursor[], startMs: number): number {
   const hasRecords = cursors.some(({ bytes }) => bytes > 0);
@@ -419,7 +423,8 @@ function takeFromOne(
   let count = batches.findIndex((batch) => (left -= batch.length) < 0);
   if (count === -1) count = batches.length;
   if (count === 0 && isFirst) count = Math.min(batches.length, 1);
-  // If the offsets differ, another fetch on this connection has already taken these batches.
+  // Return the batches only if the buffer still starts at the requested offset. Otherwise, another
+  // fetch on this connection has already consumed the batches at that offset.
   const given = cursor.offset === read.offset ? batches.slice(0, count) : [];
   cursor.offset = endOf(given) ?? cursor.offset;
   cursor.batches = batches.slice(given.length);

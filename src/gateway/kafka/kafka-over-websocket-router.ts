@@ -116,8 +116,9 @@ export class KafkaWebSocketClients {
   }
 
   /**
-   * The target broker's Kafka session authenticates the client. Login requests are relayed like all
-   * other bytes.
+   * Relays the client's connection to the target broker. This broker does not handle the SASL
+   * login. It forwards the login requests like any other bytes, and the target broker authenticates
+   * the client.
    */
   private relayToBroker(
     connection: SessionConnection,

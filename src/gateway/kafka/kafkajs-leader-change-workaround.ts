@@ -16,10 +16,12 @@ import { kafkaNodes, type KafkaNode } from './advertised-brokers.ts';
 import type { CallContext } from './handler-types.ts';
 
 /**
- * Returns the broker that kafkajs sees as the leader of every partition, or undefined to report the
- * real leaders. All brokers choose the same one for as long as it is up, so an application's
- * producers keep their order and its consumers keep their long polls. Other client ids may get
- * another broker, which spreads the load.
+ * Chooses the broker that is reported to this kafkajs client as the leader of every partition.
+ * Returns undefined if the real leaders must be reported.
+ *
+ * The choice is based on a hash of the client id, which spreads clients across brokers. Every
+ * broker makes the same choice while the chosen broker is up. Switching brokers could reorder the
+ * client's writes and would interrupt its long polls.
  */
 export function oneLeaderFor(
   clientId: string | null,

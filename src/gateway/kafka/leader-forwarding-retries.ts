@@ -85,14 +85,15 @@ export class RetriedRequests {
   ): Promise<ProduceReceipt> {
     const { last: before, open } = queue;
     if (queue.repeated > 0) return this.repeat(queue, before, request, mustWait(request));
-    // Save the header for a retry. It is the only part of a batch that the log modifies.
+    // Copy the batch header, because the append modifies it in place, and a retry must send the
+    // original bytes. The rest of the batch is never modified.
     const header = request.records.slice(0, BATCH_HEADER_BYTES);
     try {
       return await this.modules.broker.produce(request);
     } catch (error) {
-      // If the old leader lost an earlier batch, the new leader rejects this batch because of a
-      // sequence gap. The earlier batch is about to be retried, so retry this one too. Clients may
-      // treat the sequence error as fatal.
+      // Suppose that an earlier batch was lost in a leader change and is about to be retried. The
+      // new leader rejects this batch because of the sequence gap. Some clients treat that error as
+      // fatal, so retry this batch after the earlier one.
       const isAhead = open > 0 && isGap(error);
       if (!isAhead && !this.mayRepeat(request, error)) throw error;
       const records = request.records.slice();
@@ -138,9 +139,11 @@ export class RetriedRequests {
   }
 
   /**
-   * Retries the write until `untilMs`. If any attempt has had an unknown outcome, a later rejection
-   * does not prove that the batch is missing from the log. In that case, this throws the error of
-   * the first such attempt.
+   * Retries the write until `untilMs`.
+   *
+   * Suppose that one attempt times out and a later one is rejected. The first attempt may still
+   * have written the batch, so reporting the rejection would mislead the client. This therefore
+   * throws the first error with an unknown outcome, if there was one.
    */
   private async attemptUntil(
     untilMs: number,

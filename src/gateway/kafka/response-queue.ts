@@ -34,8 +34,8 @@ export class Replies {
   }
 
   /**
-   * Returns the function that responds to the next request. Call it once, with 'none' if the
-   * request has no response.
+   * Reserves the next place in the response order, and returns a function that supplies the
+   * response. Call that function exactly once. Pass 'none' if the request has no response.
    */
   open(): (response: Chunks | 'none') => void {
     const slot: Slot = { answer: undefined, heldBytes: 0 };

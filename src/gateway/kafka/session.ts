@@ -75,10 +75,7 @@ export interface KafkaSessionModules {
   readonly logger: Logger;
   readonly meter: KafkaMeter;
   readonly limits: KafkaLimits;
-  /**
-   * The eight fields from `fetches` to `refusals` hold objects that all sessions of a gateway
-   * share.
-   */
+  /** All sessions of a gateway share this object and the ones below it, down to `refusals`. */
   readonly fetches: SharedFetches;
   readonly budget: ByteBudget;
   readonly memory: ResponseMemory;
@@ -121,7 +118,10 @@ interface Task {
 }
 
 const SIZE_BYTES = 4;
-/** The API key, version and correlation id. A shorter frame cannot be a request. */
+/**
+ * The combined size of the API key, API version and correlation id. A shorter frame cannot be a
+ * request.
+ */
 const HEADER_BYTES_MIN = 8;
 
 export class KafkaSession implements ConnectionHandlers {
@@ -500,9 +500,9 @@ export class KafkaSession implements ConnectionHandlers {
   }
 
   private stopWhenDrained(): void {
-    // The session is drained when every remaining request is only waiting for records or for other
-    // group members. It must also have no completed response queued behind an earlier fetch. That
-    // fetch is about to complete, so the queued response is worth waiting for.
+    // The session can stop if only long polls remain (fetches, JoinGroup and SyncGroup), because
+    // those can be dropped safely. But if a completed response is still queued behind one of them,
+    // wait until that response has been sent.
     const isAnswered = this.requests === this.waits && this.replies.heldBytes === 0;
     if (this.state === 'draining' && isAnswered) this.stop();
   }

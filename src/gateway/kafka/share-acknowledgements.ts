@@ -46,7 +46,10 @@ export interface NamedPartition extends SessionPartition {
   readonly batches: Batch[];
 }
 
-/** Merges the entries of a partition that the request names more than once. */
+/**
+ * Returns the request's partitions with their acknowledgements. If a partition appears more than
+ * once, its acknowledgements are combined.
+ */
 export function partitionsIn({ topics }: Body): NamedPartition[] {
   const named = new Map<string, NamedPartition>();
   for (const { topicId, partitions } of topics) {

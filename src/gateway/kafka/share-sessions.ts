@@ -1,8 +1,8 @@
 /**
  * The share sessions of a gateway (KIP-932), one per group and member. A session tracks the
- * partitions that its member fetches from this broker, and the epoch of its requests. It ends at
- * the latest with the connection that opened it, and the broker then releases the member's acquired
- * records.
+ * partitions that its member fetches from this broker, and the epoch of its requests. When the
+ * connection that opened a session closes, the session ends and the broker releases the member's
+ * acquired records.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { Uuid } from '../../model/branded-id-and-offset-types.ts';

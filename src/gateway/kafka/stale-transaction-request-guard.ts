@@ -1,13 +1,16 @@
 /**
- * Clients that send EndTxn below version 5 use one epoch for many transactions, and their requests
- * do not say which transaction they belong to. A client that gives up on a connection retries its
- * request on another one and continues. If the original request arrives after that, it would end
- * the next transaction halfway, or add aborted records to it (KAFKA-17754).
+ * Keeps a delayed request from affecting a producer's next transaction (KAFKA-17754). Clients that
+ * send EndTxn below v5 use one epoch for many transactions, so their requests do not identify the
+ * transaction. Suppose that such a client gives up on a connection, retries its request on a new
+ * one, and begins the next transaction. If the original request arrives now, it would end that
+ * transaction early, or add aborted records to it.
  *
- * There are two guards. First, each connection remembers the number of the transaction to which it
- * last added something, and the coordinator rejects its EndTxn once a later transaction has begun.
- * Second, the listener remembers each producer's newest connection. That catches late writes, and a
- * late EndTxn on a connection that has added nothing.
+ * There are two guards. First, each connection remembers the last transaction to which it added
+ * partitions or offsets. The coordinator rejects the connection's EndTxn if a later transaction has
+ * begun.
+ *
+ * Second, the listener remembers each producer's newest connection. This catches late writes on an
+ * older connection. It also catches a late EndTxn on an older connection that never added anything.
  */
 import type { ProducerIdentity } from '../../model/transaction-types.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
@@ -87,9 +90,9 @@ export class ConnectionTransactions {
   }
 
   /**
-   * Returns the coordinator's number for the last transaction to which the producer added
-   * partitions or offsets on this connection, or undefined if it is unknown. An EndTxn on this
-   * connection refers to that transaction.
+   * Returns the number of the transaction that an EndTxn on this connection is meant to end, or
+   * undefined if it is unknown. That is the last transaction to which the producer added partitions
+   * or offsets over this connection.
    */
   numberOf(producer: ProducerIdentity): number | undefined {
     return this.numbers.get(keyOf(producer));
@@ -103,19 +106,22 @@ export class ConnectionTransactions {
    * Records the write, and returns true if its producer has already written on a newer connection.
    */
   isLateWrite(producer: ProducerIdentity): boolean {
-    // Include the user in the key. The write has not been authorized yet, so without the user, a
-    // client could send another user's producer id and make that user's writes look late.
+    // Include the user in the key, because this write has not been authorized yet. Otherwise a
+    // client could send another user's producer id on a new connection, and that user's own writes
+    // would then be treated as late.
     const key = `${keyOf(producer)} ${this.modules.user()}`;
     this.newest.writing.note(key, this.connection);
     return this.newest.writing.hasNewer(key, this.connection);
   }
 
   /**
-   * Closes the connection if this broker stops being the producer's transaction coordinator. This
-   * is used for clients that never retry an EndTxn. If the coordinator moved away during one
-   * transaction and returned during another, the transaction number remembered for this connection
-   * would be stale, and a valid EndTxn would be mistaken for a late one. Closing the connection
-   * makes the client open a new one, and discards any requests still in flight.
+   * Closes the connection if this broker stops being the producer's transaction coordinator, so
+   * that the client has to open a new one. This is used for clients that never retry an EndTxn.
+   *
+   * Suppose that the coordinator moves away during transaction 5 and moves back during transaction
+   * 6. This connection would still remember transaction 5, so a valid EndTxn for transaction 6
+   * would be rejected as late. Closing the connection also discards any requests that are still in
+   * flight.
    */
   closeIfCoordinatorMoves(isCoordinator: () => Promise<boolean>): void {
     const { clock, drain } = this.modules;
@@ -135,8 +141,9 @@ export class ConnectionTransactions {
   }
 
   /**
-   * Stops tracking the producer's transaction after it has ended on this connection. This is only
-   * for clients that never retry an EndTxn, so that no duplicate of the request can still arrive.
+   * Stops tracking the producer's transaction after it has ended on this connection. Call this only
+   * for clients that never retry an EndTxn. With other clients, a duplicate EndTxn could still
+   * arrive.
    */
   forget(producer: ProducerIdentity): void {
     this.numbers.delete(keyOf(producer));

@@ -5,8 +5,8 @@ import { FRAGMENT_BYTES_MIN, WsConnection } from './ws-connection.ts';
 /** The first byte of a final binary frame (RFC 6455, section 5.2). */
 const FINAL_BINARY = 0x82;
 /**
- * For a WebSocket payload of at least this many bytes, the frame header stores the length in two
- * additional bytes.
+ * If a payload has at least this many bytes, the WebSocket frame header needs two extra bytes to
+ * store its length.
  */
 const EXTENDED_LENGTH = 126;
 

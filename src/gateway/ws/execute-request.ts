@@ -133,8 +133,8 @@ export async function handleOperation(
 }
 
 /**
- * The callback that waits for the produce result does not reference the frame, so the frame's
- * memory can be freed once the log has the batch.
+ * Handles a produce request. The `then` callback must not reference `frame`, so that the frame can
+ * be garbage-collected as soon as the log has the batch.
  */
 function write(broker: BrokerApi, frame: ClientFrame, limits: SessionLimits): Promise<Answer> {
   const { correlationId } = frame;

@@ -1,8 +1,8 @@
 /**
- * The JSON views of the HTTP API, such as `/v1/topics`, that one WebSocket client has subscribed to
- * (watches). Each view is recomputed at its interval, and only the changes are sent. Nothing is
- * queued for a slow client: each watch remembers only the version that it sent last, so the client
- * gets fewer, larger changes.
+ * Manages one WebSocket client's subscriptions (watches) to HTTP API endpoints such as
+ * `/v1/topics`. The JSON response (the view) is recomputed periodically, and the client gets only
+ * the diff from the version that was last sent. Diffs are never queued, so a slow client gets
+ * fewer, larger ones.
  */
 import { errorResponse } from '../../api/wire/broker-api-response-codec.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -15,7 +15,10 @@ import type { View } from '../api-response-snapshot-and-diff.ts';
 import type { SessionLimits } from './limits.ts';
 import type { Answer } from './execute-request.ts';
 
-/** The methods of a WebSocket session that are needed to send view updates to its client. */
+/**
+ * The part of a WebSocket session that is needed to push updates of a subscribed HTTP endpoint,
+ * such as `/v1/topics`, to the client.
+ */
 export interface WatchingSession {
   /**
    * True if the session can still push frames to the client after another `bytes` have been queued.

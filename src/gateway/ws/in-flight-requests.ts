@@ -51,8 +51,8 @@ export interface InFlightModules {
  */
 const STUCK_MS = 1500;
 /**
- * The limit on all requests in flight, including writes to a partition that is not making progress,
- * as a multiple of `requestsInFlightMax`.
+ * Stuck writes do not count against `requestsInFlightMax`. Even so, the total number of requests in
+ * flight is capped at this multiple of that limit.
  */
 const REQUESTS_OF_ALL_KINDS = 4;
 
@@ -112,7 +112,10 @@ export class InFlight {
     budget.take(frameBytes);
   }
 
-  /** Releases the request's memory, even if its response is delayed. */
+  /**
+   * Called when the broker has executed the request. Releases the request's memory right away,
+   * because a quota might delay the response.
+   */
   executed(correlationId: number): void {
     this.free(this.requests.get(correlationId));
   }
@@ -144,9 +147,11 @@ export class InFlight {
   }
 
   /**
-   * How many bytes another fetch may return, allowing for fetches in flight and unsent responses.
-   * Every fetch may return one whole batch regardless of its byte limit, so the number of fetches
-   * is limited too.
+   * Returns the byte limit for a new fetch. The limit shrinks as other fetches and unsent responses
+   * use up the connection's budget.
+   *
+   * Throws if too many fetches are in flight. A byte limit alone would not bound memory, because
+   * every fetch can return one whole batch, however large.
    */
   fetchShare(wantedBytes: number, unsentBytes: number): number {
     const { fetchesInFlightMax, fetchBytesInFlight, fetchBytesMax, fetchBytesLeast } = this.limits;
@@ -174,9 +179,9 @@ export class InFlight {
       this.stuck += 1;
       this.frameBytes -= request.frameBytes;
     }
-    // Release the memory only after all stuck writes are marked. The memory budget is shared, so
-    // releasing memory may let other sessions resume reading immediately and exhaust the budget
-    // again.
+    // Release the memory only after all stuck writes are marked. Releasing it can synchronously
+    // resume other sessions, which might use up the shared budget again and trigger this session's
+    // `watch`. That call must see these writes as already stuck.
     for (const request of stuck) this.free(request);
     if (stuck.length > 0) this.modules.relieved();
     if (this.isFull) this.watch();

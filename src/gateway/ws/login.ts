@@ -49,8 +49,8 @@ export class Login {
   private unauthenticatedBytes = 0;
 
   /**
-   * `known` is the principal that authenticated before the first frame, if any. A login in the
-   * client's handshake request (the hello) replaces that principal.
+   * `known` is set if the client was already authenticated when its WebSocket opened. If the client
+   * then logs in with its hello (its first request), that login replaces `known`.
    */
   constructor(client: ClientOrigin, modules: LoginModules, known: Principal | undefined) {
     this.client = client;

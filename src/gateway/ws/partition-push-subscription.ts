@@ -1,16 +1,18 @@
 /**
- * One subscription reads a partition on behalf of a client, and pushes committed records as long as
- * the client has credit. At most one fetch is in flight. The position is kept here, so records that
- * cannot be sent are dropped and read again later, and nothing accumulates for a slow client.
+ * A subscription reads one partition for a client and pushes the committed records, as long as the
+ * client has flow-control credit. It has at most one fetch in flight. Records that cannot be sent
+ * are dropped and read again later, so nothing accumulates for a slow client.
  *
- * Subscriptions that are behind are scheduled round-robin. A "turn" is the right to do one read.
+ * Subscriptions that are behind the log end take turns, one read at a time. The states are:
  *
- *   starting --run--> paused --credit--> polling   at the end of the log: a long poll
- *                                        queued    behind the end: waits for its turn,
- *                                        reading   and then reads once
- *                                        resting   no leader: backs off,
- *                                        asking    and then tries a small read without a turn
- *                     ended: by the client, with its session, or by a non-retriable error
+ *   starting  has not been run yet
+ *   paused    waits for credit
+ *   polling   is at the log end, and waits in a long poll
+ *   queued    is behind the log end, and waits for its turn
+ *   reading   does one read in its turn
+ *   resting   backs off because the partition has no leader
+ *   asking    tries a small read after the backoff, without waiting for a turn
+ *   ended     was ended by the client, by its session, or by a non-retriable error
  */
 import { invariant } from '../../base/invariant.ts';
 import type { FetchResult } from '../../api/broker-api.ts';
@@ -65,9 +67,9 @@ interface Turn {
 }
 
 /**
- * The initial limit on how long one subscription's read may hold up the connection's other
- * subscriptions. A read that takes longer is waiting for a leader or a disk, so the next
- * subscription should not wait for it.
+ * The initial timeout of a subscription's turn to read. A slower read is probably waiting for a
+ * leader or a disk. After the timeout, the next subscription on the connection gets its turn, even
+ * though the slow read is still running.
  */
 const TURN_MS_MIN = 100;
 /**
@@ -81,8 +83,9 @@ export const READ_BYTES_MAX = 512 * 1024;
  */
 const POLL_BYTES_MAX = 64 * 1024;
 /**
- * The size of a read while the partition's leader is unavailable. It is small because many leaders
- * may become available at the same time.
+ * The size limit of a read that is retried because the partition's leader did not respond. These
+ * retries bypass the connection's queue of reads, so many of them can return data at once when
+ * their leaders recover. The limit is therefore small.
  */
 const REQUESTED_BYTES_MAX = 16 * 1024;
 const BYTES_MAX = { reading: READ_BYTES_MAX, asking: REQUESTED_BYTES_MAX };
@@ -115,10 +118,12 @@ export class Subscription implements FetchReceiver {
    */
   readonly started: Promise<Start & ReadState>;
   /**
-   * How long one read of this subscription may block the connection's other subscriptions and keep
-   * its buffer space reserved. The time doubles whenever a read finishes late and finds no buffer
-   * space left. Otherwise a subscriber that is far from its leader could starve on a slow
-   * connection, because its reservation would always expire.
+   * The time limit for one read. Until the limit expires, the read keeps space reserved in the
+   * connection's send buffer, and other subscriptions might have to wait for that space.
+   *
+   * If a read finishes after the limit and the buffer is full, its records are dropped and the
+   * limit doubles. With a fixed limit, a subscriber with a distant leader and a slow connection
+   * could lose every read this way.
    */
   turnMs = TURN_MS_MIN;
   private readonly from: SubscriptionFrom;
@@ -137,7 +142,10 @@ export class Subscription implements FetchReceiver {
    * `Number.MAX_SAFE_INTEGER` if the end is unknown until the next read.
    */
   private logEnd = Number.MAX_SAFE_INTEGER;
-  /** The result of the first read, which `run` pushes. */
+  /**
+   * The result of the subscription's first read. It is kept here until `run` sends it to the
+   * client.
+   */
   private first: FetchResult | undefined;
   /**
    * Tracks how long the leader has been unresponsive. Undefined unless the client asked to be
@@ -182,9 +190,10 @@ export class Subscription implements FetchReceiver {
     const { first } = this;
     if (first === undefined || this.state !== 'starting') return;
     this.first = undefined;
-    // If other subscriptions are waiting to read, the records from the first read are dropped and
-    // read again later. That way a slow client gets all of its subscribe responses before any more
-    // records.
+    // Push the records that were read while the subscription was starting. If other subscriptions
+    // are waiting to read, or the connection's buffer is full, drop these records and read them
+    // again later. Otherwise, on a slow connection, they would delay the responses to the client's
+    // other subscribe requests.
     this.take(first, { hasRoom: this.output.isFree, isEarly: false });
   }
 
@@ -243,8 +252,8 @@ export class Subscription implements FetchReceiver {
 
   /** Called when the long poll has failed. */
   failed(error: unknown): void {
-    // A healthy leader may hold a long poll until the poll times out, so count the leader as
-    // unresponsive only from the end of that timeout.
+    // The last argument is the time from which the leader counts as unresponsive. That is when the
+    // poll was due to time out, because even a healthy leader might not respond before then.
     if (this.state === 'polling') void this.recover('polling', error, this.polledAtMs + POLL_MS);
   }
 
@@ -321,9 +330,9 @@ export class Subscription implements FetchReceiver {
   }
 
   /**
-   * True if the connection has buffer space for the result of this read. Space is reserved for the
-   * read during its turn (its time slot for reading). After the turn is over, the result fits only
-   * if the connection has free space.
+   * True if the connection's send buffer has space for the result of a read. That space is reserved
+   * for a limited time, the read's `turn`. If the read took longer, the reservation has expired, so
+   * check the buffer again.
    */
   private hasCapacityAfter(turn: Turn): boolean {
     const hasRoom = !turn.isOver || this.output.hasRoom;

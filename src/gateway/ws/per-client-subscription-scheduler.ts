@@ -1,8 +1,9 @@
 /**
- * The subscriptions of one client, keyed by the correlation id of their request. Subscriptions that
- * have not reached the log end take turns reading in round-robin order, one read per turn. Together
- * they queue little more than `pushBytesMax` of unsent data. That amount is far below the limit at
- * which the session stops reading requests, so requests still get responses.
+ * Schedules the reads of one client's subscriptions. Subscriptions that are behind the log end take
+ * turns, one read at a time.
+ *
+ * The reads pause when about `pushBytesMax` of data is waiting to be sent. The session stops
+ * reading requests only at a much higher limit, so the client's requests still get responses.
  */
 import type { Access } from '../../broker/access-control/authorizer-types.ts';
 import type { BrokerApi, FetchResult } from '../../api/broker-api.ts';
@@ -188,8 +189,9 @@ export class Subscriptions implements SubscriptionOutput {
   }
 
   /**
-   * Returns undefined for a subscription that recently ended because of an error, since the client
-   * may not know that yet.
+   * Looks up an active subscription, and throws if the id is unknown. If the subscription recently
+   * ended with an error, this returns undefined rather than throwing, because the client might not
+   * have received that error yet.
    */
   private find(id: number): Subscription | undefined {
     const subscription = this.active.get(id);

@@ -111,14 +111,14 @@ export interface SessionModules {
 }
 
 /**
- * The maximum number of frames to buffer after the session has paused reading. A paused socket can
- * still deliver up to 64 KiB, so this limit is enough even for one-byte frames.
+ * The maximum number of frames to buffer after the session has paused reading. A socket can deliver
+ * another 64 KiB after it is paused, which is at most this many frames.
  */
 const HELD_FRAMES_MAX = 65_536;
 /**
- * Before sending a message of at least this size, the session notifies the client that a large
- * message is coming. Smaller messages need no notice, because they arrive within eight seconds even
- * on the slowest links.
+ * The session announces a message of at least this size before sending it. A browser sees nothing
+ * until a whole message has arrived, so on a slow link it could otherwise conclude that the broker
+ * is dead. Smaller messages arrive within eight seconds even on the slowest links.
  */
 const PROGRESS_NOTICE_BYTES_MIN = 64 * 1024;
 
@@ -250,7 +250,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     if (this.sendsProgressNotices) this.send(encodeResponse(0, { onTheWay: {} }));
   }
 
-  // Called by per-client-subscription-scheduler.ts.
+  // The subscription scheduler uses the following methods to push records to this client
+  // (per-client-subscription-scheduler.ts).
 
   hasCapacityWith(bytes: number): boolean {
     return !this.throttle.isWaiting && this.outbox.hasCapacityWith(bytes);
@@ -288,7 +289,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.send(encodeResponse(id, { subscriptionEnded: { error, nextOffset } }));
   }
 
-  // Called by http-endpoint-subscriptions.ts.
+  // The method below is called by http-endpoint-subscriptions.ts to send updates of an HTTP API
+  // response that the client has subscribed to.
 
   sendView(frame: Answer): void {
     this.send(frame);
@@ -363,8 +365,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     } catch (error) {
       return this.fail(kind, correlationId, error);
     }
-    // Copy the size, so that the closures below do not reference `message`. They would keep it in
-    // memory after its bytes have stopped counting toward the in-flight limits.
+    // Read `size` here, so that the callbacks below do not capture `message`. Otherwise the message
+    // would stay in memory even after its bytes no longer count toward the in-flight limits.
     const { size } = message;
     this.inFlight.add(correlationId, { kind: countsAs, frameBytes: size, fetchBytes, partition });
     const takenMs = this.modules.clock.monotonic() - startedMs;

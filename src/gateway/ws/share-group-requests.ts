@@ -32,7 +32,10 @@ export class ShareCalls {
     this.session = session;
   }
 
-  /** True if closing the connection now could cause its workers' jobs to be processed twice. */
+  /**
+   * True if a share group member might still hold records that it acquired over this connection.
+   * Closing the connection could then cause those records to be processed twice.
+   */
   get mayHoldRecords(): boolean {
     return this.holders.size > 0;
   }

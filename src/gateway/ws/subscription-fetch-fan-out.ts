@@ -20,13 +20,13 @@ export interface FetchReceiver {
 }
 
 /**
- * The number of small pushes that are sent before yielding to the event loop. Writing them to their
- * sockets takes about 2 ms.
+ * How many small messages are pushed to subscribers before yielding to the event loop. Writing that
+ * many to their sockets takes about 2 ms.
  */
 export const SLICE_PUSHES = 128;
 /**
- * A large push counts as one extra push per `PUSH_BYTES` when deciding whether to yield to the
- * event loop, because the kernel has to copy its bytes.
+ * Large pushes take longer to send, because the kernel has to copy their bytes. So every 16 KiB in
+ * a push counts as one additional push toward `SLICE_PUSHES`.
  */
 const PUSH_BYTES = 16 * 1024;
 /**
@@ -54,10 +54,10 @@ export class FanOut {
    */
   private latest: { request: FetchRequest; receivers: FetchReceiver[] } | undefined;
   /**
-   * The queue of pending deliveries for each partition. Partitions are served round-robin. The
-   * deliveries of one partition keep their order, so that no subscriber gets a second push while
-   * another waits for its first. A subscription has one fetch at a time, so the subscription limit
-   * bounds this map.
+   * The fetch results that are waiting to be pushed to subscribers, with one queue per partition.
+   * The queues are served round-robin. Within a queue, one result is pushed to all of its
+   * subscribers before the next is started. Each subscription has only one fetch at a time, so the
+   * limit on subscriptions also limits the size of this map.
    */
   private readonly deliveries = new Map<string, Delivery[]>();
   private slicePushes = 0;
@@ -94,9 +94,9 @@ export class FanOut {
       queue.push({ receivers, deliver, pushesEach: 1 + bytes / PUSH_BYTES, next: 0 });
       this.deliveries.set(partition, queue);
       if (this.isYielding) return;
-      // Deliveries run in time slices, with a yield to the event loop in between. Start a new slice
-      // if nothing was delivered recently, so that a broker with few subscribers never has to
-      // yield.
+      // Deliveries run in time slices, and yield to the event loop when a slice is used up. If the
+      // last delivery was at least `SLICE_MS` ago, start a fresh slice. That way, a lightly loaded
+      // broker never uses up a slice and never has to yield.
       if (this.clock.monotonic() - this.deliveredAtMs >= SLICE_MS) this.startSlice();
       else this.continueSlice();
     };

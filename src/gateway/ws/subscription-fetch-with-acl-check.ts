@@ -58,7 +58,8 @@ export class SubscriptionReads implements FetchReceiver {
   }
 
   /**
-   * Clears the receiver, because it may reference a promise that would keep the result in memory.
+   * Returns the receiver and clears the field. The receiver might hold a promise, which would keep
+   * the fetch result from being garbage collected.
    */
   private takeReceiver(): FetchReceiver {
     const receiver = this.receiver!;

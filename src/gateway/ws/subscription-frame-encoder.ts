@@ -9,9 +9,9 @@ import { subscribedRecordsEncoder } from '../../protocol/client-frame.ts';
 import type { Answer } from './execute-request.ts';
 
 /**
- * The maximum number of encoded frames that are cached for one fetch result, one per subscription
- * id. A small cache is enough, because every client numbers its requests from 1, so many clients
- * use the same subscription ids.
+ * The maximum number of frames that are cached for one fetch result. The cache holds one frame per
+ * subscription id. It can be small because every client counts its ids up from 1, so most clients
+ * use the same few ids.
  */
 const FRAMES_MAX = 64;
 

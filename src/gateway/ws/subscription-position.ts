@@ -28,8 +28,8 @@ import type { SubscriptionReads } from './subscription-fetch-with-acl-check.ts';
 
 export type RecoveryAction =
   /**
-   * The read position has changed or the leader has confirmed its leadership, so retry the fetch
-   * immediately.
+   * Retry the fetch immediately. Either the read position was corrected, or the leader was
+   * confirmed to be current, so that its next response can be trusted.
    */
   | { readonly kind: 'again' }
   | { readonly kind: 'later' }
@@ -50,9 +50,11 @@ export class ReadPosition {
   private lastEpoch: Term | undefined;
   private continuity: Continuity = CONTIGUOUS;
   /**
-   * True if the leader has confirmed its leadership since the last fetch response. The subscription
-   * skips records after OFFSET_OUT_OF_RANGE only if this is true, because a deposed leader may
-   * report an outdated log range.
+   * True if the leader has confirmed that it is still the leader since the last fetch response.
+   *
+   * A deposed leader can return OFFSET_OUT_OF_RANGE based on an outdated log. So on that error, the
+   * subscription first confirms the leader and fetches again. It moves its position only if the
+   * error is repeated.
    */
   private isLeaderConfirmed = false;
 
@@ -118,8 +120,8 @@ export class ReadPosition {
     const request: { -readonly [Field in keyof FetchRequest]: FetchRequest[Field] } = {
       topic: this.tp.topic,
       partition: this.tp.partition,
-      // Without the topic id, a paused subscriber could continue reading in a recreated topic of
-      // the same name, whose log may look the same.
+      // Send the topic id so that the fetch fails if the topic has been deleted and recreated.
+      // Otherwise a subscriber that was paused could continue in the new topic without noticing.
       topicId: this.topicId,
       offset: this.next,
       bytesMin: waitMsMax > 0 ? 1 : 0,
@@ -181,7 +183,8 @@ export class ReadPosition {
       this.move(truncatedTo, { kind: 'truncated', from: truncatedTo });
     } else if (this.next < startOffset) {
       const from = this.continuity.kind === 'gap' ? this.continuity.from : this.next;
-      // A retention gap that follows a truncation is reported as part of the truncation.
+      // If the client has not been told about an earlier truncation yet, keep reporting that
+      // truncation instead of replacing it with this retention gap.
       const wasTruncated = this.continuity.kind === 'truncated';
       this.move(
         startOffset,
@@ -225,8 +228,9 @@ export class ReadPosition {
   }
 
   /**
-   * Retries later, unless the topic was deleted or recreated, in which case its leader will never
-   * return.
+   * Decides what to do after `error`. If the topic was deleted or recreated, the subscription
+   * fails, because the old partition will never have a leader again. Otherwise, the read is retried
+   * later.
    */
   private async unlessTopicIsGone(error: BrokerError): Promise<RecoveryAction> {
     const [topic] = await this.broker.describeTopics([this.tp.topic]);

@@ -62,8 +62,9 @@ interface ClientSession {
   drain(withinMs: number): void;
   stop(): void;
   /**
-   * Tells the client that the broker is still alive. Called while the broker cannot respond, either
-   * because the client's large message is still arriving or because the broker has paused reading.
+   * Tells the client that the broker is still alive. Called periodically while a large message from
+   * the client is still arriving, or while the broker has paused reading. In both cases the client
+   * has to wait longer than usual for a response.
    */
   coming?(): void;
 }
@@ -91,7 +92,8 @@ interface Client {
   /** The connection's write and receive counters at the last heartbeat. */
   before: Seen;
   /**
-   * The bytes that the client has definitely read, because it answered the ping that followed them.
+   * The number of sent bytes that the client is known to have read. A pong proves that the client
+   * has read everything that was sent before the ping.
    */
   readBytes: number;
   pingsReceived: number;
@@ -118,8 +120,8 @@ const READ_RATE_MIN = 8;
  */
 const READ_MS_MAX = 300_000;
 /**
- * The minimum number of received bytes that indicates a large message in progress. Fewer bytes may
- * be just a pong or another small frame.
+ * A client is considered to be still sending a large message if at least this many bytes of it
+ * arrived between two pings. A smaller amount could be just a pong or another small frame.
  */
 const PART_BYTES_MIN = 1024;
 
@@ -132,14 +134,16 @@ export type ListenerContext = LoginPolicy &
 
 type Rejection = readonly [status: number, sentence: string];
 
-/** An accepted client and how it connected. */
+/** The context of an accepted connection, including its user if known. */
 type AcceptedClient = ListenerContext & { readonly principal: Principal | undefined };
 
 export type GatewayModules = Omit<
   SessionModules,
   'fanOut' | 'views' | 'allowance' | 'pendingLogins'
 > & {
-  /** Without a stream service, clients cannot watch streams. */
+  /**
+   * If the broker has no `streamService`, clients cannot watch durable streams over the WebSocket.
+   */
   readonly broker: SessionModules['broker'] & { readonly streamService?: StreamService };
   /** Provides the views that clients can watch. */
   readonly viewSource: ViewSource;
@@ -196,10 +200,10 @@ export class WebSocketGateway {
       maxFragments: 1024,
       maxBufferedChunks: 16_384,
       closeTimeout: limits.closeMsMax,
-      // Keep this limit of the `ws` library above the gateway's own ping limit, so that the
-      // gateway's limit applies first and the client learns why it is disconnected (see `open`).
-      // The factor is 2 because pings from the end of one interval and the start of the next can
-      // arrive together.
+      // The gateway has its own limit on pings per interval (see `open`). That limit must trigger
+      // before this one in the `ws` library, so that the client is told why it is disconnected. A
+      // client can send a full quota of pings just before an interval ends and another just after,
+      // so this limit is twice as high.
       maxPendingAutoPongs: 2 * limits.pingsPerIntervalMax,
       handleProtocols: (offered: Set<string>) => this.chosenOf(offered) ?? false,
     };
@@ -424,8 +428,9 @@ export class WebSocketGateway {
     client.before = seen;
     client.pingsReceived = 0;
     const receivedBytes = seen.receivedBytes - before.receivedBytes;
-    // Pongs cannot be received while reading is paused, so do not count missed pings then. The send
-    // queue still detects a client that reads nothing.
+    // Reset the count of missed pings if the connection has made progress, or if the broker has
+    // paused reading from the socket and therefore cannot receive pongs. A client that has stopped
+    // reading is still detected, because its send queue does not drain.
     const hasMoved = seen.writes > before.writes || receivedBytes > 0;
     if (connection.isPaused || hasMoved) client.unansweredPings = 0;
     if (client.unansweredPings >= this.missedPingsMaxOf(client)) return connection.giveUp();

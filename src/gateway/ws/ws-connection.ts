@@ -52,7 +52,10 @@ export interface PieceHandler {
   pieces?(pieces: readonly Uint8Array[]): void;
 }
 
-/** A socket, which counts its bytes, or a stream that replaces one in a test. */
+/**
+ * A socket, or a stream that replaces the socket in a test. The byte counters are optional because
+ * such a stream might not have them.
+ */
 type CountingStream = Duplex & Partial<Pick<Socket, 'bytesRead' | 'bytesWritten'>> & WritingSocket;
 
 export class WsConnection implements Connection {
@@ -107,10 +110,11 @@ export class WsConnection implements Connection {
   }
 
   /**
-   * True if too many frames are queued, and many of them were sent after `isBackedUp` became true.
-   * `isBackedUp` stops subscriptions from pushing records, but other frames, such as responses, are
-   * still sent. The queue length alone is not enough, because thousands of subscriptions may push
-   * records in one event loop iteration before `isBackedUp` stops them.
+   * True if the connection counts as congested because too many frames are queued.
+   *
+   * A long queue is not enough, because thousands of subscriptions can push records in a single
+   * event loop iteration. They stop once `isBackedUp` is true. So this also requires that many more
+   * frames, such as responses, were sent after that point.
    */
   private get hasTooManyFrames(): boolean {
     return (
@@ -120,9 +124,9 @@ export class WsConnection implements Connection {
   }
 
   /**
-   * The number of queued frames, excluding the frames sent in the current event loop iteration.
-   * Those are excluded because they share their memory blocks, and the client has had no chance to
-   * read them.
+   * The number of frames that are still queued from earlier event loop iterations. Frames from the
+   * current iteration do not count, because the client has had no chance to read them. They also
+   * use little memory, because frames that are sent together share the same 8 KiB buffers.
    */
   private get waitingFrames(): number {
     return this.sendsOfEarlierTicks - this.writes;

@@ -95,9 +95,9 @@ function assignHomogeneous(hands: readonly MemberAssignment[], free: PartitionKe
     });
   for (const { keys, size } of shares) {
     if (keys.length <= size) continue;
-    // This member has more than its share, so remove its highest-numbered partitions across all its
-    // topics. Removing all its partitions of one topic instead could unbalance the load, because
-    // that topic might be the busiest.
+    // This member has too many partitions, so take away those with the highest partition numbers.
+    // That spreads the removals over all its topics. If it lost one whole topic instead, and that
+    // topic were the busiest, the load would become uneven.
     keys.sort((a, b) => numberIn(a) - numberIn(b) || (a < b ? -1 : 1));
     for (const key of keys.splice(size)) free.push(key);
   }
@@ -125,8 +125,9 @@ interface PartitionPool {
 }
 
 /**
- * Assigns partitions to members with different subscriptions. Each partition that moves makes the
- * assignment sizes more even, so the loop terminates.
+ * Assigns partitions when the members subscribe to different topics. It hands out the unassigned
+ * partitions, and then moves partitions from more loaded to less loaded members. Each move improves
+ * the balance, so the loop terminates.
  */
 function assignHeterogeneous(
   hands: readonly MemberAssignment[],

@@ -62,8 +62,9 @@ export function upgrade(
     addMember(step, group, member);
     group.wakeBy(member.deadlineMs);
   }
-  // Schedule a check of the subscribed topics, because some of their partitions may have no owner
-  // yet. This is needed even if the joining member only replaces a static member.
+  // Some partitions of the subscribed topics might have no owner yet, so schedule a check that
+  // assigns them. The join itself does not always trigger a new assignment, for example if the new
+  // member only replaces a static member.
   group.checkBy(step.nowMs);
   if (members.length > 0) {
     step.note({
@@ -92,8 +93,8 @@ function convertedMembers(
       'The coordinator may not know all topics yet; try again.',
     );
   }
-  // Leave out dynamic members that do not know their member id yet. Their clients start over when
-  // the join is rejected.
+  // Do not convert dynamic members that are still waiting to be told their member id. Their pending
+  // JoinGroup is rejected, and their clients then join again.
   const classic = offsetsGroup.members.filter(
     ({ isNew, groupInstanceId }) => !isNew || groupInstanceId !== undefined,
   );
@@ -244,8 +245,8 @@ export function downgradeIfDue(step: CoordinatorStep, group: ConsumerGroup): boo
   }
   offsetsGroup.protocolName = protocolName;
   offsetsGroup.enter({ kind: 'Stable', syncDeadlineMs: Number.POSITIVE_INFINITY }, step.dateMs);
-  // Write a generation record with assignments but no leader. Such a record tells the next
-  // coordinator that the group still needs the rebalance that starts below.
+  // Store the group with its assignments but without a leader. If the coordinator fails over, the
+  // missing leader tells the new coordinator that the rebalance below is still needed.
   step.writeGeneration(offsetsGroup);
   rebalance(step, offsetsGroup, 'the group changes to the classic protocol');
   return true;
@@ -292,7 +293,10 @@ function recordedOf(
   };
 }
 
-/** Encodes the member's assignment in the same version as its subscription. */
+/**
+ * Encodes the member's assignment for the classic protocol, using the same format version that the
+ * member used for its subscription.
+ */
 export function classicAssignmentOf(
   { cluster }: ConsumerGroup,
   { profile, progress }: ConsumerMember,

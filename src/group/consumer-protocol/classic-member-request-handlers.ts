@@ -1,8 +1,10 @@
 /**
- * Handles members that use the classic protocol in a KIP-848 consumer group. The coordinator
- * computes their assignments, as it does for all other members. JoinGroup reports the partitions
- * that the member owns, and gets an immediate response. SyncGroup returns the member's assignment,
- * and the Heartbeat response tells the member when to rejoin.
+ * Handles the members of a KIP-848 consumer group that still use the classic protocol. The
+ * coordinator computes their assignments, as it does for all other members.
+ *
+ * Such a member lists the partitions that it owns in its JoinGroup request, which is answered
+ * immediately. It receives its assignment in the SyncGroup response. A Heartbeat response tells it
+ * when to rejoin.
  */
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
 import { because, issueMemberId } from '../join-group.ts';
@@ -131,7 +133,10 @@ export function classicHeartbeat(
   step.answer(token, { kind: 'heartbeat' });
 }
 
-/** Administrators also use LeaveGroup to remove members of either protocol. */
+/**
+ * Handles LeaveGroup. It accepts both classic and KIP-848 members, because administrators use this
+ * request to remove any member from a group.
+ */
 export function classicLeave(
   step: CoordinatorStep,
   group: ConsumerGroup,
@@ -186,9 +191,9 @@ function memberOfEpoch(group: ConsumerGroup, identity: MemberIdentity): Consumer
 }
 
 /**
- * Throws if the coordinator's metadata is stale, because members that use the classic protocol
- * identify partitions by topic name. The error is REBALANCE_IN_PROGRESS, which makes every client
- * rejoin.
+ * Throws if the group is assigned partitions that this broker's metadata does not have yet. The
+ * classic protocol refers to topics by name, and the names come from that metadata. The error is
+ * REBALANCE_IN_PROGRESS, which makes every client rejoin.
  */
 function requireKnownTopics(step: CoordinatorStep, group: ConsumerGroup): void {
   if (isMetadataBehind(step, group)) throw new BrokerError('REBALANCE_IN_PROGRESS');

@@ -28,8 +28,9 @@ const VERSION_MAX = 3;
 const RACK_BYTES_MAX = 255;
 
 /**
- * Returns undefined if the bytes are not a valid subscription. Some clients declare a version but
- * omit its fields.
+ * Returns undefined if the bytes are not a valid subscription. The fields that were added after
+ * version 0 are treated as optional, because some clients declare a newer version without sending
+ * them.
  */
 export function decodeSubscription(metadata: Uint8Array): ClassicSubscription | undefined {
   return read(metadata, (reader) => {
@@ -88,7 +89,8 @@ export function sortedNames(names: readonly string[]): string[] {
 }
 
 /**
- * Groups partition keys by topic, adds the topic names, and sorts by name. Omits deleted topics.
+ * Converts partition keys (a topic id and a partition number) to a list of topics with their
+ * partitions, sorted by topic name. Omits deleted topics.
  */
 export function named(
   cluster: ConsumerGroupContext,

@@ -17,24 +17,27 @@ export interface Pattern {
 }
 
 const LENGTH_MAX = 4096;
-/** The limit on the size of a pattern with its repetitions expanded. */
+/**
+ * The limit on a pattern's estimated size. Repetitions count in full, so `x{1000}` is about as
+ * large as 1,000 characters.
+ */
 const SIZE_MAX = 5000;
 /**
- * How much a Unicode class and a non-ASCII character each add to a pattern's estimated size. The
- * values are high because Unicode classes are slow to compile, and case-insensitive Unicode ranges
- * are slower still. Topic names need neither.
+ * In the estimate of a pattern's size, a Unicode class counts as 100 and a non-ASCII character as
+ * 1,000. Unicode classes are slow to compile, and case-insensitive ranges of non-ASCII characters
+ * are even slower. The high costs do no harm, because topic names are ASCII.
  */
 const UNICODE_CLASS_SIZE = 100;
 const WIDE_CHARACTER_SIZE = 1000;
 /**
- * Matches quoted text, an escape, a class, a repetition count, flags, or one character. None of the
- * alternatives backtracks.
+ * Matches one token of an RE2 pattern: quoted text, an escape sequence, a character class, a
+ * repetition count, a flag group, or any single character. This regex never backtracks.
  */
 const TOKEN =
   /\\Q[^]*?(?:\\E|$)|\\[^]?|\[\^?\]?(?:\[:\^?\w+:\]|\\[^]?|[^\]\\])*\]?|\{\d{1,9}(?:,\d{0,9})?\}|\(\?[imsU-]*\)|[^]/g;
 /**
- * Tokens that are not operands themselves. A repetition count after one of them repeats the operand
- * before that token.
+ * Matches the tokens that a following repetition count skips over: `*`, `+`, `?`, a flag group such
+ * as `(?i)`, and the empty quote `\Q\E`. For example, in `a(?i){3}`, the count applies to `a`.
  */
 const NO_OPERAND = /^(?:[*+?]|\(\?[imsU-]*\)|\\Q\\E)$/;
 

@@ -37,7 +37,8 @@ export class ConsumerImage {
     if (before !== undefined) this.size -= before.key.length + before.value.length;
     if (valueBytes === null) entries.delete(position);
     else {
-      // Copy the bytes, because they may be views of a large batch.
+      // Copy the key and value. They might be views into a large batch, which would otherwise be
+      // kept in memory.
       entries.set(position, {
         ...key,
         key: new Uint8Array(keyBytes),

@@ -47,8 +47,8 @@ export interface HeldHeartbeat {
 }
 
 /**
- * The schedule and progress of the search for the topics that match a subscription regex. See
- * resolve-regex-subscriptions.ts.
+ * The coordinator periodically searches for the topics that match a subscription regex. This is the
+ * state of that search for one regex (see resolve-regex-subscriptions.ts).
  */
 export interface Resolution {
   dueAtMs: number;
@@ -74,8 +74,9 @@ export class ConsumerMember {
   target: Partitions = NO_PARTITIONS;
   sessionDeadlineMs = Number.POSITIVE_INFINITY;
   /**
-   * What the group is waiting for this member to do, and the deadline: revoke partitions or, for a
-   * classic member, join or sync.
+   * The action that this member must complete by the deadline `byMs`. `revoke` means giving up
+   * partitions. `join` and `sync` apply only to members that use the classic protocol, and mean
+   * sending JoinGroup or SyncGroup.
    */
   awaited: { readonly kind: 'revoke' | 'join' | 'sync'; readonly byMs: number } | undefined;
   held: HeldHeartbeat | undefined;
@@ -128,17 +129,19 @@ export class ConsumerGroup {
   /** The owner of each partition, including owners that have yet to revoke it. */
   readonly owners = new Map<PartitionKey, ConsumerMember>();
   readonly resolved = new Map<string, RecordValues['regex']>();
-  /** The topic search state for each regex that a member subscribes with. */
+  /**
+   * For each subscribed regex, the progress of matching it against the topic names, and when the
+   * next match is due.
+   */
   readonly resolutions = new Map<string, Resolution>();
   /**
-   * The partition count of each topic when the target assignments were last computed, including
-   * topics of members that have since left.
+   * The partition count of each topic at the time when the target assignments were last computed. A
+   * topic stays in this map until the next computation, even if its subscribers leave.
    */
   partitionCounts: ReadonlyMap<Uuid, number> = new Map();
   /**
-   * The total size of the record keys of all members in the coordinator's log, plus the overhead of
-   * one record per member. It is limited so that a change to all members fits in one batch
-   * (size-limits.ts).
+   * The bytes needed to write one record for every member, not counting the record values. An
+   * update to all members must fit in one batch, so this size is limited (size-limits.ts).
    */
   keyBytes = 0;
   /** The size of the subscriptions of all members. */
@@ -148,8 +151,8 @@ export class ConsumerGroup {
   /** When to check whether the subscribed topics have changed. */
   checkAtMs = Number.POSITIVE_INFINITY;
   /**
-   * True if the group has changed in a way that a held heartbeat (one whose response the
-   * coordinator is delaying) may need to report.
+   * True if the group has changed since `releaseDue` last ran. The coordinator holds heartbeats as
+   * long polls, and after a change it checks whether each waiting member has an update to receive.
    */
   hasChanged = false;
   /**

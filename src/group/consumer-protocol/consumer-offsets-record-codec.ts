@@ -74,7 +74,10 @@ export type RecordKind = keyof RecordValues;
 export interface ConsumerKey<Kind extends RecordKind = RecordKind> {
   readonly kind: Kind;
   readonly groupId: string;
-  /** The member id, or the regex. Empty for records that exist once per group. */
+  /**
+   * The last part of the record key. It is the member id for a member's record, and the
+   * subscription regex for a `regex` record. It is empty for a record about the whole group.
+   */
   readonly name: string;
 }
 
@@ -287,7 +290,10 @@ export function decodeConsumerKey(source: Uint8Array): ConsumerKey {
   return key;
 }
 
-/** Throws GroupLogTooNew, or MalformedBytes. Byte fields are views of `source`. */
+/**
+ * Decodes a record value. Byte fields in the result share memory with `source`. Throws
+ * GroupLogTooNew if the format version is unknown, and MalformedBytes if the value is invalid.
+ */
 export function decodeConsumerValue<Kind extends RecordKind>(
   kind: Kind,
   source: Uint8Array,

@@ -70,8 +70,8 @@ export function signsOfConsumers(group: ConsumerGroup): MemberSigns[] {
 
 /**
  * Records that a member's connection has ended. The member stays in the group, because its client
- * may reconnect. If the client is known to reconnect immediately, the member's session is
- * shortened.
+ * might reconnect. Some clients are known to reconnect immediately if they are still alive, so
+ * their session timeout is shortened.
  */
 export function connectionEnded(
   group: ConsumerGroup,

@@ -23,9 +23,9 @@ export function wakeConsumers(step: CoordinatorStep, group: ConsumerGroup): void
   if (group.members.size < sizeBefore) afterLoss(step, group, 'a member did not answer in time');
   if (step.offsetsGroupOf(group).consumers !== group) return;
   for (const task of [resolveSome, assignIfDue, releaseDue]) {
-    // These tasks add records to the batch that the coordinator is about to write, and each may
-    // fill up to half of it. If the batch is already half full, skip the task and wake the group
-    // again right away.
+    // Each task can add up to half a batch of records to the coordinator's next write. If that
+    // batch is already half full, postpone the task to the group's next wake-up, which is scheduled
+    // immediately.
     if (step.isHalfFull) group.wakeBy(step.nowMs);
     else task(step, group);
   }

@@ -37,8 +37,9 @@ import { checkHeartbeat, isFull } from './validate-heartbeat.ts';
 
 export interface GuardedHeartbeat extends ConsumerHeartbeatRequest {
   /**
-   * Which topics the member's regex may match. Undefined if another broker forwarded the request,
-   * so the permissions are unknown.
+   * Tests whether the member has Describe permission on a topic. A regex subscription matches only
+   * such topics. Undefined if another broker forwarded the request, because the member's
+   * permissions are then unknown.
    */
   readonly mayDescribe?: TopicFilter | undefined;
 }
@@ -57,8 +58,9 @@ export function consumerHeartbeat(
       ? join(step, request)
       : heartbeatOfExistingMember(step, request, owned);
   release(step, group, member);
-  // While the member was disconnected, its regex subscription was matched against topics without
-  // checking the member's permissions, so check the permissions now.
+  // `member.connection` is set only if the member's connection had ended. While a member is
+  // disconnected, its regex is resolved without checking its permissions. So remove any matched
+  // topics that the member is not allowed to describe.
   if (member.connection !== undefined) hideForbidden(step, group, member);
   group.markAlive(member, step.nowMs);
   resolveSome(step, group);
@@ -102,7 +104,8 @@ interface Found {
 }
 
 /**
- * Joining is always allowed, even for an existing member: its first response may have been lost.
+ * Adds a member to the group. A member that is already in the group can join again, because the
+ * response to its first attempt may have been lost.
  */
 function join(step: CoordinatorStep, request: GuardedHeartbeat): Found {
   const { groupId, groupInstanceId, mayDescribe } = request;
@@ -186,8 +189,8 @@ function heartbeatOfExistingMember(
 }
 
 /**
- * True if the member never received the response that carried its new epoch. This is accepted only
- * if the member owns no partition that may have been assigned to another member since.
+ * True if the member sent an old epoch only because it missed the response with its new epoch. The
+ * member must also own no partition that the coordinator has since taken away from it.
  */
 function hasMissedResponse(
   step: CoordinatorStep,
@@ -222,9 +225,9 @@ function leave(step: CoordinatorStep, request: GuardedHeartbeat, token: number):
 }
 
 /**
- * Finds the member, or throws UNKNOWN_MEMBER_ID. If the group no longer exists or has been
- * downgraded to classic, Kafka returns GROUP_ID_NOT_FOUND instead, but that error is fatal to the
- * client.
+ * Finds the member, or throws UNKNOWN_MEMBER_ID. The same error is thrown if the group no longer
+ * exists or has been downgraded to the classic protocol. Kafka returns GROUP_ID_NOT_FOUND in those
+ * cases, but we avoid that error because clients treat it as fatal.
  */
 function find(step: CoordinatorStep, request: GuardedHeartbeat): Found {
   const group = step.group(request.groupId)?.consumers;

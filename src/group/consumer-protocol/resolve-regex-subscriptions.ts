@@ -28,7 +28,7 @@ const RETRY_MS = 1000;
 const SLICE_STEPS = 200_000;
 const STEPS_PER_PERMISSION = 50;
 
-/** Call this when a member with this regex has joined or left. */
+/** Call this when a member that subscribes with `regex` has joined or left the group. */
 export function regexUsersChanged(
   step: CoordinatorStep,
   group: ConsumerGroup,
@@ -82,8 +82,8 @@ function searchSoon(step: CoordinatorStep, group: ConsumerGroup, resolution: Res
 }
 
 /**
- * If a topic search is due for any regex, checks the next portion of the topic names against that
- * regex.
+ * Matches the next chunk of topic names against one of the group's regexes, if any regex is due to
+ * be resolved. Then schedules the next call.
  */
 export function resolveSome(step: CoordinatorStep, group: ConsumerGroup): void {
   const dueAtMs = ({ search, dueAtMs: atMs }: Resolution): number => (search ? step.nowMs : atMs);

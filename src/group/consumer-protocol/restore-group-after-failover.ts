@@ -46,9 +46,9 @@ export function restoreConsumers(
 }
 
 /**
- * Rebuilds `past`, the stored copy of the group's last assignment, once the metadata has caught up.
- * The copy refers to topics by name, and some of those names may have been unknown when the group
- * was restored.
+ * Recomputes the group's last assignment (`past`) once this broker has caught up with the metadata.
+ * That assignment lists topics by name. When the group was restored, the broker might not have
+ * known all of those names yet.
  */
 export function restoreTargets(offsetsGroup: Group): void {
   const { consumers: group } = offsetsGroup;

@@ -10,18 +10,21 @@ import type { ConsumerGroup, ConsumerMember } from './consumer-group-state.ts';
 import type { Profile } from './consumer-offsets-record-codec.ts';
 
 /**
- * The batch bytes reserved for each partition. A partition takes up to 22 bytes in a target
- * assignment record and 30 bytes in a current assignment record.
+ * A group can have one partition for every 128 bytes of the maximum batch size, so that the
+ * assignments of all its partitions fit in one batch. A partition needs at most 22 bytes in a
+ * target assignment record and 30 bytes in a current assignment record.
  */
 const BATCH_BYTES_PER_PARTITION = 128;
 /**
- * Each of the following may take up at most this fraction of the maximum batch size: the record
- * keys of all members, one member's subscription and settings, and the topics that match one regex.
+ * The fraction of the maximum batch size that each of these may use:
+ * - the record keys of all members together
+ * - one member's subscription and settings
+ * - the topics that match one regex
  */
 const BATCH_PART = 1 / 16;
 /**
- * The factor by which the limits for existing members exceed those for new members. Existing
- * members get higher limits because a rejection would be fatal to their clients.
+ * Existing members get 1.5 times the limits of new members, because a rejection would be a fatal
+ * error for a running consumer.
  */
 const GROWTH = 3 / 2;
 

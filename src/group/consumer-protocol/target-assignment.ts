@@ -71,8 +71,8 @@ export function isMetadataBehind(step: CoordinatorStep, group: ConsumerGroup): b
 }
 
 /**
- * Encodes the members' target assignments in the classic protocol's format, which new-partition-start-offsets.ts
- * and the lag calculation read.
+ * Encodes the target assignments of all members as one assignment in the classic protocol's format.
+ * The lag calculation and new-partition-start-offsets.ts expect that format.
  */
 export function targetsAsAssignments({ cluster, members }: ConsumerGroup): Uint8Array[] {
   const all = [...members.values()].flatMap(({ target }) => [...target]);
@@ -166,8 +166,8 @@ function topicsToAssign(
 }
 
 /**
- * True if the partitions that are new to the group have leaders, or have had enough time to elect
- * them.
+ * True if the topic's new partitions are ready to be assigned. A partition is ready once it has a
+ * leader, or once `LEADER_WAIT_MS` has passed since it was created.
  */
 function haveLeaders(
   step: CoordinatorStep,
@@ -199,8 +199,9 @@ export function partitionCountsInUse({
 }
 
 /**
- * A 52-bit hash, built from two FNV-1a-style hashes. Topic ids are random, so a collision cannot be
- * crafted.
+ * Returns a 52-bit hash of the topic ids and partition counts, which is used to detect changes to
+ * them. A simple FNV-1a-style hash is enough: topic ids are random, so a client cannot force a
+ * collision.
  */
 function hashOf(topics: Iterable<KnownTopic>): number {
   let [low, high] = [0x811c_9dc5, 0x9e37_79b9];

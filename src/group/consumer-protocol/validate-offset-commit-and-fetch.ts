@@ -39,8 +39,9 @@ export function checkConsumerCommit(
 }
 
 /**
- * Checks the member epoch of an offset fetch against the image, the group state replayed from the
- * log. That is sufficient, because a new epoch is in the image before the member learns of it.
+ * Checks the member epoch in an OffsetFetch request. `image` is the group state that has been
+ * replayed from the log. It is recent enough for this check, because a member is told its new epoch
+ * only after `image` contains that epoch.
  */
 export function checkConsumerFetch(
   image: ConsumerImage,

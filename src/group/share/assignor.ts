@@ -1,7 +1,10 @@
 /**
- * The `simple` assignor. Every partition gets at least one member, and every member gets at least
- * one partition of each of its topics, as evenly as possible. It ignores the previous assignment,
- * because moving a partition does not pause any member. So assignments are not stored.
+ * The `simple` assignor for share groups. It spreads partitions as evenly as possible. Every
+ * partition gets at least one member, and every member gets at least one partition of each topic
+ * that it subscribes to.
+ *
+ * The assignor is not sticky, because moving a partition in a share group does not pause any
+ * member. There is therefore no need to store assignments.
  */
 import { uuid } from '../../model/branded-id-and-offset-types.ts';
 import type { TopicShare } from '../../api/share/requests.ts';

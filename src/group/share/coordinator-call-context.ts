@@ -7,7 +7,7 @@ import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
 import type { CoordinatorStep } from '../coordinator-state-and-pending-changes.ts';
 import { shareRecord, type ShareKind, type ShareValues } from './share-group-record-codec.ts';
 
-/** Information that comes from the broker rather than from the log. */
+/** The topic metadata and group timeouts that the broker supplies to the coordinator. */
 export interface ShareGroupContext {
   topic(name: string): { readonly topicId: Uuid; readonly partitionCount: number } | undefined;
   timesOf(groupId: string): {

@@ -19,8 +19,9 @@ import type { ShareStep } from './coordinator-call-context.ts';
 interface Presence {
   heardAtMs: number;
   /**
-   * The member epoch in the member's last request, and the epoch in the response to it, which may
-   * have been lost. Undefined until the member contacts this coordinator.
+   * The member epochs in the last heartbeat (`asked`) and in its response (`returned`). The next
+   * heartbeat can use either one, because the response might have been lost. Undefined until the
+   * member contacts this coordinator.
    */
   epochs: { readonly asked: number; readonly returned: number } | undefined;
 }
@@ -161,11 +162,13 @@ function subscribe(share: ShareStep, request: HeartbeatRequest): void {
     );
   }
   requireCapacityFor(share, memberId, member);
-  // Skip the capacity check for the first member of an existing, empty group. Admitting a member
-  // may be the only way to shrink that group's state when the coordinator is full.
+  // An existing group with no members can admit one even if the coordinator's state has reached its
+  // size limit. The group's stored state shrinks as its records are finished, and it needs a member
+  // to finish them.
   if (!share.exists || share.all('member').size > 0) share.requireCapacity();
-  // Other members may have subscribed to these topics before the topics existed. The group must
-  // read such topics from the beginning, so store them before handling this member's subscription.
+  // Suppose that another member subscribed to a topic before the topic was created. The group must
+  // then read that topic from the beginning. Add such topics to the group's state first, or
+  // `findTopics` would treat them as topics that existed before the subscription.
   findAwaitedTopics(share, member.topics);
   findTopics(share, member, true);
   share.write('member', memberId, member);
@@ -202,8 +205,11 @@ function isSame(a: StoredMember, b: StoredMember): boolean {
 }
 
 /**
- * Finds subscribed topics that now exist but are missing from the share group's stored state, and
- * adds them. If `among` is given, nothing is added unless one of the missing topics is in `among`.
+ * A member can subscribe to a topic before it exists. This adds such topics to the group's stored
+ * state once they have been created.
+ *
+ * If `among` is given, the function runs only if `among` names an existing topic that the group has
+ * not stored yet.
  */
 export function findAwaitedTopics(share: ShareStep, among?: readonly string[]): void {
   const isNew = (name: string): boolean => {

@@ -64,9 +64,8 @@ export class ShareGroups implements OtherGroups {
   }
 
   /**
-   * Handles one call to the share group coordinator. share/coordinator-rpc-codec.ts defines the
-   * encoding of the call and the response. If a call is rejected, the reason is never a log record
-   * that the same call wrote.
+   * Decodes one request to the share group coordinator, handles it, and returns the encoded
+   * response. The encoding is defined in share/coordinator-rpc-codec.ts.
    */
   answer(step: CoordinatorStep, groupId: string, call: Uint8Array): Uint8Array {
     return encodeAnswer(this.decide(this.shareStepOf(step, groupId), decodeCall(call)));

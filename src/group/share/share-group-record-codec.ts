@@ -1,6 +1,8 @@
 /**
- * The records of share groups in __consumer_offsets: docs/internals/formats/consumer-offsets.md. Their key types are far above Kafka's,
- * whose tools skip types that they do not know.
+ * Encodes and decodes the records that share groups store in __consumer_offsets
+ * (docs/internals/formats/consumer-offsets.md). Each record key starts with a type number. These
+ * records use numbers from 1000 up, far above the ones that Kafka uses, so Kafka's tools skip them
+ * as unknown.
  */
 import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';
@@ -23,8 +25,8 @@ export interface StoredTopic {
   readonly name: string;
   readonly partitionCount: number;
   /**
-   * The number of partitions that the topic had when the group subscribed to it. The group reads
-   * partitions that were added later from the beginning.
+   * The number of partitions that the topic had when the group subscribed to it. Any partition that
+   * is added later is read from its first offset.
    */
   readonly oldPartitions: number;
   readonly fromBeginning: boolean;
@@ -142,7 +144,10 @@ export function decodeShareKey(bytes: Uint8Array): ShareKey {
   return { kind, groupId, name };
 }
 
-/** Throws GroupLogTooNew, or MalformedBytes. */
+/**
+ * Throws GroupLogTooNew if the value has an unsupported version, and MalformedBytes if it cannot be
+ * decoded.
+ */
 export function decodeShareValue<Kind extends ShareKind>(
   kind: Kind,
   bytes: Uint8Array,

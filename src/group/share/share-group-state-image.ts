@@ -40,8 +40,8 @@ export class ShareImage {
   }
 
   /**
-   * Returns the group's stored entries of one kind (group, member, topic or partition). The map is
-   * keyed by the `name` field of each entry's record key.
+   * Returns the group's stored entries of one kind. The map's keys are member ids, topic ids or
+   * partition keys, depending on `kind`. The single `group` entry has an empty key.
    */
   all<Kind extends ShareKind>(kind: Kind, groupId: string): ReadonlyMap<string, ShareValues[Kind]> {
     return this.groups.get(groupId)?.[kind] ?? NONE;

@@ -115,8 +115,8 @@ export function setOffsets(
   request: ShareRequestOf<'set-offsets'>,
 ): ShareResponseOf<'set-offsets'> {
   share.requireEmpty();
-  // Overwriting an existing offset shrinks the state, so it is allowed even when the coordinator
-  // has reached its state size limit.
+  // Skip the size check if the group already has offsets for all of these topics. Setting an offset
+  // discards the partition's list of unfinished records, so overwriting one frees space.
   const isKnown = share.exists && request.partitions.every(({ topic }) => hasTopic(share, topic));
   if (!isKnown) share.requireCapacity();
   const topicCount = new Set(request.partitions.map(({ topic }) => topic)).size;
@@ -177,8 +177,11 @@ export function deleteShareOffsets(
 }
 
 /**
- * Drops the state of deleted topics with this name. Returns false if this coordinator call reached
- * its work limit before finishing.
+ * Removes the share group's state for deleted topics called `name`. A recreated topic with the same
+ * name keeps its state.
+ *
+ * The coordinator limits how many records it writes at a time. If that limit is reached, this
+ * returns false and must be called again later.
  */
 export function dropDeletedTopic(share: ShareStep, name: string): boolean {
   const present = share.clusterContext.topic(name)?.topicId;
@@ -207,7 +210,10 @@ function positionsIn(share: ShareStep, topicIds: ReadonlySet<string>): string[] 
   return names.filter((name) => topicIds.has(name.slice(0, name.lastIndexOf(':'))));
 }
 
-/** A change must be atomic, so it has to fit in one batch. */
+/**
+ * Throws if the records for changing this many partitions and topics might not fit in one batch.
+ * The change must be atomic, so it cannot be split across batches.
+ */
 function requireOneBatch({ step, groupId }: ShareStep, positions: number, topics: number): void {
   const idBytes = utf8Length(groupId);
   const bytes =

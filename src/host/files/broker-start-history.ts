@@ -1,12 +1,15 @@
 /**
- * The file `starts` distinguishes a data directory from an older copy of itself. Each broker start
- * generates an id, and a broker that is writing data periodically increments a counter. The start
- * number, that id and the counter together are called a mark. The other brokers remember the newest
- * mark that they have received. A directory that does not contain that mark is an older copy and
- * may be missing votes and acknowledged records.
+ * Detects when a broker starts on an old copy of its data directory, such as a restored backup.
+ * Such a copy might be missing votes and acknowledged records.
  *
- * A mark is stored before it is sent. After a crash in between, the directory is therefore ahead of
- * the other brokers, never behind them.
+ * The broker records its history in the `starts` file, as a list of marks. A mark consists of the
+ * number of times that the broker has started, an id that is generated at each start, and a counter
+ * that increases while the broker writes data. The broker sends its latest mark to the other
+ * brokers, which remember it. If another broker knows a newer mark than the file has, the directory
+ * is an old copy.
+ *
+ * A mark is written to disk before it is sent, so a crash cannot make a current directory look like
+ * an old copy.
  */
 import { isUuidText, uuidToText } from '../../base/kafka-uuid-base64url.ts';
 import {
@@ -24,40 +27,42 @@ import { LatestState } from '../../storage/coalescing-state-writer.ts';
 import { isOutOfSpace } from '../../storage/disk/free-space-waiter.ts';
 import { StorageRefused } from '../../storage/unusable-directory-error.ts';
 
-/** A point in the history of a data directory. */
+/**
+ * Identifies a version of a data directory: which broker start wrote to it last, and how far that
+ * start got.
+ */
 export interface StartMark {
   /**
-   * The number of times that the broker has started. A copy of the directory can reach the same
-   * number, so `startId` must match too.
+   * The number of times that the broker has started. This alone does not identify a start, because
+   * an old copy of the directory reaches the same number if it is started often enough. So
+   * `startId` is compared too.
    */
   readonly start: number;
   readonly startId: Uuid;
   /**
-   * A counter that increases while the broker is running and writing data. It distinguishes points
-   * in the data directory's history within one broker start.
+   * A counter that the broker increments periodically while it is writing data. It reveals a copy
+   * of the directory that was taken earlier in the same broker run, because that copy has a lower
+   * count.
    */
   readonly mark: number;
 }
 
-/** The newest point in another broker's directory history that this broker has seen. */
+/** The latest `StartMark` that this broker has received from another broker. */
 export interface SeenStart extends StartMark {
   /**
-   * The format id of that broker's directory. If the directory has been reformatted since,
-   * peer-data-directory-id-store.ts rejects the broker.
+   * The id that was generated when that broker's data directory was formatted. A broker that
+   * returns with a different id is rejected (see peer-data-directory-id-store.ts).
    */
   readonly formatId: Uuid;
 }
 
 export interface StartsFile {
   /**
-   * For each time the broker started on this directory, the latest `StartMark` (start number, start
-   * id and write counter). The oldest start comes first, and the start numbers are consecutive.
+   * This directory's own history, with one entry per broker start, oldest first. Each entry holds
+   * the latest counter value of that start. The start numbers are consecutive.
    */
   readonly own: readonly StartMark[];
-  /**
-   * For each of the other brokers, the newest point in its directory's history that it has
-   * reported.
-   */
+  /** The newest mark that this broker has received from each of the other brokers. */
   readonly seen: ReadonlyMap<NodeId, SeenStart>;
   /**
    * Set if this data directory is an outdated copy: the id of the broker that has seen a newer
@@ -70,8 +75,9 @@ export const STARTS = 'starts';
 const HEADER = 'flotilla-starts 1';
 const COUNT_MAX = 0xffff_ffff;
 /**
- * How many broker starts the history keeps. If a peer refers to a start that has been dropped, that
- * start is assumed to be valid. This happens only if the peer has missed this many restarts.
+ * The number of broker starts that the history keeps. If a peer last saw this broker before the
+ * oldest of these starts, the check for an outdated directory is not possible and passes by
+ * default.
  */
 const STARTS_MAX = 256;
 
@@ -82,8 +88,8 @@ export class StartHistory {
   private readonly seen: Map<NodeId, SeenStart>;
   private newerSeenBy: NodeId | undefined;
   /**
-   * The latest durable point in this directory's history since the broker started. Undefined until
-   * the first one is stored.
+   * The most recently stored `StartMark`, which identifies the current broker start and holds its
+   * write counter. Undefined until this process has stored its first one.
    */
   private present: StartMark | undefined;
   private beginning: Promise<StartMark> | undefined;
@@ -109,9 +115,8 @@ export class StartHistory {
   }
 
   /**
-   * Returns the latest durable point in this directory's history, to be sent to the other brokers.
-   * The first call records a new broker start in the history. If that write fails, the next call
-   * retries it.
+   * Returns the newest mark that is stored on disk, which is safe to send to other brokers. The
+   * first call after startup writes a new mark. If that write fails, the next call tries again.
    */
   now(): Promise<StartMark> {
     if (this.present !== undefined) return Promise.resolve(this.present);
@@ -129,9 +134,9 @@ export class StartHistory {
   }
 
   /**
-   * True if the given point (a broker start, and a progress counter within that start) is part of
-   * this data directory's history. A start that is older than the retained history is assumed to be
-   * part of it.
+   * True if the mark is part of this data directory's history: the directory has recorded the same
+   * broker start, and its counter for that start is at least as high. If the start is so old that
+   * it is no longer in the file, the result is true.
    */
   knows({ start, startId, mark }: StartMark): boolean {
     const oldest = this.own[0]?.start ?? 1;
@@ -145,10 +150,11 @@ export class StartHistory {
   }
 
   /**
-   * Stores the newest `StartMark` (a point in the history of a data directory) received from a
-   * peer, and resolves when it is durable. If the disk is full and no reserved space is left, it is
-   * kept only in memory until a later change is stored. That weakens the detection of outdated
-   * directory copies, but is better than not connecting to any broker.
+   * Stores the newest mark received from a peer, and resolves when the mark is durable.
+   *
+   * If the disk is full, the mark stays in memory until the next successful write. A restart could
+   * then lose the mark, and an outdated copy of the peer's directory could go undetected. Failing
+   * here would be worse, because this broker could not connect to any peer.
    */
   async remember(peer: NodeId, { formatId, start, startId, mark }: SeenStart): Promise<void> {
     const before = this.seen.get(peer);
@@ -164,9 +170,8 @@ export class StartHistory {
   }
 
   /**
-   * Set if this data directory is an outdated copy: the id of the peer that has seen a newer state
-   * of the directory. The id is persisted, because that peer may be down when this broker next
-   * starts.
+   * The id of the peer that found this data directory to be an outdated copy, or undefined if no
+   * peer has. The id is persisted, because that peer may be down when this broker next starts.
    */
   get outdatedFor(): NodeId | undefined {
     return this.newerSeenBy;
@@ -206,8 +211,9 @@ export class StartHistory {
 const NOTHING: StartsFile = { own: [], seen: new Map(), outdatedFor: undefined };
 
 /**
- * Clears what this broker has recorded about other brokers' starts, and the flag that says this
- * directory is an outdated copy (restore-from-backup.ts).
+ * Allows a data directory that was restored from a backup to join the cluster
+ * (restore-from-backup.ts). It clears the flag that marks the directory as an outdated copy, and
+ * the recorded startups of the other brokers.
  */
 export async function forgetOtherStarts(disk: Disk, directory: string): Promise<void> {
   const path = `${directory}/${STARTS}`;
@@ -280,8 +286,8 @@ function damaged(path: string): StorageRefused {
 }
 
 /**
- * The message with which other brokers explain that `broker` has an outdated copy of its data
- * directory. The outdated broker's own startup error also includes the directory path.
+ * Builds the message that says that `broker` is running on an outdated copy of its data directory.
+ * `seenBy` is the peer that has seen a newer copy.
  */
 export function outdatedReason(broker: NodeId, seenBy: NodeId): string {
   return (

@@ -1,7 +1,8 @@
 /**
- * Migrates the per-thread journals of an earlier Flotilla version. That version left them in
- * `threads/NofM` if it crashed with `threads` above 1. The journals can hold acknowledged records,
- * so each partition writes its journaled entries to its own files before its log opens.
+ * Recovers records from the journals (write-ahead logs) of an earlier, multithreaded Flotilla
+ * version. That version kept one journal per thread in `threads/NofM`, and left them behind if it
+ * crashed. They can hold acknowledged records, so each partition copies its entries to its own
+ * files before its log opens.
  *
  * `meta.properties` lists these journals until they are empty. While any are listed, a version that
  * cannot read them rejects the data directory.
@@ -45,8 +46,8 @@ export class ThreadJournals {
   }
 
   /**
-   * Rejects with StorageRefused if a journal is damaged or missing. Call this before the data
-   * directory's format version can be upgraded.
+   * Opens the old per-thread journals. Rejects with StorageRefused if one is damaged or missing.
+   * The data directory's format must not be upgraded until this has been called.
    */
   static async open(
     options: HostOptions,
@@ -85,8 +86,8 @@ export class ThreadJournals {
   }
 
   /**
-   * Drops the journal entries of all partitions for which `isNeeded` returns false (see
-   * `Journal.forgetAllBut`).
+   * Keeps the journal entries of the partitions for which `isNeeded` returns true, and discards all
+   * others. See `Journal.forgetAllBut`.
    */
   async forgetAllBut(isNeeded: (id: PartitionId) => boolean): Promise<void> {
     for (const logs of this.opened) await logs.journal.forgetAllBut(isNeeded);
@@ -123,8 +124,9 @@ export class ThreadJournals {
   }
 
   /**
-   * Removes the journal directories that `meta.properties` does not list. They are empty, or a
-   * crash left them incomplete. Throws if one still has journal files.
+   * Removes the journal directories that `meta.properties` does not list. Such a directory should
+   * contain no journal files. If one does, the data directory is inconsistent and this method
+   * throws.
    */
   private async removeUnnamed(): Promise<void> {
     const { disk, data, format } = this;

@@ -1,12 +1,12 @@
 /**
- * Manages partition directories: `<data>/<topic>-<partition>`, as in Kafka. The file
- * `partition.metadata` holds the topic id, so that a new topic with an old name never opens the old
- * log. A directory is renamed before it is deleted, so that its remains are not mistaken for a
- * partition after a crash.
+ * Manages partition directories, which are named `<data>/<topic>-<partition>`, as in Kafka. The
+ * file `partition.metadata` holds the topic id, so that a re-created topic never opens the old
+ * topic's log. A directory is renamed before it is deleted, so that a partly deleted directory is
+ * not mistaken for a partition after a crash.
  *
- * A directory with a different topic id is moved aside until that id is needed again. This is
- * because a broker that replays the metadata may briefly ask for the old topic of that name while
- * the directory holds the log of the new one.
+ * If the directory exists but has a different topic id, it is renamed and kept. Suppose that a
+ * topic was deleted and re-created. While replaying the metadata, the broker might briefly ask for
+ * the old topic. The new topic's log must still exist when the replay reaches the new topic.
  *
  * macOS and Windows treat `Orders-0` and `orders-0` as the same name. On those systems the second
  * topic gets a directory named after its id.
@@ -104,9 +104,11 @@ export class PartitionDirectories {
   async delete(topic: string, id: PartitionId): Promise<void> {
     const wanted = partitionDirectory(this.data, topic, id.partition);
     await deletePartitionDirectory(this.disk, wanted, id);
-    // If a directory is still there, it has no valid `partition.metadata`: the file is corrupt, or
-    // a crash left the directory unfinished. A directory that is being created for a new replica
-    // looks the same, so this cleanup is serialized with directory creation.
+    // The call above recognizes a directory by its `partition.metadata`. It misses one in which
+    // that file is corrupt, or was never written because of a crash. Remove such a directory here.
+    //
+    // A directory that is still being created has no such file either. `runExclusive` ensures that
+    // no creation is in progress.
     await this.runExclusive(wanted, async () => {
       for (const path of [wanted, caseCollisionPath(wanted, id)]) {
         if (this.topicIds.get(path) !== id.topicId) continue;
@@ -121,10 +123,12 @@ export class PartitionDirectories {
 }
 
 /**
- * Creates or finds the partition's directory, normally at the path `wanted`. If a directory with
- * another topic id is there, it is moved aside, never deleted. If that directory belongs to a topic
- * whose name differs only in case, it stays, and this partition gets a different path. `generation`
- * is the replica generation to record in a new directory.
+ * Finds or creates the partition's directory. `generation` is the replica generation to record in a
+ * new directory.
+ *
+ * The directory is normally at `wanted`, but another topic's directory might be there. If that
+ * topic has the same name, its directory is renamed, never deleted. If its name differs only in
+ * case, its directory stays and this partition uses a different path.
  */
 export async function preparePartitionDirectory(
   disk: Disk,

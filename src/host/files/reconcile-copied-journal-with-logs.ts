@@ -1,6 +1,6 @@
 /**
- * Reconciles the journal of a backup with the partitions' own files, which were copied at different
- * times (repair-copied-journal.ts).
+ * Makes the shared journal in a backup consistent with the partition logs. They might not match,
+ * because the files were copied one by one while the broker was running (repair-copied-journal.ts).
  */
 import { term } from '../../model/branded-id-and-offset-types.ts';
 import { ORIGIN } from '../../model/log-position.ts';

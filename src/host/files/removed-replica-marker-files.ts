@@ -1,18 +1,20 @@
 /**
- * Keeps a marker file (a mark) for each partition whose replica has left this broker or come back
- * to it. The mark records the generation of the broker's last replica, and whether the broker still
- * has that replica. The generation distinguishes successive replicas of a partition on one broker.
- * Marks are needed for two reasons:
+ * Keeps a marker file (a "mark") for each partition that has been moved off this broker, even if
+ * the partition has since moved back. Successive replicas of a partition on one broker are
+ * numbered, and that number is called the generation. The mark stores the latest generation, and
+ * whether that replica is still here.
  *
- * - A broker that replays older metadata is briefly assigned a replica that has since been removed
- * or replaced. It must not open the current files as that earlier replica's, or delete them.
- * - The term and vote of a removed replica stay in the hard state. A later replica on the same
- * broker must not vote twice in a term, or follow a leader that the removed replica already knew to
- * be stale.
+ * Marks solve two problems:
  *
- * A mark is an empty file whose name holds all the data, so writing one is atomic. A broker's first
- * replica of a partition has no mark until it is removed. The partition directory also records the
- * generation, in case a mark is lost.
+ * - While a broker replays old metadata, it can briefly be assigned a replica that was later
+ * removed or replaced. The files on disk might belong to a newer replica, so the broker must not
+ * open or delete them.
+ * - The Raft term and vote of a removed replica must be kept. Otherwise, the next replica on this
+ * broker could vote twice in one term, or follow a stale leader.
+ *
+ * A mark is an empty file with all the data in its name, so writing it is atomic. A
+ * first-generation replica has no mark until it is removed. In case a mark is lost, the partition
+ * directory stores the generation too.
  */
 import { isUuidText } from '../../base/kafka-uuid-base64url.ts';
 import { uuid } from '../../model/branded-id-and-offset-types.ts';

@@ -34,8 +34,9 @@ interface SharedFiles {
   readonly logs: ReplicaLogs;
   readonly format: DirectoryFormat;
   /**
-   * Finds the files of partitions that are no longer assigned to this broker. Undefined if an older
-   * version may have written to this directory, because its changes would have gone untracked.
+   * Finds the files of partitions that are no longer assigned to this broker. This relies on
+   * bookkeeping that older versions do not maintain, so it is undefined if such a version might
+   * have used the directory.
    */
   readonly leftovers: Leftovers | undefined;
 }
@@ -143,10 +144,11 @@ export class ReplicaFiles {
       metadataPartition !== undefined && partitionKey(metadataPartition) === key;
     const disk = isMetadataPartition ? reserve.priorityDisk : this.modules.disk;
     const generation = this.generationOf(spec);
-    // Restore a lost marker file (removed-replica-marker-files.ts). When a replica is removed, its
-    // generation is written to a marker file before this broker can create a replacement replica. A
-    // partition directory with a newer generation than the marker files show therefore means that a
-    // marker file was lost.
+    // Recreate the partition's marker file if it was lost (removed-replica-marker-files.ts).
+    //
+    // Each time a replica is recreated on this broker, it gets a higher generation number. The
+    // broker always writes a marker file before it recreates a replica. So if the partition
+    // directory has a generation above 0 and there is no marker file, that file was lost.
     const mayLackMark = !marks.has(key) && hardState.read(key) !== undefined;
     if (mayLackMark && generation > 0) {
       const lies = await this.directories.generationOf(spec.topic, spec.id);
@@ -172,8 +174,9 @@ export class ReplicaFiles {
   }
 
   /**
-   * For a replica that replaces an earlier one on this broker, writes a marker file
-   * (removed-replica-marker-files.ts) to record that the new replica now has its log.
+   * Writes a marker file (removed-replica-marker-files.ts) that says which generation of the
+   * replica is on this broker. Used when a new replica replaces an earlier replica of the same
+   * partition.
    */
   private mark(spec: ReplicaName): Promise<void> {
     return this.modules.marks.set(spec.id, { generation: this.generationOf(spec), isHere: true });
@@ -236,9 +239,9 @@ export class ReplicaFiles {
     const { nodeId } = this.options.self;
     const isKnown = (id: PartitionId): boolean =>
       wanted.has(partitionKey(id)) || here.isKnown(partitionKey(id));
-    // Treat only the directories of open partitions as being in use. If a partition is not open
-    // yet, or failed to open, its directory may hold the files of an earlier topic with the same
-    // name.
+    // The search for stray files skips the directories in `names`, so list only open partitions.
+    // The directory of a partition that is not open might still hold the files of a deleted topic
+    // with the same name.
     const opened = [...wanted.values()].filter(({ id }) => here.isOpen(partitionKey(id)));
     const names = opened.map(({ topic, id }) => `${topic}-${id.partition}`);
     const { leftovers } = this;
@@ -260,9 +263,9 @@ export class ReplicaFiles {
   }
 
   /**
-   * Cleans up after deleted partitions whose replica was removed from this broker before the
-   * deletion. Writes a tombstone for each partition, and drops the marker that recorded the
-   * replica's removal.
+   * Handles partitions that were first moved off this broker and later deleted. The move left a
+   * marker on this broker. This method replaces that marker with a tombstone, so that the partition
+   * is never opened again.
    */
   async tombstoneRemoved(
     isDeleted: (id: PartitionId) => boolean,
@@ -276,8 +279,9 @@ export class ReplicaFiles {
   }
 
   /**
-   * Drops the tombstones of partitions that were deleted before `metadataStart`, the oldest offset
-   * from which this broker can replay the metadata. No replay can mention those partitions anymore.
+   * Forgets the partitions that were deleted before offset `metadataStart` of the metadata log. The
+   * broker remembers deleted partitions only so that a metadata replay does not reopen them, and no
+   * replay can start before `metadataStart`.
    */
   forgetDeletedBefore(metadataStart: number): Promise<void> {
     return this.tombstoned.forgetBelow(metadataStart);

@@ -48,8 +48,8 @@ export async function acceptBackup(disk: Disk, directory: string): Promise<void>
   });
   await replaceFile(disk, directory, HARD_STATE, encodeHardStateFile(raised).bytes);
   await forgetUnclaimed(disk, directory);
-  // Clear the record of the other brokers' starts last, because that step allows this broker to
-  // join the cluster.
+  // Do this step last. Once the recorded restarts of the other brokers are cleared, this broker can
+  // join the cluster, so everything else must be ready by then.
   await forgetOtherStarts(disk, directory);
 }
 

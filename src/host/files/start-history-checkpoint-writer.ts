@@ -1,8 +1,8 @@
 /**
- * While the broker is writing, this periodically adds a mark (a point in the data directory's
- * history, see broker-start-history.ts) and sends it to the other brokers. A copy of the directory that
- * was taken while the broker was running is therefore detected as outdated once the next mark is
- * added. A broker that writes nothing adds no marks.
+ * Helps other brokers detect that this broker was restored from an old copy of its data directory.
+ * While the broker is writing data, it periodically increments a counter in the directory and sends
+ * the value (a mark) to the other brokers. A copy taken before the latest increment has a lower
+ * value (broker-start-history.ts).
  */
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
@@ -11,9 +11,9 @@ import type { Peers } from '../peers/peer-connections.ts';
 import type { StartHistory, StartMark } from './broker-start-history.ts';
 
 /**
- * The interval between two marks (points in the data directory's history, see broker-start-history.ts). A
- * copy of the data directory taken within the last interval cannot be distinguished from the newest
- * state.
+ * How often a broker that is writing data increments a counter in its data directory and reports it
+ * to the other brokers. A backup of the directory can be detected as outdated only if the counter
+ * was incremented after the backup was taken.
  */
 const MARK_MS = 10_000;
 
@@ -34,8 +34,8 @@ export class TimeMarks {
   }
 
   /**
-   * Called after a durable write, so that the next timer tick adds a mark to the data directory's
-   * history.
+   * Call this after each durable write. It tells the next timer tick that the data directory has
+   * changed, and that a new mark is needed.
    */
   written(): void {
     this.hasWritten = true;
@@ -52,7 +52,10 @@ export class TimeMarks {
     this.timer?.cancel();
   }
 
-  /** Stores the newest point in another broker's directory history, as reported by that broker. */
+  /**
+   * Stores a mark that another broker has sent, so that an older copy of that broker's data
+   * directory can be detected later.
+   */
   received(from: NodeId, mark: StartMark): void {
     const before = this.starts.seenOf(from);
     if (before === undefined) return;

@@ -42,8 +42,9 @@ export interface FoundPartitions {
 interface FoundDirectory extends PartitionOnDisk {
   readonly directory: string;
   /**
-   * True if the directory may be a copy made by an operator. This is always possible for a
-   * directory from the first Flotilla release, which did not record the topic name.
+   * True if the directory might be an operator's copy of a partition directory. A copy is normally
+   * recognized because its name does not match the topic name stored in it, but the first Flotilla
+   * release did not store that name.
    */
   readonly mayBeCopy: boolean;
 }
@@ -106,14 +107,13 @@ export class Leftovers {
   }
 
   /**
-   * Finds the directories of partitions that the metadata does not assign to this broker, according
-   * to `isKnown`. The metadata must be up to date.
+   * Finds the directories of partitions that are not assigned to this broker, according to
+   * `isKnown`. The metadata must be up to date.
    *
-   * `namesInUse` lists the directory names of the assigned partitions, and those directories are
-   * normally skipped. They are included if the file `unclaimed` has yet to be written, because one
-   * of them may still hold the files of a different topic with the same name. Opening the assigned
-   * partition moves those files aside. The next startup finds them, and keeps them because they are
-   * listed in `unclaimed`.
+   * Directories in `namesInUse` have the name of an assigned partition, so they are skipped, except
+   * in the first check. At that point, such a directory could still hold the log of a different
+   * topic with the same name. That log must be listed in the file `unclaimed`. Otherwise, it would
+   * be moved aside when the assigned partition opens, and deleted at the next startup.
    */
   async find(
     isKnown: (id: PartitionId) => boolean,
@@ -142,9 +142,11 @@ export class Leftovers {
   }
 
   /**
-   * Whether the directory belongs to a replica that this broker created, so that it may be deleted.
-   * A directory without log segments also qualifies: the broker was killed before the replica
-   * joined its Raft group.
+   * True if this broker created the directory, so that it is allowed to delete it. That is the case
+   * if the broker has been a member of the partition's Raft group.
+   *
+   * A directory without log segments counts too. It is left behind if the broker is killed before
+   * the new replica joins its group.
    */
   private async isOwn({ id, directory }: FoundDirectory): Promise<boolean> {
     if (this.modules.hasTakenPart(partitionKey(id))) return true;

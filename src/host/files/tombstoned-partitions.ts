@@ -1,9 +1,12 @@
 /**
- * Remembers the partitions of deleted topics. A restarting broker replays the metadata from an
- * older state, so it briefly tries to open partitions that have since been deleted. If their stored
- * votes were gone, those partitions could elect a second leader in an old term. The hard state of a
- * deleted partition is therefore kept, with the highest possible term, and the partition is never
- * opened again. That hard state is removed once no metadata on this broker's disk mentions the
+ * Remembers the partitions of deleted topics, so that they are never opened again.
+ *
+ * A restarting broker replays the metadata from an older state, so it briefly tries to open
+ * partitions that have since been deleted. If those replicas had forgotten their votes, they could
+ * elect a second leader in an old term.
+ *
+ * To prevent this, a deleted partition keeps its Raft hard state, with the highest possible term as
+ * a tombstone. The tombstone is removed once no metadata on this broker's disk mentions the
  * partition.
  */
 import { TERM_MAX, term } from '../../model/branded-id-and-offset-types.ts';
@@ -35,9 +38,11 @@ export class TombstonedPartitions {
   }
 
   /**
-   * Called once the partition's files are deleted. From then on, `forgetBelow` may remove the
-   * partition's Raft hard state. It must not be removed earlier, because it proves that leftover
-   * files belong to a replica and are safe to delete (stray-partitions.ts).
+   * Call this after the partition's files have been deleted. It allows `forgetBelow` to remove the
+   * partition's Raft hard state later.
+   *
+   * The hard state must outlive the files. If any files are left behind, the hard state is the
+   * proof that they belonged to a replica and are safe to delete (stray-partitions.ts).
    */
   filesGone(key: PartitionKey, metadataEnd: number): void {
     this.deletedAt.set(key, metadataEnd);

@@ -36,9 +36,9 @@ const CHECK_MS = 30_000;
  */
 const FAILURES_SHOWN = 2;
 /**
- * The number of checks after which this broker reports its own address as unreachable if no peer
- * has confirmed it. The other brokers need two check intervals to probe the address and report the
- * result.
+ * This broker reports its own address as unreachable if no peer has confirmed it after this many
+ * checks. The number must be above 2, because peers need two check intervals to probe the address
+ * and report back.
  */
 const UNCONFIRMED_CHECKS_MAX = 5;
 const HOSTS_OF_NEW_MAX = 100;
@@ -49,8 +49,8 @@ export class AddressDiscovery {
   private readonly book = new AddressBook();
   private readonly registered = new Map<NodeId, Address>();
   /**
-   * The verified address of each peer. An address is verified if this broker or another one has
-   * reached the peer there since the peer connected.
+   * For each peer, an address that is known to work: some broker has reached the peer at that
+   * address since the peer last connected.
    */
   private readonly reached = new Map<NodeId, Address>();
   /** The addresses that brokers announce for themselves. Older versions announce none. */
@@ -59,9 +59,9 @@ export class AddressDiscovery {
   private readonly failures = new Map<NodeId, number>();
   private own: readonly Address[] = [];
   /**
-   * The hosts that peers have reported for brokers that are neither registered in this broker's
-   * metadata nor connected to it. They are included in `hosts()`, against which the handshake
-   * checks the certificate of a connecting broker.
+   * The hosts of brokers that this broker has only heard about from its peers, and that are not in
+   * its metadata yet. The handshake checks a connecting broker's certificate against the known
+   * hosts, so `hosts()` must include these too.
    */
   private readonly hostsOfNew = new Set<string>();
   private timer: Timer | undefined;
@@ -85,8 +85,9 @@ export class AddressDiscovery {
   }
 
   /**
-   * The brokers that are connected but cannot be reached at their registered address, each with
-   * that address. This broker itself may be among them.
+   * Maps each broker whose registered address is unreachable to that address. These brokers are
+   * still connected, but a new connection to the address fails. The map can include this broker
+   * itself.
    */
   get unanswered(): ReadonlyMap<NodeId, Address> {
     const shown = [...this.failures].filter(
@@ -158,8 +159,9 @@ export class AddressDiscovery {
     if (host === undefined || own.length === 0) return;
     const announced = own.map(({ address }) => seenFrom(host, address));
     this.announced.set(from, announced);
-    // Other brokers may be looking for this peer, so verify its announced addresses in order to
-    // share them. That is unnecessary for the address in the metadata, which they already know.
+    // If the peer announces an address that differs from the one in the metadata, other brokers
+    // might be unable to find the peer. So try the announced addresses, and pass on the one that
+    // works.
     if (!isSameAddress(announced[0], this.registered.get(from)))
       void this.discover(from, announced);
   }

@@ -1,10 +1,9 @@
 /**
- * A client connection that one broker relays to another. The bytes are not interpreted and use a
- * dedicated connection between the two brokers. The tunnel also signals why it closes, and when to
- * stop reading requests.
+ * A tunnel through which one broker relays a client's connection to another broker. Each tunnel has
+ * its own connection between the two brokers, and passes the client's bytes on unchanged.
  *
- *   opening --handshake--> open --drain--> draining
- *   any of them --close, their close, lost--> ended
+ * There are also two control messages. `close` ends the tunnel and gives the reason. `drain` asks
+ * the other side to finish the requests in flight and then close.
  */
 import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';
@@ -18,7 +17,10 @@ export interface TunnelListener {
    * then.
    */
   readonly opened: () => void;
-  /** The other side asks this one to finish the requests in flight and then close. */
+  /**
+   * Called when the broker at the other end of the tunnel asks this broker to finish the requests
+   * in flight and then close the tunnel.
+   */
   readonly draining: () => void;
   /** Called once, whichever side ended the tunnel. */
   readonly ended: () => void;

@@ -24,13 +24,12 @@ export interface PassedClient extends Address {
 export interface Hello extends PeerIdentity {
   readonly clusterId: Uuid;
   /**
-   * Set if the connecting broker wants to tunnel a client's connection, instead of opening a
-   * regular broker-to-broker link.
+   * Set if the connecting broker opens this connection to relay a client's traffic. Undefined for a
+   * regular connection between brokers.
    */
   readonly client?: PassedClient;
-  // The current point in the history of the sender's data directory, including how many times the
-  // sender has started. Brokers that run Flotilla's first release do not know this field or the
-  // ones below.
+  // Identifies the sender's current startup, and how far its data directory has advanced since that
+  // startup. Brokers that run Flotilla's first release do not know this field or the ones below.
   readonly start?: StartMark;
   /** When the sender's process started, according to the sender's clock. */
   readonly sinceMs?: number;
@@ -44,7 +43,7 @@ export interface Hello extends PeerIdentity {
    * needs the handshake response, but does not want a lasting connection.
    */
   readonly isIdentityCheck?: true;
-  /** The sender supports frames split into pieces (snapshot-chunks.ts). */
+  /** True if the sender can receive a large snapshot in several chunks (snapshot-chunks.ts). */
   readonly takesPieces?: true;
 }
 
@@ -79,8 +78,8 @@ const KIND_TUNNEL_HELLO = 4;
  */
 const KIND_LOGIN_TUNNEL_HELLO = 5;
 /**
- * The fields that every release knows are followed by optional fields, each encoded as tag, length
- * and value. Unknown tags are skipped.
+ * The tags of the optional fields. These fields follow the required ones, and each is encoded as a
+ * tag, a length and a value. A decoder skips tags that it does not know.
  */
 const TAG_START = 1;
 const TAG_SINCE = 2;

@@ -1,16 +1,16 @@
 /**
- * The first three frames of a connection between brokers. They establish the peer's identity and
- * whether it belongs to this cluster.
+ * The handshake between two brokers, which establishes who the peer is and whether it belongs to
+ * this cluster. It takes three frames:
  *
  *   dialer: hello -> listener: hello or refusal -> dialer: welcome or refusal
  *
- * Nothing else is read until both sides accept each other, and the peer's identity is on disk
- * before its first message is processed. The listener waits for the `welcome` frame so that a
- * `refusal` frame is not mistaken for a message.
+ * Neither side reads anything else until the handshake has succeeded. So the listener waits for
+ * `welcome`, or it could mistake a `refusal` for a normal message. Each side saves the peer's
+ * identity to disk before it processes the first message.
  *
- * Each hello includes the latest point in the receiver's start history that the sender has seen. If
- * the receiver's data directory does not contain that point, the directory is an older copy, and
- * the receiver rejects the connection (broker-start-history.ts).
+ * The handshake also detects a data directory that was restored from an old copy. Each hello states
+ * the latest version of the other broker's directory that the sender has seen. A broker whose
+ * directory is older than that rejects the connection (broker-start-history.ts).
  */
 import { messageOf } from '../../base/error-message.ts';
 import type { NodeId, Uuid } from '../../model/branded-id-and-offset-types.ts';
@@ -52,8 +52,9 @@ export interface HandshakeModules {
    */
   readonly hosts: () => Iterable<string>;
   /**
-   * Returns the link that takes over connections to this peer. Undefined if the peer is not in the
-   * local metadata.
+   * Returns the object that manages this broker's connection to the peer (its link). The connection
+   * is handed to that object after the handshake. Undefined if the peer is not in the local
+   * metadata.
    */
   readonly linkOf: (peer: NodeId) => HandshakeTarget | undefined;
   /**
@@ -249,7 +250,9 @@ function runHandshake(
           resolve();
           return;
         }
-        // The peer may send as soon as it accepts us. Its messages wait in the socket until we accept it too.
+        // Stop reading while this frame is checked. The peer might finish its side of the handshake
+        // first and start sending messages. They must stay in the socket until this broker has
+        // accepted the peer.
         connection.pause();
         const step = state === 'offered' ? confirm : check;
         state = 'checking';

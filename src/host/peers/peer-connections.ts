@@ -93,8 +93,9 @@ export interface PeersModules {
 
 const SHOWN_REFUSALS_MAX = 100;
 /**
- * When a second process connects with a connected peer's identity, the peer counts as still running
- * only if it sends something within this time. Must be shorter than the handshake timeout.
+ * Suppose that a peer is connected, and a second process connects with the same identity. If the
+ * first connection stays silent for this long, the peer is assumed to have restarted. Otherwise the
+ * second process is rejected as a duplicate. Must be shorter than the handshake timeout.
  */
 const SILENT_MS_MAX = 2000;
 
@@ -200,8 +201,8 @@ export class Peers {
   }
 
   /**
-   * Sets the handler for brokers that are not cluster members yet, and that use the peer listener
-   * to form or join a cluster (broker/cluster-formation/).
+   * Sets the handler for connections from brokers that are not cluster members yet. Such brokers
+   * connect to the peer listener to form or join a cluster (broker/cluster-formation/).
    */
   onOtherProtocol(handler: OtherProtocol): void {
     this.otherProtocol = handler;
@@ -223,8 +224,8 @@ export class Peers {
   }
 
   /**
-   * The brokers that are connected but cannot be reached at their registered address, each with
-   * that address.
+   * Maps a broker to its registered address if that address does not respond, although this broker
+   * has a working connection to it.
    */
   get unanswered(): ReadonlyMap<NodeId, Address> {
     return this.discovery.unanswered;
@@ -452,17 +453,17 @@ export class Peers {
     const { from, reason, cause } = error.theirs;
     if (cause === undefined) this.theirReason = reason;
     else if (cause !== 'outdated') this.exclude({ reason, cause });
-    // The peer rejected the handshake because its own data directory is outdated. Ignore that if
-    // the peer is connected: the connected process has passed the same check, so the rejection came
-    // from an older process of that broker, which has since been replaced.
+    // The peer has reported that its own data directory is outdated, so mark it as absent. Skip
+    // this if the peer is currently connected. In that case, the report came from an earlier
+    // process of that broker, because the connected process passed the same check.
     else if (from !== undefined && !this.isConnected(from)) this.absent.set(from, reason);
   }
 
   private async outdated(peer: NodeId): Promise<Refusal> {
     const reason = outdatedReason(this.options.self.nodeId, peer);
     const refusal: Refusal = { reason, cause: 'outdated' };
-    // Stop first, because this broker must not vote anymore, even if it fails to record on disk
-    // that its data directory is outdated.
+    // This broker's data directory is outdated, so the broker must not vote again. Stop the peer
+    // connections before recording that fact on disk, because the disk write might fail.
     await this.stop();
     await this.modules.starts.markOutdated(peer).catch((error: unknown) => {
       this.modules.logger.error('starts-not-stored', { reason: String(error) });
@@ -490,9 +491,10 @@ export class Peers {
     const link = this.links.get(hello.nodeId);
     const known = link?.openTo;
     if (link === undefined || known === undefined) return undefined;
-    // A process that is just starting sends an identity check handshake without the `start` field,
-    // which otherwise holds the unique id of the process's startup. Such a process cannot be the
-    // connected one, so it is always checked as a possible duplicate.
+    // A handshake is not a duplicate if it comes from the process that is already connected, which
+    // is recognized by its `startId`. A process that is still starting up sends an identity check
+    // with no `startId`. That process is always a different one, so it must go through the check
+    // below.
     const isNew = hello.isIdentityCheck === true && hello.start === undefined;
     if (!isNew && known.start?.startId === hello.start?.startId) return undefined;
     const { connectionNumber } = link;
@@ -538,8 +540,9 @@ export class Peers {
   }
 
   /**
-   * The response must use the connection on which the request arrived. On a later connection the id
-   * may belong to another request, because a restarted peer counts from 1 again.
+   * Handles a peer's request and sends the response. The response is dropped if the peer has
+   * reconnected in the meantime. A restarted peer numbers its requests from 1 again, so it could
+   * match the response to the wrong request.
    */
   private receivedRequest(from: NodeId, request: PeerRequest): void {
     const link = this.links.get(from);

@@ -64,8 +64,8 @@ export interface PeerLinkModules {
  */
 const FALLBACK_DIAL_MS = 1000;
 /**
- * The maximum number of distinct failures logged per disconnect. Each of the peer's addresses may
- * fail differently.
+ * The maximum number of distinct connection errors that are logged while a peer is disconnected. A
+ * peer can have several addresses, and each can fail with a different error.
  */
 const FAILURES_SHOWN_MAX = 16;
 /**
@@ -74,8 +74,8 @@ const FAILURES_SHOWN_MAX = 16;
  */
 const RESERVE = 2;
 /**
- * The limit for combining queued messages into one frame. Frames are kept small because on a slow
- * link only completed frames survive a lost connection.
+ * The size limit for combining queued messages into one frame. If the connection drops, a partly
+ * sent frame is lost entirely. On a slow link, small frames limit how much has to be resent.
  */
 const JOINED_BYTES_MAX = 1 << 20;
 /**
@@ -137,7 +137,10 @@ export class PeerLink {
     return this.connection !== undefined;
   }
 
-  /** The peer's hello on the current connection. */
+  /**
+   * The handshake message (`Hello`) that the peer sent on the current connection. Undefined if
+   * there is no connection.
+   */
   get openTo(): Hello | undefined {
     return this.connection === undefined ? undefined : this.peerHello;
   }
@@ -157,8 +160,8 @@ export class PeerLink {
   }
 
   /**
-   * The queued bytes and their upper bound. The bound includes the largest item, because the last
-   * item accepted may exceed the buffer limit by its own size.
+   * The number of bytes queued for the peer, and the most that there should ever be. `send` checks
+   * the limit before it adds an item, so the queue can exceed the limit by the size of one item.
    */
   get queueLength(): QueueLength {
     return {

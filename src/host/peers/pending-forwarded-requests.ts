@@ -35,7 +35,9 @@ export class ForwardedRequests {
   }
 
   /**
-   * `send` returns false if the request was not sent, in which case it was definitely not executed.
+   * Sends a request to broker `to` through the `send` callback, and resolves with the response. If
+   * `send` returns false, the request never left this broker, and the call rejects with
+   * LEADER_NOT_AVAILABLE.
    */
   forward(
     to: NodeId,
@@ -60,8 +62,9 @@ export class ForwardedRequests {
   }
 
   /**
-   * A separate method, so that the pending closures do not retain the request, which may hold a
-   * large batch.
+   * Returns a promise for the response to request `id`. This code is kept out of `forward`, because
+   * closures created there would keep the request and its batch in memory until the response
+   * arrives.
    */
   private answerOf(id: number, to: NodeId, timeoutMs: number): Promise<PeerResponse> {
     return new Promise((resolve, reject) => {

@@ -32,8 +32,9 @@ export function decodeIdleHeartbeat(beats: Uint8Array, place: number): IdleHeart
 }
 
 /**
- * Throws MalformedBytes unless every heartbeat can be decoded. There may be thousands, and most are
- * never decoded.
+ * Validates a list of heartbeats, and throws MalformedBytes if any is invalid. It checks the bytes
+ * without decoding them, because a list can hold thousands of heartbeats and most of them never
+ * need to be decoded.
  */
 export function checkIdleHeartbeats(beats: Uint8Array): void {
   if (beats.length % IDLE_HEARTBEAT_BYTES !== 0)
@@ -46,7 +47,7 @@ export function checkIdleHeartbeats(beats: Uint8Array): void {
   }
 }
 
-/** Whether both lists have the same heartbeat in this slot. */
+/** True if two encoded lists of heartbeats have the same bytes at index `place`. */
 export function isSameHeartbeat(before: DataView, now: DataView, place: number): boolean {
   const start = place * IDLE_HEARTBEAT_BYTES;
   for (let at = start; at < start + IDLE_HEARTBEAT_BYTES; at += 4) {

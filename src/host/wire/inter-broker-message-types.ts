@@ -31,7 +31,10 @@ export interface RaftItem {
   readonly kind: 'raft';
   readonly id: PartitionId;
   readonly message: Message;
-  /** The generation of the sending replica (model/recreated-replica-directory-id.ts). Defaults to 0. */
+  /**
+   * The generation of the sending replica, which distinguishes a re-created replica from earlier
+   * ones on the same broker (model/recreated-replica-directory-id.ts). Defaults to 0.
+   */
   readonly generation?: number;
 }
 

@@ -34,7 +34,10 @@ export interface FastPathItems {
   readonly payloadBytes: number;
 }
 
-/** Throws MalformedBytes. */
+/**
+ * Decodes the items at the start of a frame, up to the first one that needs the generated decoder.
+ * Throws MalformedBytes if an item is invalid.
+ */
 export function readFastPathItems(header: Uint8Array, payload: Uint8Array): FastPathItems {
   const [fields, payloads] = [new Fields(header), new ByteReader(payload)];
   const read = { items: [] as RaftItem[], headerBytes: 0, payloadBytes: 0 };
@@ -91,8 +94,8 @@ function readRequest(fields: Fields, payloads: ByteReader): Message {
 }
 
 /**
- * Reads an entry that holds a batch. Other entries (Raft markers) begin with a `kind` field
- * instead, so they fall back to the generated decoder.
+ * Reads a Raft entry that holds a record batch. Raft control entries begin with a `kind` field,
+ * which this function does not accept, so the generated decoder reads them.
  */
 function readBatch(fields: Fields, prev: Position, payloads: ByteReader): LogEntry {
   const outer = fields.enter(TAGS.request.entries);

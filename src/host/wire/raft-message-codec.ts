@@ -271,8 +271,8 @@ export function takeBatch(
 }
 
 /**
- * A batch's checksum covers only the bytes from position 21 on, so the earlier bytes are checked
- * against the entry header.
+ * Validates a record batch. Its checksum does not cover the first 21 bytes (base offset, length,
+ * leader epoch and magic), so those fields are checked separately.
  */
 function checkBatch(bytes: Uint8Array, entry: { prev: Position; end: Position; term: Term }): void {
   if (bytes.length < BATCH_HEADER_BYTES || batchSizeAt(bytes) !== bytes.length) {
@@ -383,7 +383,9 @@ export function decodeUuid(bytes: Uint8Array): Uuid {
   return uuidAt(bytes, 0);
 }
 
-/** The caller guarantees that there are 16 bytes at `at`. */
+/**
+ * Decodes the UUID that starts at index `at`. The caller must ensure that all 16 bytes are present.
+ */
 export function uuidAt(bytes: Uint8Array, at: number): Uuid {
   const start =
     (bytes[at]! << 22) ^ (bytes[at + 1]! << 16) ^ (bytes[at + 2]! << 8) ^ bytes[at + 3]!;

@@ -25,7 +25,7 @@ const PAGE_KEYS = 1000;
 /** These file names start with a dot, so they are never treated as stored objects. */
 const TEMPORARY = '.tmp';
 const LOCK = '.lock';
-/** A temporary file of this age was left behind by a crash. */
+/** A temporary file older than this is assumed to be left over from a crash, and is deleted. */
 const ABANDONED_MS = 3_600_000;
 const MISCONFIGURED_CODES: ReadonlySet<unknown> = new Set(['EACCES', 'EPERM', 'EROFS', 'ENOTDIR']);
 

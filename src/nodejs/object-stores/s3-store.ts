@@ -75,7 +75,8 @@ export class S3Store implements ObjectStore {
     this.url = `s3://${options.bucket}/${options.prefix}`.slice(0, -1);
     this.bucketUrl = bucketUrlOf(options);
     this.transport = this.bucketUrl.startsWith('https:') ? https : http;
-    // S3 closes idle connections after a few seconds, and a request on such a connection fails.
+    // Close idle connections after 4 seconds. S3 closes them after a few seconds, and a request
+    // fails if it reuses a connection that S3 has just closed.
     this.agent = new this.transport.Agent({ keepAlive: true, timeout: 4000 });
   }
 
@@ -220,7 +221,10 @@ function pageOf(response: Response): ListPage {
   }
 }
 
-/** A missing bucket, or a server that is not S3, also responds with 404. */
+/**
+ * Returns true if the object does not exist. Status 404 alone does not prove that, because it is
+ * also returned for a missing bucket and by servers that are not S3.
+ */
 function isNoSuchKey({ status, body }: Response): boolean {
   return status === 404 && errorCodeOf(body.toString()) === 'NoSuchKey';
 }

@@ -33,8 +33,8 @@ export interface PassModules {
   readonly hash: KeyedHash;
   readonly rate: CopyRate;
   /**
-   * Returns how many of the milliseconds since `dateMs` do not count toward the age of a record,
-   * because the wall clock jumped over them (see `ClockJumps`).
+   * Returns how far the wall clock has jumped forward since `dateMs`, in milliseconds (see
+   * `ClockJumps`). That time does not count toward the age of a record.
    */
   readonly skippedSince?: (dateMs: number) => number;
   /** Returns false when the pass must stop. */
@@ -42,14 +42,15 @@ export interface PassModules {
 }
 
 /**
- * How long a new tombstone waits for a regular compaction pass, as a fraction of
- * `delete.retention.ms`. The tombstone needs a pass to set its delete horizon, so it triggers one
- * after this delay. Without the delay, a busy log would be compacted continuously.
+ * A tombstone can be removed only after a compaction pass has set its delete horizon. If a pass
+ * leaves a tombstone without a horizon, another pass is triggered after this fraction of
+ * `delete.retention.ms`. Without the delay, a busy log would be compacted continuously.
  */
 const HORIZON_DELAY = 0.1;
 /**
- * The maximum number of aborted batches that one pass tracks, which takes about 20 MB. A pass that
- * reaches this limit stops at that offset, as it does when its key map is full.
+ * The maximum number of aborted batches that one pass tracks. Tracking this many takes about 20 MB.
+ * When a pass reaches the limit, it stops reading further into the log, just as when its key map is
+ * full.
  */
 const ABORTED_BATCHES_MAX = 500_000;
 
@@ -59,15 +60,19 @@ export class CompactionPass {
   private readonly modules: PassModules;
   private readonly before: Compacted;
   /**
-   * The value of `compaction.resets` when the pass started. If it increases, the log was reset or a
-   * repair is restoring uncompacted records, and the pass must stop.
+   * The value of the counter `compaction.resets` when this pass started. The counter increases when
+   * the log is reset, or when a repair brings back records that were compacted away. Either event
+   * invalidates the pass, so it stops if the counter has changed.
    */
   private readonly resets: number;
-  /** The base offsets of the aborted batches in the range that the key map covers. */
+  /**
+   * The base offsets of the aborted batches that this pass found while it scanned the log for keys.
+   */
   private readonly aborted = new Set<number>();
   /**
-   * Batches that start below this offset are before the log start offset. The pass does not look up
-   * whether their transactions committed, so it treats them as aborted.
+   * The log start offset, rounded down to the start of a batch. Clients can no longer read the
+   * batches below it. So the pass treats any transactional batch there as aborted, without checking
+   * how its transaction ended.
    */
   private deletedBefore = 0;
 
@@ -80,9 +85,9 @@ export class CompactionPass {
   }
 
   /**
-   * `segments` must be closed and stable, and start with the log's first segment. Resolves with
-   * false if the pass ended early. Rejects with LogDamage or a DiskFault, after which the log
-   * remains usable.
+   * Compacts `segments`, which must be closed and committed. The list must start with the log's
+   * first segment. Resolves with false if the pass ended early. Rejects with LogDamage or a
+   * DiskFault, but the log remains usable in either case.
    */
   async run(segments: readonly SegmentView[]): Promise<boolean> {
     const { log } = this.replica;
@@ -91,21 +96,22 @@ export class CompactionPass {
     if (end === undefined || remembered === undefined) return false;
     const { passedTo, cleanEnd } = this.before;
     const keysMax = keysIn(this.options.memoryBytes);
-    // An earlier pass may have left superseded records in a batch above `cleanEnd`, the offset
-    // below which the log is fully compacted. Removing them requires the keys of all later records.
-    // So start at `cleanEnd` if all of those keys fit into the key map. Otherwise continue where
-    // the last pass stopped.
+    // Choose where to start collecting keys. The log is fully compacted up to `cleanEnd`, and the
+    // last pass stopped at `passedTo`. Superseded records can remain between the two offsets.
+    // Removing them requires all keys from `cleanEnd` onward, so start there if those keys fit into
+    // the key map. Otherwise start at `passedTo`.
     const isFromCleanEnd = end.nextOffset - cleanEnd <= keysMax;
     const from = Math.max(isFromCleanEnd ? cleanEnd : passedTo, log.logStartOffset);
     const keysWanted = Math.max(end.nextOffset - from, 1);
     const newest = new NewestOffsets(Math.min(keysMax, keysWanted), this.modules.hash);
     const before = await this.findNewest(newest, from, end);
     if (before === undefined) return false;
+    // Read both values before the await, because they might change during it. Together they decide
+    // which transaction markers can be removed, so they must come from the same moment.
+    //
     // `cleanEverywhere` is the offset up to which all replicas are compacted. `openInBases` lists
-    // the transactions that were still open at the log start of some replica. Together they
-    // determine which transaction markers can be removed, so they must be consistent with each
-    // other. Read both before the await, because they may change while `neededMarkers` is storing a
-    // checkpoint.
+    // the transactions that began before some replica's log start and were still open at that
+    // offset.
     const { cleanEverywhere, openInBases } = this.replica.compaction;
     const isMarkerNeeded = await this.replica.producers!.neededMarkers(
       this.replica.commitIndex,

@@ -34,11 +34,15 @@ export interface CompactionNeed {
   readonly isDue: boolean;
   /** The fraction of bytes that have not been compacted yet. */
   readonly dirtyRatio: number;
-  /** True if the active segment must be closed before the compaction pass can run. */
+  /**
+   * True if the compaction pass includes the active segment, which must therefore be rolled first.
+   */
   readonly needsOpen: boolean;
 }
 
-/** An active segment that has been idle for this long may be closed early. */
+/**
+ * After this long without a write, the active segment can be closed so that it can be compacted.
+ */
 const IDLE_MS = 5 * 60_000;
 
 export function needOf(
@@ -63,16 +67,16 @@ export function needOf(
   const dirtyRatio = bytes === 0 ? 0 : dirtyBytes / bytes;
   const oldestMs = dirty[0]?.createdMs;
   const isTooOld = oldestMs !== undefined && nowMs - oldestMs > settings.maxCompactionLagMs;
-  // Expired tombstones also trigger a compaction pass, but only once all remaining tombstones can
-  // be removed. That way a single pass removes them all.
+  // A compaction pass is also due when all tombstones have expired and can be removed. Waiting for
+  // the last one lets a single pass remove them all.
   const areDeletionsOver =
     lastDeletion >= 0 &&
     lastDeletion < Math.min(cleanEverywhere, ripe.at(-1)?.to.nextOffset ?? 0) &&
     nowMs >= horizonMs;
   const isDirty = dirtyRatio > settings.minCleanableDirtyRatio || isTooOld;
-  // A pass that was triggered only by expired tombstones skips the segments that have never been
-  // compacted. Those segments may contain newer tombstones, which the pass would have to keep and
-  // which would later trigger yet another pass.
+  // If the only reason to compact is to remove expired tombstones, skip the segments that have
+  // never been compacted. They might contain tombstones that have not expired yet, and removing
+  // those would take another pass later.
   const isForDeletions = areDeletionsOver && !isDirty;
   const segments = isForDeletions ? ripe.filter(({ from }) => from.nextOffset < passedTo) : ripe;
   const isDue = segments.length > 0 && (isDirty || areDeletionsOver);

@@ -24,13 +24,13 @@ const PAUSE_MS_MIN = 1;
  */
 const PAUSE_MS_MAX = 100;
 /**
- * Compaction sometimes pauses for longer than required, because it paused early or a timer fired
- * late. The excess is subtracted from later pauses, up to this limit.
+ * The maximum pause time that compaction can carry over. Suppose that a pause lasts 3 ms longer
+ * than required, for example because its timer fires late. Later pauses are then shortened by 3 ms.
  */
 const CREDIT_MS_MAX = 20;
 /**
- * If at least this much time passes between two pieces of compaction work, the throttle assumes
- * that the event loop has run in between.
+ * A break of at least this length in the compaction work starts a new time slice, because the event
+ * loop has presumably run during the break.
  */
 const TURN_MS = 0.1;
 
@@ -57,7 +57,8 @@ export class CopyRate {
   }
 
   /**
-   * Counts the duration of `task` as work, except for the pauses that it takes by calling `spent`.
+   * Runs `task`, and counts its running time toward compaction's share of the thread. If the task
+   * pauses by calling `spent`, that pause is not counted.
    */
   async work<T>(task: () => Promise<T>): Promise<T> {
     this.count(this.isWorking);

@@ -3,8 +3,9 @@
  * checkpoints. When it is full, old transactions are evicted, starting with those that span the
  * fewest offsets.
  *
- * The largest evicted span is recorded. It tells a reader how far to scan the log for the abort
- * marker of an evicted transaction (find-aborted-batches.ts).
+ * To learn that an evicted transaction was aborted, a reader has to scan the log for its abort
+ * marker (find-aborted-batches.ts). The list remembers the length of the longest evicted
+ * transaction, which limits how far the reader has to scan.
  */
 
 export interface AbortedTransaction {
@@ -74,7 +75,8 @@ export class AbortedTransactions {
   }
 
   /**
-   * Drops the transactions that ended before `offset`, because their records can no longer be read.
+   * Drops the transactions that ended before the log start offset (`offset`). Their records have
+   * been deleted from the log.
    */
   dropBefore(offset: number): void {
     if (this.forgotten.before <= offset) this.forgotten = NOTHING_FORGOTTEN;

@@ -14,16 +14,18 @@ const LOOK_AHEAD_BYTES = 256 * 1024;
 const NONE_ABORTED: ReadonlySet<Uint8Array> = new Set();
 
 /**
- * The batches whose outcome can only be determined by reading their transaction's commit or abort
- * marker, by producer id.
+ * Batches for which it is not known yet whether their transaction committed or aborted, keyed by
+ * producer id. Finding out requires reading the transaction marker from the log.
  */
 type Undecided = Map<number, Uint8Array[]>;
 
 /**
- * Returns those of `batches` that belong to aborted transactions. The batches must be consecutive
- * in the log, and `cleanEnd` is the offset up to which the replica was compacted when they were
- * read. Returns synchronously unless aborted transactions in that range have been evicted from the
- * in-memory list. In that case it reads the log, and can reject like any read.
+ * Returns the batches that belong to aborted transactions. `batches` must be consecutive in the
+ * log. `cleanEnd` is the offset up to which the replica was compacted when they were read.
+ *
+ * The result normally comes synchronously from an in-memory list of aborted transactions. If the
+ * entries for these offsets might have been evicted from that list, the function reads the log and
+ * returns a promise, which rejects if the read fails.
  */
 export function abortedAmong(
   replica: Replica,
@@ -56,9 +58,10 @@ export function abortedAmong(
 /**
  * Reads ahead in the log to find the commit or abort markers of the `undecided` transactions.
  *
- * A transaction with no marker in `range` must have committed. It is not in the in-memory list of
- * aborted transactions. It cannot have been evicted from that list either, because it spans more
- * offsets than any evicted transaction.
+ * These transactions are missing from the in-memory list of aborted transactions, so each one
+ * either committed or was evicted from that list. The caller makes `range` long enough to reach the
+ * abort marker of any evicted transaction. So if `range` has no marker for a transaction, that
+ * transaction committed.
  */
 async function lookAhead(
   { log, compaction }: Replica,

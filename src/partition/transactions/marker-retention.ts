@@ -1,15 +1,16 @@
 /**
  * Determines which transaction markers compaction must keep.
  *
- * A replica rebuilds its transaction state by loading a stored transaction table and replaying the
- * log after it. If a transaction is open in that table, the log must still contain a later marker
- * from the same producer. Otherwise the transaction would stay open forever. The marker need not be
- * the original one, because the batches before a removed marker have been rewritten as
- * non-transactional on every replica.
+ * A replica rebuilds its transaction state by loading a snapshot and replaying the log after it.
+ * Suppose that the snapshot shows an open transaction of producer P. If compaction had removed all
+ * of P's later markers, that transaction would stay open forever. So one later marker of P must be
+ * kept.
  *
- * A new replica can get its table from one leader and its log from another. Each replica therefore
- * keeps markers for the tables of all replicas, not just for its own table
- * (host/all-replicas-compacted-offset.ts).
+ * Any later marker of P will do. A marker is removed only after its batches have been rewritten as
+ * non-transactional on every replica, so the outcome no longer depends on the marker.
+ *
+ * A new replica can get its snapshot from one leader and its log from another. So each replica
+ * keeps the markers that any replica's snapshot needs (host/all-replicas-compacted-offset.ts).
  */
 import type { ProducerTable } from '../idempotent-producer-state-table.ts';
 import type { TransactionTable } from './transaction-table.ts';
@@ -17,14 +18,14 @@ import type { TransactionTable } from './transaction-table.ts';
 export type IsMarkerNeeded = (producerId: number, markerOffset: number) => boolean;
 
 /**
- * A transaction that is open in the producer state snapshot that is stored at the start (base) of a
- * log.
+ * Each log stores a snapshot of its producer state at its start (its base). This type describes a
+ * transaction that is still open in that snapshot.
  */
 export interface OpenInBase {
   readonly producerId: number;
   /**
-   * The offset up to which that producer state snapshot covers the log. The marker that ends the
-   * open transaction is at this offset or later.
+   * The end offset of the producer state snapshot. The transaction's commit or abort marker is at
+   * this offset or later.
    */
   readonly tableEnd: number;
 }

@@ -13,9 +13,8 @@ export interface Writer extends ProducerIdentity {
 }
 
 /**
- * The maximum number of producers that can be verified to write to this partition in a transaction
- * at the same time. A limit is needed because a producer with an open transaction can never be
- * evicted from the producer state.
+ * The maximum number of producers with an open transaction in this partition. A limit is needed
+ * because such producers can never be evicted from the producer state.
  */
 const ADMITTED_MAX = 10_000;
 

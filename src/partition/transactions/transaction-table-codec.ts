@@ -1,6 +1,6 @@
 /**
- * Serializes the committed part of a transaction table, which is the last section of a version 2
- * producer state (docs/internals/formats/files.md).
+ * Serializes a partition's transaction state, as of the committed end of its log. This is the last
+ * section of the producer state format, version 2 (docs/internals/formats/files.md).
  */
 import { MalformedBytes, type ByteReader } from '../../base/byte-reader.ts';
 import type { ByteWriter } from '../../base/byte-writer.ts';

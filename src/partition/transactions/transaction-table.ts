@@ -15,7 +15,6 @@ import {
 import { decodeTransactionMarker, isTransactionMarker } from '../../record/transaction-marker.ts';
 import { AbortedTransactions } from './aborted-transactions.ts';
 
-/** A producer's last commit or abort marker. */
 export interface LastMarker {
   readonly producerEpoch: number;
   readonly coordinatorEpoch: number;
@@ -32,8 +31,8 @@ export interface LastMarker {
 }
 
 /**
- * The effect of one batch on its producer. A change holds the producer's complete state after the
- * batch, so a log truncation only has to remove the change.
+ * A producer's transaction state after one batch. Each change holds the full state, not a delta. So
+ * when the log is truncated, it is enough to drop the changes of the removed batches.
  */
 interface Change {
   readonly producerId: number;
@@ -46,16 +45,17 @@ interface Change {
 /** The uncommitted changes of one producer. */
 interface Changes {
   /**
-   * The producer's changes in log order. Committed changes stay at the front of the array until
-   * they make up half of it, because each removal from the front shifts all the remaining elements.
+   * The producer's changes in log order. Only the last `left` of them are uncommitted. Removing
+   * from the front of an array is slow, so the committed ones are removed in bulk, once they make
+   * up more than half of the array.
    */
   readonly all: Change[];
   left: number;
 }
 
 /**
- * The maximum number of aborted transactions kept in the list, which take about 240 KB in a
- * checkpoint.
+ * The maximum number of aborted transactions that a partition tracks in memory. At this limit, they
+ * take about 240 KB in a checkpoint.
  */
 export const ABORTED_MAX = 10_000;
 /**
@@ -67,7 +67,10 @@ const MARKERS_MAX = 20_000;
 export class TransactionTable {
   /** The open transactions according to the committed batches, sorted by first offset. */
   readonly open = new Map<number, OpenTransaction>();
-  /** Each producer's last committed transaction marker, oldest first. */
+  /**
+   * Each producer's last commit or abort marker in the committed part of the log. The oldest marker
+   * comes first.
+   */
   readonly markers = new Map<number, LastMarker>();
   readonly aborted: AbortedTransactions;
   /** The changes made by uncommitted batches, in log order. */

@@ -38,10 +38,12 @@ export async function writeMarker(
 }
 
 /**
- * Validates a transaction marker that an operator sent. Returns false if the producer has no open
- * transaction. A coordinator's marker identifies its transaction by number, but an operator's
- * marker does not, so its epochs are checked instead. Throws a BrokerError if the producer epoch
- * does not match or the coordinator epoch is outdated.
+ * Checks that a marker sent by an operator matches the producer's open transaction. Returns false
+ * if no transaction is open.
+ *
+ * Unlike a coordinator's marker, an operator's marker has no transaction number, so the check uses
+ * epochs. It throws a BrokerError if the producer epoch does not match or the coordinator epoch is
+ * outdated.
  */
 function endsOpenTransaction(table: TransactionTable, marker: TransactionMarker): boolean {
   const { producerId, producerEpoch, coordinatorEpoch } = marker;

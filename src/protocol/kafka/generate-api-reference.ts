@@ -51,7 +51,10 @@ Flotilla does not advertise the following APIs. Like Kafka, it disconnects a cli
 - Kafka's internal requests between brokers and controllers
 `;
 
-/** `served` lists the APIs that the listener advertises. */
+/**
+ * Returns the reference page as Markdown. `served` lists the APIs that the Kafka listener
+ * advertises.
+ */
 export function kafkaApiDoc(served: readonly ApiName[]): string {
   const rows = API_NAMES.filter((name) => served.includes(name)).map(row);
   return `${INTRODUCTION}${rows.join('\n')}\n${NOTES}`;

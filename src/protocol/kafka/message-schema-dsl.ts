@@ -62,8 +62,8 @@ interface FieldOptions<T> {
   readonly nullable?: Versions | true;
   readonly tag?: number;
   /**
-   * The field's default value; if unset, it is zero, empty or false. A message being encoded may
-   * omit a field that has an explicit default.
+   * The field's default value. Setting it makes the field optional for code that builds a message.
+   * Without it, the default is zero, empty or false.
    */
   readonly default?: T | null;
 }

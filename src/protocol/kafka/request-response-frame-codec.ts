@@ -57,9 +57,11 @@ const CLIENT_ID = scalarCodec('string', { flexible: false, nullable: true });
 const TAGGED_FIELDS = compileStruct({}, 0, true);
 
 /**
- * The bytes and records in the body are views of the frame. As in Kafka, trailing bytes are
- * ignored: librdkafka 2.1 and newer writes some after a Metadata request for all topics. Throws
- * MalformedBytes.
+ * Decodes a request, or throws MalformedBytes. Byte fields and record batches are not copied, so
+ * they share memory with `frame`.
+ *
+ * As in Kafka, extra bytes after the request are ignored. librdkafka 2.1 and newer sends such bytes
+ * after a Metadata request for all topics.
  */
 export function decodeRequest(frame: Uint8Array): KafkaRequest | UnknownRequest {
   const reader = new WireReader(frame);

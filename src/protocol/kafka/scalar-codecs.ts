@@ -5,7 +5,7 @@ import type { ScalarKind } from './message-schema-dsl.ts';
 import type { WireReader } from './wire-reader.ts';
 import type { WireWriter } from './wire-writer.ts';
 
-/** The encoding of one type in one version. */
+/** Reads and writes values of one Kafka protocol type, in the format of one API version. */
 export interface Codec<T = unknown> {
   /** The minimum encoded size of a value. */
   readonly minBytes: number;

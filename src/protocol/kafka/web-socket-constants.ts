@@ -24,8 +24,8 @@ export const NAMED_BROKER_PORT = 9092;
 export const MESSAGE_BYTES_MAX = 1024 * 1024;
 
 /**
- * This domain never resolves (RFC 2606), so a client that mistakes the name for an address connects
- * to nothing.
+ * The suffix of broker names. The `.invalid` domain never resolves (RFC 2606), so a client that
+ * tries to use a broker name as a real host name cannot reach any machine.
  */
 const DOMAIN = '.flotilla.invalid';
 

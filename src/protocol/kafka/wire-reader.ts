@@ -65,7 +65,11 @@ export class WireReader extends ByteReader {
     return new DataView(buffer, byteOffset).getFloat64(0);
   }
 
-  /** Call this before allocating anything for `count` elements of at least `bytesEach` bytes. */
+  /**
+   * Validates the length of a list. Throws if `count` elements of at least `bytesEach` bytes cannot
+   * fit in the remaining input, or if the message has too many list elements in total. Call this
+   * before allocating the list.
+   */
   expectElements(count: number, bytesEach: number): void {
     if (count < 0) throw new MalformedBytes('a list has a negative length');
     if (count * bytesEach > this.remaining) {

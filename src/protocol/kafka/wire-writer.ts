@@ -27,7 +27,10 @@ export class WireWriter extends ByteWriter {
   private insertions: Insertion[] = [];
   private insertedBytes = 0;
 
-  /** The size of all chunks. */
+  /**
+   * The total size of the encoded message in bytes, including the large byte arrays that are
+   * referenced and not copied.
+   */
   get size(): number {
     return this.length + this.insertedBytes;
   }

@@ -169,7 +169,10 @@ export function compressLz4(plain: Uint8Array): Uint8Array {
   return frame.slice(0, at + 4);
 }
 
-/** Returns the end offset in `target`. */
+/**
+ * Compresses `block` into `target`, beginning at index `start`. Returns the index after the last
+ * byte written.
+ */
 function encodeBlock(block: Uint8Array, target: Uint8Array, start: number): number {
   let at = start;
   const writeLength = (length: number): void => {

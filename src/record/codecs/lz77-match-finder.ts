@@ -7,8 +7,8 @@ const HASH_BITS = 14;
 const MATCH_BYTES_MIN = 4;
 const DISTANCE_MAX = 0xffff;
 /**
- * LZ4 requires literals at the end: the last match must start at least 12 bytes before the end, and
- * leave 5 bytes.
+ * LZ4 requires the last match to start at least 12 bytes before the end of the block. The last 5
+ * bytes must be literals.
  */
 const LAST_MATCH_BYTES = 12;
 const LAST_PLAIN_BYTES = 5;

@@ -71,7 +71,8 @@ function plainLengthOf(block: Uint8Array): { readonly value: number; readonly by
 function decodeBlock(block: Uint8Array, plain: Uint8Array, start: number): number {
   const { value: plainBytes, bytes: lengthBytes } = plainLengthOf(block);
   const end = start + plainBytes;
-  // A match cannot refer to another block.
+  // Use a view of only this block's output, so that a back-reference cannot reach into an earlier
+  // block.
   const target = plain.subarray(start, end);
   let from = lengthBytes;
   let to = 0;

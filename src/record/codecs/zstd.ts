@@ -1,7 +1,9 @@
 /**
- * Zstandard frames. The content is the concatenation of all frames; skippable frames have none (RFC
- * 8878, section 3). fzstd decodes each frame. It has no output limit, so the size is either checked
- * against the frame's declared size or counted block by block.
+ * Decompresses Zstandard data with the fzstd library. The input is a sequence of frames, whose
+ * contents are concatenated. Skippable frames are ignored (RFC 8878, section 3).
+ *
+ * fzstd cannot limit the size of its output, so this module enforces the limit. It checks the size
+ * that a frame declares, or else counts the output block by block.
  */
 import { Decompress as FrameReader, decompress } from 'fzstd';
 import { MalformedBytes } from '../../base/byte-reader.ts';
@@ -21,7 +23,8 @@ interface Frame {
   /** The whole frame, including its magic number. */
   readonly bytes: Uint8Array;
   /**
-   * The index of the window descriptor in `bytes`. Undefined if the whole content is the window.
+   * The index of the window descriptor in `bytes`. Undefined for a single-segment frame, which has
+   * no window descriptor.
    */
   readonly windowAt: number | undefined;
   /** The decompressed size that the frame declares, or undefined if it declares none. */
@@ -53,8 +56,8 @@ export function zstdFrames(bytes: Uint8Array): Uint8Array[] {
 }
 
 /**
- * Returns an upper bound on the decompressed size, for use with libraries that cannot limit their
- * output. The bound is often twice the real size.
+ * Returns an upper bound on the decompressed size, which can be twice the real size. Check it
+ * before calling a zstd library that cannot limit its output.
  */
 export function zstdBytesMax(bytes: Uint8Array): number {
   let total = 0;

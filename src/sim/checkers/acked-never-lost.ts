@@ -45,8 +45,8 @@ export class AckedNeverLost extends Checker {
   }
 
   /**
-   * Checks a "latest offset" response to a request that was sent when everything below
-   * `endWhenAsked` had been acknowledged.
+   * Checks that the latest offset that a broker returned is at least `endWhenAsked`. All records
+   * below `endWhenAsked` had already been acknowledged when the request was sent.
    */
   latestListed(latest: number, endWhenAsked: number): void {
     this.countCheck();

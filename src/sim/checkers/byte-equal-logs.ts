@@ -27,9 +27,9 @@ export class ByteEqualLogs extends Checker {
   }
 
   /**
-   * Describes a broker that has not yet synced all entries of `span`, or returns undefined if there
-   * is none. Even the leader may be such a broker, because any majority of disks is enough for a
-   * commit.
+   * Returns a message about the first broker that has not synced all entries of `span` yet, or
+   * undefined if all brokers have. The leader is checked too, because a majority of followers can
+   * commit an entry before the leader has synced it.
    */
   missing(partition: WatchedPartition, brokers: readonly number[], span: Span): string | undefined {
     for (const id of this.undamagedBrokers(partition, brokers)) {

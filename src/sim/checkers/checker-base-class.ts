@@ -1,6 +1,7 @@
 /**
- * A checker verifies one guarantee and throws GuaranteeViolation if it is violated. A tally counts how
- * many checks it ran and how many items they covered.
+ * The base class of the simulator's checkers. Each checker verifies one guarantee and throws
+ * GuaranteeViolation if the guarantee does not hold. Its `Tally` counts the checks that it has run
+ * and the items that it has checked.
  */
 
 /** A guarantee was violated, which ends the run. */

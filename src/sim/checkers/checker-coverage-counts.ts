@@ -17,7 +17,10 @@ export class Tallies {
   private readonly tallies: Tally[] = [];
   private readonly notDue = new Set<string>();
 
-  /** Several checkers may share a name, for example one per partition. */
+  /**
+   * Creates a new counter for a checker. Several checkers can have the same name, for example one
+   * per partition, and their counts are then added up.
+   */
   of(checker: string): Tally {
     const tally = new Tally(checker);
     this.tallies.push(tally);

@@ -21,8 +21,7 @@ interface CommittedRun {
 }
 
 /**
- * Records that all entries up to `end` were committed by servers whose current term was `term` or
- * an earlier one.
+ * The highest commit index (`end`) that was observed on a server while its current term was `term`.
  */
 interface Stage {
   readonly term: number;
@@ -58,7 +57,10 @@ export class CommittedRuns {
     this.stage(log.currentTerm);
   }
 
-  /** The highest position that servers in terms before `term` considered committed. */
+  /**
+   * The highest position that any server had committed while its current term was lower than
+   * `term`.
+   */
   endBeforeTerm(term: number): Position {
     let end = ORIGIN;
     for (const stage of this.stages) if (stage.term < term) end = later(end, stage.end);

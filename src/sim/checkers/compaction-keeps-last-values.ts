@@ -29,8 +29,8 @@ export class LastValues extends Checker {
   /** The latest acknowledged record of each key. */
   private readonly acknowledged = new Map<string, KeyedRecord>();
   /**
-   * Keys that may be absent, because no value was acknowledged for them since their tombstone was
-   * sent.
+   * The keys whose latest write is a tombstone, whether acknowledged or only sent. The log is
+   * allowed to have no record for these keys.
    */
   private readonly deleted = new Set<string>();
 
@@ -106,8 +106,8 @@ export class LastValues extends Checker {
   }
 
   /**
-   * True if the broker has synced the record, or a later one with the same key. A tombstone may be
-   * gone, provided that no older record of its key remains.
+   * True if the broker has synced the `wanted` record, or a later record with the same key. If
+   * `wanted` is a tombstone, it is also true when compaction has removed all records with that key.
    */
   private holds(broker: number, partition: WatchedPartition, wanted: KeyedRecord): boolean {
     if (this.disks.isCorrupted(broker, partition)) return true;

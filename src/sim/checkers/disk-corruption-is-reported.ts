@@ -37,9 +37,8 @@ export class DamageIsReported extends Checker {
   }
 
   /**
-   * Called at the end of the simulation run. `problems` is the number of problems that the damaged
-   * broker has correctly reported. This method only adds that number to the count of checks
-   * performed.
+   * Adds `problems` to the number of checks performed. Called at the end of the run with the number
+   * of problems that the damaged broker reported correctly.
    */
   ended(problems: number): void {
     this.countCheck(problems);

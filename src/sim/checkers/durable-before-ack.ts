@@ -16,7 +16,10 @@ export class DurableBeforeAck extends Checker {
   private readonly brokers: readonly number[];
   private readonly replicas: number;
   private readonly decoder = new TextDecoder();
-  /** The records of each batch, by partition and base offset, decoded once for all copies. */
+  /**
+   * Caches each batch's decoded record values by partition and base offset, so that a batch is not
+   * decoded again for every replica.
+   */
   private readonly decoded = new Map<string, { readonly crc: number; readonly values: string[] }>();
 
   constructor(

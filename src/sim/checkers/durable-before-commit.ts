@@ -1,10 +1,13 @@
 /**
- * Checks that whatever a leader considers committed is synced on a majority of its voters at that
- * moment (Kafka's MajorityReachedHW). It relies on what would survive a power cut on their disks,
- * not on what the replicas report. It runs whenever a leader's commit position advances, but only
- * for partitions that are never deleted, because the replicas of a deleted partition disappear at
- * different times. A replica with corrupted files counts as holding the entry, because it may have
- * synced it.
+ * Checks that an entry is fsynced on a majority of the voters by the time the leader commits it
+ * (Kafka's MajorityReachedHW invariant). The check runs whenever a leader's commit index advances.
+ * It inspects the simulated disks, and does not trust what the replicas report.
+ *
+ * A replica with corrupted files is assumed to have the entry, because it might have synced the
+ * entry before the corruption.
+ *
+ * Partitions that can be deleted are not checked, because their replicas disappear at different
+ * times.
  */
 import type { Configuration } from '../../model/log-entry.ts';
 import { showPosition, type Position } from '../../model/log-position.ts';

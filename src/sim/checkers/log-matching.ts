@@ -85,9 +85,9 @@ function keyOf({ nextOffset, ordinal }: Position): number {
 }
 
 /**
- * True if every record of the first entry is also in the second one, as is the case after
- * compaction. The second entry has all the original records, because the checker sees the leader's
- * own append before any compacted copy.
+ * True if every record in `batch` is also in `whole`, which means that `batch` can be a compacted
+ * copy of `whole`. `whole` is always the original batch, because the checker sees the leader's
+ * append before any compacted copy.
  */
 function isPartOf({ batch }: NamedEntry, { batch: whole }: NamedEntry): boolean {
   if (batch === undefined || whole === undefined) return false;

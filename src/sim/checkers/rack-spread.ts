@@ -1,8 +1,7 @@
 /**
- * Checks that the replicas of a new partition are in different racks, even if one rack is down. The
- * only exception is when the controller cannot reach two racks. The controller then places a
- * majority of the replicas on reachable brokers, and the health report must mention the shared
- * rack.
+ * Checks that each replica of a new partition is in a different rack, as long as at most one rack
+ * is down. With more racks down, replicas are allowed to share a rack, so that a majority of them
+ * can be on reachable brokers. The health report must then mention the shared rack.
  */
 import { Checker } from './checker-base-class.ts';
 

@@ -14,9 +14,10 @@ import type { WatchedPartition } from './fsynced-log-contents-tracker.ts';
 export interface RaftWatchOptions {
   readonly checkers: RaftCheckers;
   /**
-   * Whether the topic may be deleted during the run. The replicas of such a topic need not agree:
-   * they are deleted one after another, and a broker that replays old metadata briefly reopens a
-   * deleted replica without its previous vote.
+   * Returns true if the topic might be deleted during the run. The logs of its replicas are then
+   * not compared, because they can legitimately differ. The replicas are deleted at different
+   * times, and a broker that replays old metadata briefly recreates a deleted replica, which has
+   * forgotten its vote.
    */
   readonly isDeletable: (topic: string) => boolean;
   readonly broken: (error: unknown) => void;

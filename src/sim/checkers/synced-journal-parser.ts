@@ -59,8 +59,8 @@ export class SyncedJournal {
     const nodes = disk.syncedFiles(directory);
     const names = journalFileNames([...nodes.keys()]);
     const isAsBefore = this.files.every(({ name, node, rewrites, parsedBytes }, i) => {
-      // Compare the name as well as the file, because the journal reuses files under new names, and
-      // the name holds the number of the file's first frame.
+      // The journal reuses old files by renaming them, so check that the name is unchanged too. The
+      // name contains the sequence number of the file's first frame.
       const isThere = names[i]?.text === name.text && nodes.get(name.text) === node;
       // The frames parsed so far stay valid unless the first `parsedBytes` bytes of the file have
       // changed. The rest of the file held only zeros, so a change there affects none of those

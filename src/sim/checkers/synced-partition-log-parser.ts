@@ -44,7 +44,10 @@ interface SyncedBase {
 interface SegmentRead {
   node: FileNode;
   rewrites: number;
-  /** The file that holds the new tail of a segment while that tail is being rewritten. */
+  /**
+   * The recovery file that holds replacement bytes for the end of a segment. Undefined unless such
+   * a rewrite is in progress.
+   */
   rewrite: FileNode | undefined;
   parsedBytes: number;
   readonly entries: SyncedEntry[];
@@ -73,7 +76,8 @@ export class SyncedLog {
   private names: string[] = [];
   private nodes: ReadonlyMap<string, FileNode> = new Map();
   /**
-   * The files at the last refresh. The disk returns a different map once the directory has changed.
+   * The directory listing at the last refresh. The simulated disk returns the same Map object until
+   * the directory changes, so comparing references detects a change.
    */
   private files: ReadonlyMap<string, FileNode> | undefined;
 
@@ -86,8 +90,8 @@ export class SyncedLog {
   }
 
   /**
-   * True if the entry with this end position and term is synced, or lies at or before the synced
-   * start of the log (`base`).
+   * True if the entry that ends at `position` with this term has been synced to disk. Entries
+   * before the start of the log (`base`) count as synced too.
    */
   holds(position: Position, term: number): boolean {
     this.refresh();
@@ -276,8 +280,9 @@ export class SyncedLog {
         };
         let prevTerm: number = seal.prevTerm;
         for (const entry of openRun(partition)) {
-          // Skip the checksums if the file's durable content has only ever been appended to. A
-          // batch with a valid write header (seal) is intact unless a power failure tore the write.
+          // Verify the checksum only if this file has had a change other than an append, such as a
+          // write torn by a power failure. Otherwise, an entry that follows a valid header is known
+          // to be intact.
           if (read.rewrites > 0 && !entryIsIntact(entry)) return;
           const parsed = nameOf(entry, prevTerm);
           read.entries.push(parsed);

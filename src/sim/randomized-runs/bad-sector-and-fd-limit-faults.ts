@@ -1,7 +1,8 @@
 /**
- * Disk faults that must not break any guarantee: old sectors that become unreadable on several
- * brokers, and periods without a free file descriptor. Each record stays readable on all brokers
- * but one, so nothing may fail and nothing may be lost.
+ * Injects two kinds of disk faults: corrupted sectors in old segments, and periods in which a
+ * broker runs out of file descriptors. Several brokers can have corrupted sectors, but each record
+ * is damaged on at most one broker. So the cluster must survive these faults without failures or
+ * data loss.
  */
 import { partitionDirectory } from '../../host/files/partition-directory.ts';
 import { LOG_SUFFIX } from '../../storage/recovery/finish-log-reset-or-segment-rewrite.ts';
@@ -45,9 +46,10 @@ export function loseSectors({ world, random }: FaultContext): boolean {
 
 function isOwn(offset: number, id: number, brokers: number): boolean {
   const isOwnRange = Math.floor(offset / OFFSETS) % brokers === id % brokers;
-  // Offsets are divided into ranges of `OFFSETS`, and in each range only one broker's disk may be
-  // damaged. Use only the first half of a range, because one write may contain several records, and
-  // the damage must not extend into the next broker's range.
+  // The same record must never be damaged on two brokers. So the log is divided into ranges of
+  // `OFFSETS` offsets, and each range can be damaged on only one broker. Only the first half of a
+  // range is used, because a damaged write can contain several records and must not reach into the
+  // next range.
   return isOwnRange && offset % OFFSETS < OFFSETS / 2;
 }
 

@@ -65,9 +65,9 @@ export class SwarmChecks {
       diskOf: (broker) => simulation.disk(hostOf(broker)),
       data: DATA_DIRECTORY,
       isCorrupted: (broker, { topic, id }) =>
-        // The checkers do not rely on the files of a corrupted replica. With flaky disks, treat
-        // every replica of `TOPIC` as corrupted, because damage is not repaired until a read finds
-        // it.
+        // Returns true for replicas whose files the checkers must not trust. In a run with flaky
+        // disks, that includes every replica of the main topic (`TOPIC`). Any of them may be
+        // damaged at any time, because a broker repairs damage only when a read finds it.
         (plan.hasFlakyDisks && topic === TOPIC) ||
         this.lostLogs.has(broker, topic, id.partition) ||
         this.damaged?.corrupts(broker, topic, id.partition) === true,
@@ -122,7 +122,10 @@ export class SwarmChecks {
     );
   }
 
-  /** Creates the history of each partition of `TOPIC`. Call this once the topic exists. */
+  /**
+   * Creates one `PartitionHistory` per partition of `TOPIC`. Each passes the responses that clients
+   * receive to that partition's checkers. Call this once the topic exists.
+   */
   makeHistories(topicId: Uuid): PartitionHistory[] {
     return this.histories.map((checkers, partition) => {
       const id = { topicId, partition };

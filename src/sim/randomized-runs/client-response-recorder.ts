@@ -1,7 +1,7 @@
 /**
- * Feeds the responses that the clients of one partition receive to the checkers. Each value is sent
- * only once per run, so a value identifies its record: it always has the same offset, and an offset
- * always has the same value.
+ * Records what the clients of one partition produce and consume, and passes it to the checkers.
+ * Every record in a run has a unique value, so the checkers can verify that values and offsets map
+ * one to one.
  */
 import type { FetchResult } from '../../api/broker-api.ts';
 import { baseOffsetAt, lastOffsetDeltaAt } from '../../record/batch-header.ts';
@@ -68,8 +68,9 @@ export class PartitionHistory {
   }
 
   /**
-   * Returns the highest high watermark seen so far in each leader epoch. Call this when sending a
-   * fetch request, and pass the result to `fetched`.
+   * Call this when sending a fetch request. It returns the highest high watermark seen so far in
+   * each leader epoch. Pass that map to `fetched` with the response, to check that the high
+   * watermark did not go backward.
    */
   asking(): ReadonlyMap<number, number> {
     return this.checkers.highWatermark.asking();

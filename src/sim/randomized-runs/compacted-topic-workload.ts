@@ -25,9 +25,8 @@ const VALUE_BYTES_MAX = 150;
 const LARGE_SEGMENT_BYTES = [10_000, 24_000] as const;
 const LARGE_VALUE_BYTES_MAX = 1600;
 /**
- * The factor by which the writer lengthens its pauses in the scenario with bad disk blocks. It is
- * used instead of the general slowdown factor `world.pace`, so that the writer keeps filling
- * segments while the other clients are slowed down.
+ * In the bad-blocks scenario, the producer's pauses are multiplied by this factor. The other
+ * clients are slowed down by `world.pace`, but this producer has to keep filling segments.
  */
 const BAD_BLOCKS_PACE = 2;
 

@@ -1,4 +1,4 @@
-/** Readers that call brokers directly, without a client. */
+/** Simulated consumers that call the broker API directly, without using the client library. */
 import type { Broker } from '../../broker/broker.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { SimRandom } from '../sim-random.ts';

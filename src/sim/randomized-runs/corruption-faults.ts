@@ -12,8 +12,9 @@ import type { FaultContext } from './fault-injection-context-type.ts';
 /** The maximum number of attempts to find a corruption that changes anything. */
 const DRAWS = 20;
 /**
- * The kinds of files to corrupt, matched by name. A broker that loses `hard-state`,
- * `meta.properties` or `peers` can never start again.
+ * The kinds of files to corrupt, each with a name pattern and a weight for the random choice.
+ * Corrupting `hard-state`, `meta.properties` or `peers` can permanently prevent the broker from
+ * starting.
  */
 const KINDS: readonly { readonly names: RegExp; readonly weight: number }[] = [
   { names: /\.log$/, weight: 12 },

@@ -37,9 +37,9 @@ export function loseVotes({ world, random }: FaultContext, leader: number | unde
 }
 
 /**
- * Cuts a leader off just long enough for another to be elected, so that its clients are still
- * waiting when it returns. Its last entries are then replaced, and those clients must not mistake
- * the new entries for their own.
+ * Isolates the leader just long enough for a new leader to be elected. When the old leader
+ * reconnects, its uncommitted entries are overwritten while their producers are still waiting. This
+ * tests that those writes are not acknowledged when other entries commit at the same offsets.
  */
 export function cutOffLeader({ world, random }: FaultContext, leader: number | undefined): boolean {
   const { fleet, simulation } = world;

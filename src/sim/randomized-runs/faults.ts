@@ -151,9 +151,10 @@ function killLeader(context: FaultContext): boolean {
 }
 
 /**
- * Stalls a leader's disk while its followers continue. The leader then loses power and all unsynced
- * data, and another broker is down when the leader restarts. This exposes any code that counts the
- * leader's copy as durable before it is synced.
+ * Checks that a leader's copy of a record does not count toward a majority before it is synced. The
+ * leader's disk is stalled while the followers keep writing. Then the leader loses power, and with
+ * it all unsynced data. It restarts while another broker is down, so a record that was committed
+ * too early can be lost.
  */
 function loseSlowLeader(context: FaultContext): boolean {
   const { world, random } = context;
@@ -214,8 +215,8 @@ function clogLink(context: FaultContext): boolean {
 }
 
 /**
- * Raft messages are lost, duplicated or delayed, on one link or on all, until the network is
- * healed.
+ * Makes the network lose, duplicate and delay Raft messages until the fault is repaired. This
+ * affects either one random link or all links.
  */
 function loseMessages({ random, world }: FaultContext): boolean {
   const { fleet, simulation } = world;

@@ -1,6 +1,6 @@
 /**
- * Clients of the Kafka listener. Their requests are encoded with Kafka's schemas and handled by the
- * production sessions.
+ * Simulated clients that use the Kafka wire protocol. They send real Kafka requests, which the
+ * broker's production code handles.
  */
 import { errorNameOf, ERRORS } from '../../model/errors.ts';
 import { splitBatches } from '../../client/connection/split-fetched-record-batches.ts';

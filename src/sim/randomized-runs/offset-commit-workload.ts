@@ -7,7 +7,10 @@ import { CommitLedger } from '../checkers/group-offset-monotone.ts';
 import { checkRefusal, pause, within, type SwarmWorld } from './shared-simulation-state.ts';
 import { TOPIC } from './run-plan-from-seed.ts';
 
-/** How long to wait for a response. Longer than a commit takes if its coordinator is cut off. */
+/**
+ * How long to wait for a response. This is long enough for an offset commit to finish or fail, even
+ * if a network partition has isolated the coordinator.
+ */
 const ANSWER_MS_MAX = 9000;
 /**
  * After these errors, the offset commit may still be applied later, even after its retry has been

@@ -35,8 +35,8 @@ const REFUSALS = [
   'INVALID_REQUEST',
   'INVALID_REPLICA_ASSIGNMENT',
   'NO_REASSIGNMENT_IN_PROGRESS',
-  // `empty` moves the replicas off a draining broker, and gets the list of those replicas from a
-  // random broker. POLICY_VIOLATION can occur if that random broker had stale metadata.
+  // The `empty` action removes a draining broker once a randomly chosen broker reports that it has
+  // no replicas left. If that report is stale, the removal fails with this error.
   'POLICY_VIOLATION',
   'UNKNOWN_TOPIC_OR_PARTITION',
 ];

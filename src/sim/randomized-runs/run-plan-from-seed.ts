@@ -157,7 +157,8 @@ const FIRST_SHORT = 20_000;
 /** The first seed of the short runs with a compacted topic. */
 const FIRST_WITH_TABLE = 30_000;
 /**
- * The first seed of the short runs in which compaction and transactions are enabled independently.
+ * The first seed of the short runs that can include transactions. Each of these runs has
+ * compaction, transactions, both or neither.
  */
 const FIRST_WITH_TRANSACTIONS = 40_000;
 /**
@@ -171,8 +172,8 @@ const CRASHES = ['kill', 'power-cut', 'kill-leader', 'slow-leader-lost', 'lost-v
 const RANDOM_DAMAGE = ['bit-flip', 'misdirected-write', 'lost-write'];
 
 /**
- * Generates the plan of a simulation run from its seed. `kinds` lists the kinds of faults that the
- * plan may leave out.
+ * Generates the plan of a simulation run from its seed. The plan disables a random subset of the
+ * fault types in `kinds`.
  */
 export function drawPlan(seed: number, random: SimRandom, kinds: readonly string[]): SwarmPlan {
   const usual = drawUsualPlan(seed, random, kinds);
@@ -196,8 +197,9 @@ export function drawPlan(seed: number, random: SimRandom, kinds: readonly string
   if (seed >= FIRST_WITH_GROUPS) return withGroups(shortened(plan, random));
   if (seed >= FIRST_WITH_TRANSACTIONS) return lightened(shortened(plan, random), random);
   if (seed >= FIRST_SHORT) return shortened(plan, random);
-  // Turn off the options that do not work in a run with membership changes. Such a run keeps
-  // changing which brokers form a majority, and it replaces damaged replicas.
+  // The remaining seeds add and remove brokers during the run. That keeps changing which brokers
+  // form a majority, and it replaces damaged replicas. The following options do not work under
+  // those conditions, so turn them off.
   const others = {
     healsMajorityFirst: false,
     hasNewAddresses: false,
@@ -208,8 +210,9 @@ export function drawPlan(seed: number, random: SimRandom, kinds: readonly string
 }
 
 /**
- * Turns a plan into a short run, which focuses on disks. Most short runs have disk faults, and
- * records of a single size, so that new records exactly overwrite old ones.
+ * Turns a plan into a short run that mainly tests disk handling. Most short runs inject disk
+ * faults. Most also give all records the same size, so that a record written after a truncation
+ * lands exactly where an old record was.
  */
 function shortened(plan: SwarmPlan, random: SimRandom): SwarmPlan {
   return {
@@ -378,15 +381,13 @@ function withFlakyDisks(plan: SwarmPlan): SwarmPlan {
 }
 
 /**
- * Picks limits that are low enough to be reached, given that a client's batch has up to 3 KB and a
- * partition has about six readers.
+ * Picks random broker limits that are low enough for a simulated run to hit them. The ranges assume
+ * client batches of up to 3 KB and about six readers per partition.
  */
 function drawNarrowLimits(random: SimRandom): Partial<HostLimits> {
   return {
     appendBytesMax: random.integer(200, 3000),
     inflightBytesMax: random.integer(500, 6000),
-    // This limit also applies on a follower, where it bounds how much of the leader's in-flight
-    // data is kept in memory.
     uncommittedBytesMax: random.integer(12_000, 20_000),
     waitersPerPartitionMax: random.integer(3, 12),
     peerBufferedBytesMax: random.integer(4000, 32_000),

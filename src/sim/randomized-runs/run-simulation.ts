@@ -359,8 +359,8 @@ function checkLogLine(world: SwarmWorld, line: string): void {
 }
 
 /**
- * True for errors that membership changes explain: a removed broker exits, and a broker that lost a
- * log reports it.
+ * True if this logged error is expected in a run with membership changes. That covers the error
+ * that a removed broker logs when it exits, and any error from a broker that has lost a log.
  */
 function isOfMembers({ checks }: SwarmWorld, line: string): boolean {
   const [, id] = /\{"node":(\d+),/.exec(line) ?? [];

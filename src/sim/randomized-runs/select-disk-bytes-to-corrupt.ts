@@ -31,7 +31,7 @@ import type { SimDisk } from '../disk.ts';
 export interface DamageTarget {
   readonly path: string;
   readonly node: FileNode;
-  /** The number of bytes at the start of the file that may be corrupted. */
+  /** The simulation is allowed to corrupt the file only before this byte position. */
   readonly end: number;
   readonly isLastSegment: boolean;
 }
@@ -79,8 +79,9 @@ interface FoundSeal {
 }
 
 /**
- * For each segment, oldest first, returns the file position up to which the data is provably
- * durable, because the header of a later, committed write records it as synced.
+ * Returns how many bytes at the start of each segment are provably synced. The proof is the header
+ * of a later, committed write, which records how far the log was synced. `segments` must be ordered
+ * oldest first.
  */
 function confirmedLog(segments: readonly FileNode[], log: HostedLog): Map<FileNode, number> {
   const identity = encodePartitionIdentity(log.id);

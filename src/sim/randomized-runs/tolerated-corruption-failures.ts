@@ -50,9 +50,9 @@ export function toleratedProblemsOf({
   return {
     healthy: isOut ? healthy : fleet.ids,
     isTolerated: (by, problem) => {
-      // `problem` is a sentence from a health report. It starts with `prefix` if another broker is
-      // passing on a problem that the damaged broker reported. It starts with `ofMetadata` if
-      // another broker has itself found a problem with the damaged broker's metadata replica.
+      // Health reports name the damaged broker in two ways. "Broker 2, ..." repeats a problem that
+      // broker 2 reported itself. "Broker 2: ..." is a problem that another broker found with
+      // broker 2's metadata replica.
       const [prefix, ofMetadata] = [`Broker ${id}, `, `Broker ${id}: `];
       const isItsWord = problem.startsWith(prefix);
       if (isOut) {
@@ -89,8 +89,8 @@ function lacksOne(problem: string): boolean {
 }
 
 /**
- * True if the only problem with a partition is that `broker` is down and has yet to replace its
- * corrupt replica with a new copy.
+ * True if `problem` only says that a partition is waiting for `broker`, which is down, to rebuild
+ * its corrupt replica.
  */
 function awaitsRepairOn(broker: number, problem: string): boolean {
   const [inSync = '', why = ''] = problem.split(', because it is moving ');
@@ -102,8 +102,8 @@ function awaitsRepairOn(broker: number, problem: string): boolean {
 }
 
 /**
- * Returns the partitions that a health problem names, provided that the problem is only about their
- * missing replicas on this broker.
+ * Parses a health message that says that partitions are missing their replicas on `broker`, and
+ * returns those partitions. Returns undefined for any other message.
  */
 function withoutCopyOn(broker: number, problem: string): TopicPartition[] | undefined {
   const [, names] =

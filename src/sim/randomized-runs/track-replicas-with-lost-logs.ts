@@ -18,8 +18,8 @@ export class LostLogs {
   }
 
   /**
-   * True if any replica of this partition has ever lost its log. The simulation does not delete a
-   * second log of such a partition, because that log could be one of only two remaining copies.
+   * True if any replica of this partition has ever lost its log. The simulation deletes at most one
+   * log per partition, because after the first loss only two copies might be left.
    */
   hasPartition(topic: string, partition: number): boolean {
     return this.partitions.has(`${topic}/${partition}`);

@@ -1,6 +1,6 @@
 /**
- * Record values that identify their sender. Each is sent only once per run, so it identifies its
- * record.
+ * Builds unique record values. Each value names its producer and is sent only once per simulation
+ * run, so a record can be identified by its value.
  */
 import type { Origin } from '../checkers/no-duplicate-or-reordered-records.ts';
 import type { SimRandom } from '../sim-random.ts';
@@ -25,7 +25,10 @@ export function producerValue(producer: number, send: number, random: SimRandom)
   return `p${producer}-${send}-${padding(random)}`;
 }
 
-/** Returns the origin of a value from an idempotent producer. */
+/**
+ * Extracts the producer and the record number from a value that `producerValue` built. Returns
+ * undefined for any other value.
+ */
 export function originOf(value: string): Origin | undefined {
   const [, producer, number] = /^(p\d+)-(\d+)-/.exec(value) ?? [];
   return producer === undefined ? undefined : { producer, number: Number(number) };

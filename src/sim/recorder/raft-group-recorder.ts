@@ -20,8 +20,8 @@ export class GroupRecorder implements SwarmObserver {
   private readonly simulation: Simulation;
   private readonly groups = new Map<PartitionKey, RecordedGroup>();
   /**
-   * Recording stops when the final checks begin. They make each replica leader in turn, which would
-   * hide what happened before.
+   * True once the run's final checks have begun, which stops the recording. Those checks make each
+   * replica the leader in turn, and their events would crowd out the events of the run itself.
    */
   private isOver = false;
 

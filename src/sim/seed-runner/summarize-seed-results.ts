@@ -38,10 +38,7 @@ export class Figures {
     return [...lines, ...blind].map((line) => `  ${line}`).join('\n');
   }
 
-  /**
-   * Formats the simulation speed, for example `71 simulated s and 101,000 events per second of a
-   * core`.
-   */
+  /** Formats the simulation speed as simulated seconds and events per second of CPU time. */
   speed(): string {
     const perSecond = (figure: number): string => (figure / (this.cpuMs / 1000 || 1)).toFixed(0);
     const { simulatedMs, events } = this.total;

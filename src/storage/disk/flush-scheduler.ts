@@ -34,7 +34,10 @@ export class FlushScheduler {
     this.observer = observer;
   }
 
-  /** True while a write that clients wait for is in flight. Background work avoids these moments. */
+  /**
+   * True while a write that a client is waiting for is in flight. Background work, such as
+   * compaction, checks this so that it does not slow down producers.
+   */
   get hasClientWrites(): boolean {
     return this.clientWrites > 0;
   }
@@ -44,8 +47,8 @@ export class FlushScheduler {
   }
 
   /**
-   * For syncs that no client is waiting for. They have lower priority and are not reported to the
-   * observer.
+   * Runs a sync that no client is waiting for. Such a sync has lower priority in the queue, and its
+   * duration is not measured.
    */
   runInBackground<T>(task: () => Promise<T>): Promise<T> {
     return this.withSlot(this.waitingInBackground, task);
@@ -67,7 +70,8 @@ export class FlushScheduler {
 
   private async withSlot<T>(queue: (() => void)[], task: () => Promise<T>): Promise<T> {
     if (this.running >= this.concurrencyMax) {
-      // The finishing task hands over its slot, so `running` does not change.
+      // Wait for a running task to finish. This task then takes over its slot, so `running` stays
+      // the same.
       await new Promise<void>((resolve) => queue.push(resolve));
     } else {
       this.running += 1;

@@ -18,7 +18,10 @@ export function isOutOfSpace(error: unknown): boolean {
   return error instanceof DiskFault && error.kind === 'no-space';
 }
 
-/** Space reserved for priority operations, such as those that free space (reserved-space.ts). */
+/**
+ * Disk space that is set aside for priority operations. For example, an operation that frees space
+ * must be able to run on a full disk. See reserved-space.ts.
+ */
 export interface PriorityReserve {
   /** While true, only priority operations may use the remaining space. */
   readonly isFull: boolean;
@@ -31,8 +34,9 @@ export interface PriorityReserve {
 
 export interface SpaceReserve extends PriorityReserve {
   /**
-   * The Disk for priority operations. An operation that runs out of space is retried after the
-   * reserve is released.
+   * The `Disk` to use for operations that are needed to free disk space. If such an operation fails
+   * because the disk is full, the reserve file is emptied to make room, and the operation is
+   * retried once.
    */
   readonly priorityDisk: Disk;
 }
@@ -91,7 +95,10 @@ export class SpaceWaiter {
     return this.shortage !== undefined;
   }
 
-  /** Whether a disk operation without priority may use this many bytes of the reserved space. */
+  /**
+   * Some disk space is reserved for priority operations. Returns true if an ordinary operation is
+   * allowed to write this many bytes, even if that uses part of the reserved space.
+   */
   async canBorrow(bytes: number): Promise<boolean> {
     return this.reserve === undefined || this.reserve.canBorrow(bytes);
   }
@@ -105,11 +112,12 @@ export class SpaceWaiter {
   }
 
   /**
-   * Retries the disk operation `step` until there is space, and runs `betweenAttempts` after each
-   * failed attempt. Rejects if `step` fails for another reason, or after `giveUp` is called.
+   * Runs the disk operation `step`, and retries it for as long as the disk is full.
+   * `betweenAttempts` runs before each retry. Rejects if `step` fails for another reason, or after
+   * `giveUp` is called.
    *
-   * When only the reserved space is left, an operation without priority is attempted only if it is
-   * allowed to borrow `bytes` of that space.
+   * Some disk space is reserved for priority operations. If only that space is left, an ordinary
+   * operation is attempted only if writing `bytes` would leave at least half of it free.
    */
   async find<T>(
     step: () => Promise<T>,

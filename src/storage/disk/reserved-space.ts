@@ -113,10 +113,12 @@ export class Reserve implements PriorityReserve {
   }
 
   /**
-   * Whether an ordinary (non-priority) write may use this many bytes while the disk is full. Half
-   * of the reserved space must remain for priority operations. Some ordinary writes are needed:
-   * after a restart on full disks, replicas need each other's last records to learn what is
-   * committed, and retention cannot delete anything until then.
+   * True if a non-priority write of this size is allowed. While the disk is full, it is allowed
+   * only if half of the reserved space would still be free for priority operations.
+   *
+   * Blocking all such writes could stall retention. Suppose that the brokers restart with full
+   * disks. Retention deletes nothing until the replicas know what is committed, and to learn that
+   * they must first replicate their last records.
    */
   async canBorrow(bytes: number): Promise<boolean> {
     if (!this.full) return true;
@@ -136,8 +138,8 @@ export class Reserve implements PriorityReserve {
     } catch (error) {
       if (!isOutOfSpace(error)) throw error;
       await this.giveUp();
-      // Retry only if the reserve file was emptied after this step began, by `giveUp` above or by
-      // another operation.
+      // A retry can help only if space was freed after this step began. The count `timesReleased`
+      // increases whenever this call or a concurrent one empties the reserve file.
       if (timesReleased === this.timesReleased) throw error;
       return step();
     }
@@ -201,9 +203,9 @@ export class Reserve implements PriorityReserve {
   }
 
   /**
-   * Grows the reserve file. If the disk was full, the file is recreated only when there is space
-   * for twice its size. If the disk was not full, the file grows a little on each check, so that
-   * startup is not slowed down.
+   * Grows the reserve file toward its configured size. Normally each call adds only a small piece,
+   * so that startup is not slowed down. After the disk has been full, the whole file is recreated
+   * in one call, but only when there is free space for twice its size.
    */
   private async check(): Promise<void> {
     const { disk, directory, bytes, logger } = this.options;

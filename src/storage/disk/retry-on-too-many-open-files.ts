@@ -35,7 +35,10 @@ export class DescriptorRetryDisk implements Disk {
     this.givenUp = new Condition(modules.clock);
   }
 
-  /** Why file opens are waiting. Undefined if none is. */
+  /**
+   * An error message while opens are being retried because no file descriptors are available.
+   * Otherwise undefined.
+   */
   get obstacle(): string | undefined {
     return this.shortage;
   }

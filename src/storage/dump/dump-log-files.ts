@@ -127,7 +127,8 @@ async function dumpFile(
 }
 
 /**
- * Dumps the time index together with the offset index, because neither is used without the other.
+ * Dumps a segment's offset index and time index together. The broker uses them only as a pair, and
+ * rebuilds both if one is missing.
  */
 async function dumpIndexes(
   disk: Disk,
@@ -189,9 +190,9 @@ function dumpSmallFile(name: string, path: string, bytes: Uint8Array, output: Du
 }
 
 /**
- * Returns the encoded topic id and partition number, which follow the header of a partition's state
- * file. The decoders check that a file belongs to the expected partition, so the dump passes them
- * the file's own values.
+ * Reads the encoded topic id and partition number that follow the file's header. The decoders
+ * reject a file of the wrong partition. The dump accepts any partition, so it gives each decoder
+ * the values from the file itself.
  */
 function identityIn(bytes: Uint8Array): Uint8Array {
   return bytes.subarray(12, 12 + PARTITION_IDENTITY_BYTES);
@@ -244,8 +245,8 @@ function dumpCompacted(bytes: Uint8Array, output: DumpOutput): void {
 }
 
 /**
- * This state is written by partition/producer-table-codec.ts, in a higher layer. Only its first
- * fields are shown.
+ * Prints the first three fields of the producer state. The full format is defined in
+ * partition/producer-table-codec.ts, which is above the storage layer.
  */
 function dumpProducerState(bytes: Uint8Array, output: DumpOutput): void {
   const state = new ByteReader(decodeProducerState(identityIn(bytes), bytes));

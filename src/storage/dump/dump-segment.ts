@@ -1,6 +1,6 @@
 /**
- * Prints a segment file and its indexes. After a corrupt range it continues at the next valid seal,
- * the header that precedes each group of entries.
+ * Prints a segment file and its indexes. Entries are stored in groups, each with its own header. If
+ * part of the file is corrupt, the dump resumes at the next valid header.
  */
 import { LogDamage } from '../log.ts';
 import type { Disk, DiskFile } from '../../platform/disk.ts';

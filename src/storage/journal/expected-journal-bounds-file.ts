@@ -1,11 +1,14 @@
 /**
- * The file `journal-files`, next to the journal directory, records which journal writes must exist.
- * Without this file, a restarted broker would not notice that journal files are missing. The file
- * is used only in data directories that older versions cannot open
- * (data-directory-format-version.ts), because those versions would not update it.
+ * Maintains the file `journal-files`, which lets a restarted broker detect that journal files are
+ * missing. It is stored next to the journal directory, and records the range of journal writes that
+ * must exist.
  *
- * The order of updates matters. A new journal file is recorded after its first write is durable and
- * before that write is acknowledged. An old journal file is unlisted before it is removed.
+ * Older Flotilla versions would not update this file. So it is used only once the data directory
+ * has a format that those versions reject (data-directory-format-version.ts).
+ *
+ * The order of updates matters. A new journal file is added to the range after its first write is
+ * durable, and before that write is acknowledged. An old journal file is removed from the range
+ * before it is deleted.
  */
 import type { Disk } from '../../platform/disk.ts';
 import { decodeCheckedText, encodeCheckedText } from '../disk/checksummed-text-file.ts';
@@ -56,8 +59,8 @@ export async function readBounds(
 }
 
 /**
- * Keeps the `journal-files` file up to date. The file occupies a single sector. If a write to that
- * sector is torn, the file counts as damaged and is ignored.
+ * Writes the `journal-files` file, which fits in one disk sector. If a crash tears that write, the
+ * file is treated as damaged and ignored.
  */
 export class BoundsFile {
   private readonly disk: Disk;

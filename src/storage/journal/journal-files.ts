@@ -1,7 +1,10 @@
 /**
- * Manages the journal's files. Writes run one at a time, and each is durable before the next
- * starts. Files are deleted oldest first, and each deletion is durable before the next. So a record
- * of a log truncation is never deleted before the older entries that it truncates.
+ * Manages the files of the journal, the write-ahead log that a broker's partitions share. Each
+ * write is durable before the next one starts.
+ *
+ * Files are deleted oldest first, and each deletion is durable before the next one starts.
+ * Otherwise a crash could leave truncated entries on disk without the later record that truncates
+ * them.
  */
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Disk, DiskFile } from '../../platform/disk.ts';
@@ -48,8 +51,8 @@ export const SPARE = 'spare';
  */
 const ZEROS = new Uint8Array(256 * 1024);
 /**
- * The largest step by which a file is extended with zeros, as a fraction of the configured file
- * size. It matters only if that size is small.
+ * Limits the zeros that are appended at once to this fraction of the configured journal file size.
+ * The limit has an effect only if that size is below 1 MiB.
  */
 const ZEROS_SHARE = 0.25;
 const NO_ZEROS = new Uint8Array(0);
@@ -87,8 +90,8 @@ export class JournalFiles {
   private bounds: BoundsFile | undefined;
   private readonly needed = new NeededWrites();
   /**
-   * The sequence number of the oldest write that recovery still needed, as recorded in the latest
-   * write.
+   * Each journal write stores the sequence number of the oldest write that crash recovery needs.
+   * This field is the number that the latest write stored.
    */
   private lastNeeded = 0;
   private retry: Timer | undefined;
@@ -147,8 +150,8 @@ export class JournalFiles {
 
   /**
    * Writes one frame to the journal. Calls `started` just before the write, and `taken` once the
-   * write is durable. The journal file cannot be removed before `taken` is called. The journal
-   * remains usable after a failed write.
+   * write is durable. The file that holds the frame is kept at least until `taken` is called. If
+   * the write fails, later writes are still possible.
    */
   async write(frame: FrameBuilder, { started, taken }: WriteObserver): Promise<void> {
     const { disk, directory, flush, fileBytes } = this.options;
@@ -220,17 +223,17 @@ export class JournalFiles {
   }
 
   /**
-   * Starts maintaining the bounds file (`journal-files`), which records the range of journal files
-   * that must exist. This is called only after a downgrade to an older release has become
-   * impossible, so that a restart can rely on the bounds file.
+   * Starts recording in the `journal-files` file which journal files must exist. Call this only
+   * once a downgrade is impossible. An older release would not update the file, so a later restart
+   * could not rely on it.
    */
   async keepBounds(): Promise<void> {
     const { disk, directory } = this.options;
     const data = directory.slice(0, directory.lastIndexOf('/'));
     const hasWrite = ({ first }: JournalFile): boolean => first < this.nextSequence;
     const to = this.files.findLast(hasWrite)?.first ?? 0;
-    // If the oldest journal file is no longer needed, leave it out of the range of files that must
-    // exist, because it may be in the process of being removed, or already gone.
+    // If the oldest journal file is no longer needed, start the recorded range at the second file.
+    // The oldest one may be deleted at any moment, and a restart must not report it as missing.
     const from = this.unused === undefined ? this.oldest : this.secondFirst;
     this.bounds ??= new BoundsFile(disk, data, { from, to });
     await this.bounds.set();
@@ -339,9 +342,8 @@ export class JournalFiles {
     const { bytes = 0 } = file;
     if (bytes === 0) return this.remove(file);
     const { disk, directory } = this.options;
-    // If the rename or the sync below fails, it is unknown whether the file still has its old name.
-    // Set its size to 0 first, so that the next call removes the file instead of trying to reuse
-    // it.
+    // Set `bytes` to 0 first. If the rename or the sync fails, the file could have either name, so
+    // it must not be reused. With `bytes` at 0, the retry takes the `remove` path above.
     file.bytes = 0;
     await disk.rename(this.pathOf(journalFileName(file)), this.pathOf(SPARE));
     await disk.syncDirectory(directory);

@@ -28,8 +28,8 @@ const VERSION = 1;
 const CUT_BYTES = 44;
 export const CRC_BYTES = 4;
 /**
- * A frame header says how many of the latest frames, including its own, recovery still needs. This
- * is the largest count that the field can hold.
+ * The maximum value of a 16-bit field in the frame header. The field holds the number of frames
+ * that recovery still needs, counting back from this frame and including it.
  */
 const NEEDED_MAX = 0xffff;
 const SEAL_IDENTITY_AT = 8;
@@ -46,8 +46,9 @@ export interface FrameHeader {
   readonly sequence: number;
   readonly salt: JournalSalt;
   /**
-   * The number of the oldest frame that recovery still needed when this frame was written. It is
-   * never greater than `sequence`. Undefined means that all frames may be needed.
+   * The sequence number of the oldest frame whose entries were still needed for crash recovery when
+   * this frame was written. It is at most `sequence`. If it is undefined, recovery must assume that
+   * it needs all earlier frames.
    */
   readonly needed: number | undefined;
   /** The size of the frame, excluding its header. */
@@ -103,15 +104,14 @@ export function decodeFrameHeader(file: Uint8Array, at: number): FrameHeader | u
 }
 
 /**
- * Computes one checksum for a whole journal write. A write consists of items: groups of log
- * entries, each with a header (seal), and truncation records (cuts). The checksum is computed over
- * the checksums of those headers and truncation records.
+ * Computes one checksum for a whole journal write, from the checksums of its items. An item is
+ * either a group of log entries with a header, or a truncation record.
  *
- * The per-item checksums alone are not enough. Journal files are reused, so a torn write can leave
- * a valid old item exactly where a new one should be.
+ * Checking each item separately is not enough. Journal files are reused, so after a torn write, a
+ * valid old item can be exactly where a new one should be.
  *
- * The bytes of the log entries are left out because their headers already protect them. Including
- * them would cost up to thirty times as much and detect nothing more.
+ * The log entries themselves are not read, because their headers already protect them. Including
+ * them would cost up to thirty times as much.
  */
 export function crcOfItems(chunks: readonly Uint8Array[]): number {
   const checksums = new Checksums(chunks.length);
@@ -120,8 +120,9 @@ export function crcOfItems(chunks: readonly Uint8Array[]): number {
 }
 
 /**
- * Whether the chunk is an item header (seal) or a truncation record (cut). No log entry can start
- * with their magic numbers, because its base offset would not be a safe integer.
+ * Whether the chunk is the header of a group of log entries (a seal) or a truncation record (a
+ * cut). Both start with a magic number. A log entry is never mistaken for them: it starts with its
+ * base offset, and no valid offset is large enough to match a magic number.
  */
 export function isSealOrCut(chunk: Uint8Array): boolean {
   const magic = (chunk[0]! << 24) | (chunk[1]! << 16) | (chunk[2]! << 8) | chunk[3]!;
@@ -136,9 +137,7 @@ class Checksums {
     this.bytes = new Uint8Array(count * CRC_BYTES);
   }
 
-  /**
-   * Collects the checksum of the item that ends at `end`. The checksum is the item's last field.
-   */
+  /** Collects the checksum that is stored in the four bytes before `end`. */
   take(bytes: Uint8Array, end: number): void {
     for (let at = end - CRC_BYTES; at < end; at += 1) this.bytes[this.length++] = bytes[at]!;
   }

@@ -33,8 +33,8 @@ export class JournaledPart {
   /** The term of the entry that precedes the first entry in `entries`. */
   prevTerm = term(0);
   /**
-   * Identifies the replica that wrote the entries. The number is derived from the replica's
-   * generation, which distinguishes successive replicas of a partition on one broker. See `Seal` in
+   * Identifies the replica that wrote the entries. If a partition is moved off this broker and
+   * later moved back, the new replica has a different number. See `sealedReplica` in
    * entry-group-header.ts.
    */
   replica = 0;
@@ -51,8 +51,9 @@ export class JournaledPart {
     this.cut(prev);
     const end = this.entries.at(-1)?.end;
     if (end === undefined || !isSamePosition(end, prev) || item.replica !== this.replica) {
-      // This group of entries does not continue the entries collected so far, so start over. The
-      // collected entries, and any in between, are already in the partition's own files.
+      // These entries do not directly follow the ones collected so far, so discard the collected
+      // ones. That is safe because everything before the new entries is already in the partition's
+      // own files.
       this.entries = [];
       this.frames = [];
       this.prevTerm = item.prevTerm;
@@ -98,7 +99,10 @@ export interface FoundJournal {
   /** The journal files, oldest first. */
   readonly files: readonly JournalFileName[];
   readonly nextSequence: number;
-  /** The last write, whose sync may have failed. */
+  /**
+   * The last complete write in the journal. Startup writes it again, because the previous process
+   * might have failed to sync it.
+   */
   readonly lastFrame: FoundFrame | undefined;
   /** The data after the last complete write of the last file, if any. */
   readonly rest: JournalTail | undefined;
@@ -133,8 +137,8 @@ export function keyOf(identity: Uint8Array): string {
 }
 
 /**
- * `names` lists the files in the journal directory. `bounds` says which writes they must contain,
- * if known.
+ * Reads the journal's files, oldest first. `names` is the listing of the journal directory.
+ * `bounds`, if given, is the range of write sequence numbers that must be present in those files.
  */
 export async function readJournal(
   disk: Disk,
@@ -219,8 +223,9 @@ class Reading {
   }
 
   /**
-   * Skips over missing or unreadable frames to frame `sequence`, and discards all entries collected
-   * before them. If recovery needs any of the earlier frames, `check` later rejects the journal.
+   * Continues reading at frame `sequence`, after a gap of missing or unreadable frames. All entries
+   * read before the gap are discarded. If recovery turns out to need any frame before `sequence`,
+   * `check` throws.
    */
   private skipTo(sequence: number, place: string): void {
     if (sequence === this.nextSequence) return;
@@ -242,9 +247,9 @@ export interface FrameRange extends JournalFileName {
   /** The position of the first frame. Defaults to the start of the file. */
   readonly at?: number;
   /**
-   * The sequence number at which the range ends (exclusive). It is the number of the next file's
-   * first frame. A failed write may have left a frame with that same number in this file, and that
-   * frame must not be read.
+   * Reading stops before the frame with this sequence number, which is the first frame of the next
+   * file. After a failed write, this file can contain a leftover frame with the same number, and
+   * that leftover must not be read.
    */
   readonly until?: number | undefined;
 }

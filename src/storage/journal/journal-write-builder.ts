@@ -29,8 +29,9 @@ const KEPT_BYTES_MAX = 2 * 1024 * 1024;
 export interface RunAuthor {
   readonly identity: Uint8Array;
   /**
-   * A number derived from the generation of the replica that writes the entries. It is stored in
-   * their header (see `Seal` in entry-group-header.ts).
+   * Identifies the replica that writes the entries, and is stored in their header (`Seal` in
+   * entry-group-header.ts). If the partition's replica is deleted and later re-created on this
+   * broker, the number keeps the new replica from inheriting the old one's journal entries.
    */
   readonly replica: number;
 }
@@ -38,7 +39,10 @@ export interface RunAuthor {
 export class FrameBuilder {
   private buffer = new Uint8Array(FIRST_BYTES);
   private end = FRAME_HEADER_BYTES;
-  /** The batches that were not copied, and their positions in the buffer. */
+  /**
+   * The large batches, which are not copied into the buffer. `at` is the buffer position at which
+   * each one must be inserted when the frame is written.
+   */
   private uncopied: { readonly at: number; readonly bytes: Uint8Array }[] = [];
   private uncopiedBytes = 0;
   private itemsCrc = 0;
@@ -60,8 +64,8 @@ export class FrameBuilder {
   }
 
   /**
-   * Adds the entries under a single header (seal). There must be exactly one entry, or they must
-   * fit in `RUN_BYTES_MAX` together.
+   * Adds a group of consecutive log entries to the write, preceded by one header (`Seal`) for the
+   * whole group. Their total size must not exceed `RUN_BYTES_MAX`, unless there is only one entry.
    */
   addRun(entries: readonly LogEntry[], prevTerm: Term, { identity, replica }: RunAuthor): void {
     const sealAt = this.reserve(SEAL_BYTES);
@@ -89,8 +93,8 @@ export class FrameBuilder {
   }
 
   /**
-   * Adds items that are already encoded: truncation records (cuts), or runs of entries as returned
-   * by `encodeRuns`.
+   * Adds data that is already encoded: either truncation records, or log entries that were encoded
+   * with `encodeRuns`.
    */
   addItems(chunks: readonly Uint8Array[]): void {
     for (const chunk of chunks) {
@@ -118,8 +122,8 @@ export class FrameBuilder {
   }
 
   /**
-   * Adds the checksum of the item header or truncation record that ends at `end` to the frame's
-   * checksum (see `crcOfItems`).
+   * Updates the frame's checksum with the item that was just added. Only the item's own checksum is
+   * included, which is the `CRC_BYTES` bytes before `end` (see `crcOfItems`).
    */
   private extendChecksum(end: number): void {
     this.itemsCrc = crc32cOfFew(this.buffer, end - CRC_BYTES, end, this.itemsCrc);

@@ -41,21 +41,21 @@ export interface JournalWrite extends WriteObserver {
 }
 
 /**
- * A partition log that has entries to write to the shared journal. The journal takes the entries
- * just before it writes them, so that entries that arrive while it waits are included.
+ * A partition log that has entries to write to the shared journal. The journal calls `take` just
+ * before it starts the write, so the write includes any entries that were appended in the meantime.
  */
 export interface EntrySource {
   /**
-   * Returns one entry, or as many as fit in one run (a group of entries that share a header).
-   * Returns undefined if there are no entries after all, in which case the journal makes no further
-   * calls for this write.
+   * Returns the entries to write: as many as fit under one journal header, and at least one.
+   * Returns undefined if there is nothing left to write. In that case, the journal calls neither
+   * `started` nor `ended`.
    */
   take(): readonly LogEntry[] | undefined;
   termAt(position: Position): Term;
   started(): void;
   /**
-   * Called when the journal write has ended. If it is not durable, the log must write all of its
-   * journaled entries to its own files. Must not throw.
+   * Called when the journal write has ended. If `isDurable` is false, the partition log must write
+   * all entries that it has in the journal to its own segment files. Must not throw.
    */
   ended(isDurable: boolean): void;
 }
@@ -106,8 +106,8 @@ export class JournalMember {
   /** The sequence number of the journal write that contains the oldest entry. */
   from: number | undefined;
   /**
-   * For each entry, the sequence number of the journal write that contains it, or undefined if the
-   * entry is not in the journal.
+   * For each element of `entries`, the sequence number of the journal write that contains it. The
+   * value is undefined for an entry that was never written to the journal.
    */
   private writes: (number | undefined)[] = [];
   /** The sequence number of the latest journal write that contains any data of this partition. */
@@ -130,9 +130,11 @@ export class JournalMember {
    */
   private settling: (() => void) | undefined;
   /**
-   * The number of journal writes in flight that either copy this partition's entries or record a
-   * truncation. `copy` does nothing unless this is 0, because a copy written after a truncation
-   * record would bring back the truncated entries.
+   * The number of unfinished journal writes started by `copy` or `cut`. While there is one, `copy`
+   * does nothing.
+   *
+   * Suppose that `cut` is writing a truncation record, and `copy` writes the same partition's
+   * entries after that record. Recovery would then bring back the truncated entries.
    */
   private inFlight = 0;
 
@@ -153,17 +155,17 @@ export class JournalMember {
   }
 
   /**
-   * True if a journal write whose sequence number is `oldest` or higher may contain data of this
-   * partition, even if that data is obsolete.
+   * True if the journal might still contain data of this partition, including obsolete data. Only
+   * journal writes with a sequence number of `oldest` or higher are considered.
    */
   isIn(oldest: number): boolean {
     return this.newest >= oldest;
   }
 
   /**
-   * Called when this replica's log opens. Discards any entries that an earlier replica of the
-   * partition left in the journal. Removing that replica wrote a truncation record for them, but
-   * that record may have been lost.
+   * Called when this replica's log opens. If the journal still has entries from an earlier replica
+   * of the same partition, they are discarded. A truncation record is written for such entries when
+   * their replica is removed, but that record can be lost.
    */
   belongTo(replica: number): void {
     if (this.replica !== 0 && this.replica !== replica && this.entries.length > 0) {
@@ -202,8 +204,9 @@ export class JournalMember {
   }
 
   /**
-   * Attaches a log whose files end at `files`. Returns the entries that only the journal has.
-   * Throws LogDamage if there is a gap between the log's files and those entries.
+   * Connects the partition's log to the journal. `files` is the position where the log's segment
+   * files end. Returns the journal entries after that position, which the segment files do not have
+   * yet. Throws LogDamage if entries are missing in between.
    */
   attach(files: FilesEnd, settle: () => void): readonly LogEntry[] {
     invariant(!this.isAttached, 'a partition has one log at a time');
@@ -225,8 +228,8 @@ export class JournalMember {
   }
 
   /**
-   * Whether the journal's entries continue from the end of the log's own files and reach at least
-   * `upTo`.
+   * True if the entries in the journal can extend the log's own files, without a gap, at least as
+   * far as `upTo`.
    */
   continues(files: FilesEnd, upTo: Position): boolean {
     const next = this.entries.findIndex(({ prev }) => isSamePosition(prev, files.end));
@@ -248,8 +251,9 @@ export class JournalMember {
   }
 
   /**
-   * Returns a function that adds `source` to the next journal write. That write takes whatever
-   * entries `source` has when it starts. Only one call may be outstanding at a time.
+   * Returns a function that requests a journal write for the entries of `source`. The entries are
+   * collected only when the write starts, so any that arrive in the meantime are included. Do not
+   * call the function again until that write has ended.
    */
   writerFor(source: EntrySource): () => void {
     let entries = NO_ENTRIES;
@@ -370,7 +374,10 @@ export class JournalMember {
     if (this.from === undefined) this.holdOldest();
   }
 
-  /** Called when a journal write starts. Even if the write fails, part of it may reach the disk. */
+  /**
+   * Records the sequence number of a journal write as soon as the write starts, because even a
+   * failed write can leave data on disk.
+   */
   private readonly started = (write: number): void => {
     this.newest = write;
   };

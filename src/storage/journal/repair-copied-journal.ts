@@ -53,8 +53,9 @@ function shouldContinue({ entries, prevTerm }: JournaledPart, files: FilesEnd): 
 
 async function append(disk: Disk, found: FoundJournal, cuts: readonly Uint8Array[]): Promise<void> {
   const { path, at, bytes } = found.lastFrame!;
-  // If the last journal file contains no valid frame, remove that file. Otherwise the file would
-  // start at the same sequence number as the frame that is appended below.
+  // Remove the last journal file if it has no valid frame. The name of that empty file reserves the
+  // next sequence number, but the frame below takes that number and is appended to the previous
+  // file.
   if (found.rest?.from === 0) await disk.remove(found.rest.path);
   const header = encodeFrameHeader({
     sequence: found.nextSequence,

@@ -44,9 +44,9 @@ export interface JournalOptions {
   readonly flush: FlushScheduler;
   readonly directory: string;
   /**
-   * True if the `journal-files` file can be trusted, which is the case only when no older release
-   * can use this data directory. That file lists the journal writes that recovery must find
-   * (expected-journal-bounds-file.ts).
+   * True if recovery should use the file named `journal-files` to detect missing journal files
+   * (expected-journal-bounds-file.ts). Older releases do not update that file, so it is used only
+   * if they cannot open this data directory.
    */
   readonly hasBounds?: boolean;
   /**
@@ -77,15 +77,15 @@ const SETTLE_EVERY_MS = 1000;
 const SETTLE_SHARE = 0.1;
 const SETTLE_LOGS_MIN = 8;
 /**
- * A partition log settles early (moves its journal entries to its own segment files) once those
- * entries reach a size threshold. The threshold is SETTLE_BYTES_MAX or SETTLE_FILE_SHARE of the
- * journal file size, whichever is smaller.
+ * Once a partition has this many bytes in the journal, it writes them to its own segment files
+ * without waiting for SETTLE_MS. With small journal files, the threshold is lowered to
+ * SETTLE_FILE_SHARE of the file size.
  */
 const SETTLE_BYTES_MAX = 1024 * 1024;
 const SETTLE_FILE_SHARE = 0.25;
 /**
- * The entries of partitions whose logs are not open are copied to the newest journal file only if
- * they fit in this fraction of a file.
+ * A limit for `copyUnopened`, which copies the entries of unopened partition logs to the newest
+ * journal file. It copies nothing if those entries would fill more than this fraction of the file.
  */
 const COPY_FILE_SHARE = 0.5;
 
@@ -134,16 +134,17 @@ export class Journal implements JournalLink {
   }
 
   /**
-   * Writes the `journal-files` file and keeps it up to date from then on. That file lists the
-   * journal writes that recovery must find.
+   * Creates the `journal-files` file and keeps it up to date from then on. It records the range of
+   * journal writes that must exist on disk, so that a restarted broker can detect a missing journal
+   * file.
    */
   keepBounds(): Promise<void> {
     return this.files.keepBounds();
   }
 
   /**
-   * Enables writes. Older versions cannot read the journal, so it stays unused until no broker can
-   * be downgraded to one.
+   * Enables writes to the journal. Older broker versions cannot read the journal, so call this only
+   * when a downgrade to those versions is no longer possible.
    */
   allow(): void {
     this.isAllowed = true;
@@ -277,8 +278,8 @@ export class Journal implements JournalLink {
   }
 
   /**
-   * Moves the logs' waiting writes to `writes`, and adds their bytes to the frame that is being
-   * assembled.
+   * Builds the next journal frame from the queued writes, until the frame is full. Each write that
+   * is included is pushed onto `writes`.
    */
   private gather(writes: JournalWrite[]): void {
     const { waiting, frame } = this;
@@ -338,12 +339,11 @@ export class Journal implements JournalLink {
   }
 
   /**
-   * Copies the entries of partitions without an open log to the newest journal file, so that older
-   * files can be removed.
+   * Some partitions have entries in the journal although their log is not open. This copies those
+   * entries to the newest journal file, so that older files can be removed.
    *
-   * Nothing is copied if these entries are too large in total, as they can be after a crash until
-   * the logs are opened. Otherwise the copies could fill the file, which would start another file
-   * and trigger another copy.
+   * Nothing is copied if there is too much data, as can happen right after a crash. A large copy
+   * could fill the newest file, which would start another file and trigger the same copy again.
    */
   private copyUnopened(newest: number): void {
     const unopened = [...this.members.values()].filter(
@@ -363,13 +363,15 @@ export class Journal implements JournalLink {
     const due = waiting.filter(({ isAttached, sinceMs }) => isAttached && sinceMs <= before);
     const atOnce = Math.max(SETTLE_LOGS_MIN, Math.ceil(waiting.length * SETTLE_SHARE));
     for (const member of due.slice(0, atOnce)) member.askToSettle();
-    // The entries of logs that are not open are normally copied to the newest journal file when
-    // that file is started. No new file is started while there are too many files, so trigger the
-    // copy here instead.
+    // An old journal file cannot be removed while it holds entries of a partition whose log is not
+    // open. Such entries are normally copied forward each time that a new file is started. But
+    // above FILES_MAX the journal takes no more appends and so starts no new file. Copy the entries
+    // here in that case.
     if (this.files.count > FILES_MAX) this.copyUnopened(this.files.newest!);
     if (waiting.length > 0) this.settleLater();
-    // Write an empty frame to record that recovery needs none of the earlier writes. Otherwise
-    // damage to those obsolete writes would block the next start.
+    // All entries have reached their partitions' own files. Record that fact by writing an empty
+    // journal frame. Otherwise the broker would refuse to start if one of the earlier frames were
+    // damaged, even though they are no longer needed.
     else if (this.files.isIdleAndUnrecorded) this.put([]).catch(() => undefined);
   }
 
@@ -379,8 +381,9 @@ export class Journal implements JournalLink {
 }
 
 /**
- * Reads `journal-files`, which lists the journal writes that must exist. Returns undefined if that
- * file is damaged; the journal can then still be verified, except that missing files go unnoticed.
+ * Reads the file `journal-files`, which says which journal writes must exist. Throws if that file
+ * is missing. Returns undefined if it is damaged. Recovery then continues, but cannot detect that a
+ * whole journal file is missing.
  */
 async function requireBounds({
   disk,

@@ -24,8 +24,9 @@ interface SharedRead {
   readonly range: BatchRange;
   readonly batches: Promise<Batches>;
   /**
-   * The value of `ReadGate.generation` for this read, which shows whether the segment files have
-   * changed since. Undefined while the read is in flight.
+   * The value of `ReadGate.generation` when this read finished. If the current value differs, the
+   * segment files have changed and the cached result is stale. Undefined while the read is in
+   * flight.
    */
   generation?: number;
   bytes: number;
@@ -35,8 +36,8 @@ export class SharedReads {
   /** The cached disk reads, keyed by start offset, oldest first. */
   private readonly reads = new Map<Offset, SharedRead>();
   /**
-   * The start offsets and sizes of the most recent disk reads, going back as far as the cache could
-   * have held their results.
+   * The start offsets and sizes of recent disk reads. If an offset is read again, caching starts. A
+   * read is forgotten once it is too old to have stayed in the cache.
    */
   private readonly history: { readonly from: Offset; readonly bytes: number }[] = [];
   private historyBytes = 0;
@@ -67,7 +68,8 @@ export class SharedReads {
 
   private isReusable({ generation, range }: SharedRead, wanted: BatchRange): boolean {
     const isCurrent = generation === undefined || generation === this.files.generation;
-    // Reusing a read with a much smaller size limit would slow this consumer down.
+    // Reuse another consumer's read only if its size limit was at least half of this consumer's. A
+    // much smaller read would return too little data and slow this consumer down.
     return isCurrent && range.bytesMax * 2 >= wanted.bytesMax;
   }
 

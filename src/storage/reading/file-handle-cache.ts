@@ -50,8 +50,8 @@ export class ReadHandles {
   }
 
   /**
-   * Drops the cached handle, so that the next read opens the file again. Unless the handle is in
-   * use, it is closed when this resolves.
+   * Removes the file's handle from the cache, so that the next read opens the file again. If no
+   * read is using the handle, this method also closes it and waits until it is closed.
    */
   async forgetFile(path: string): Promise<void> {
     const handle = this.handles.get(path);

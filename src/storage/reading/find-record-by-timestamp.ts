@@ -29,8 +29,8 @@ export type FoundTimestamp = {
 };
 
 /**
- * Timestamps need not be monotonic, so this scans every batch starting at `from` until it finds a
- * matching record.
+ * Returns the first record in the offset range whose timestamp is at least `query.timestampMs`. It
+ * scans the batches in order, because timestamps in a log can be out of order.
  */
 export async function findTimestampIn(
   log: Pick<Log, 'readBatches'>,

@@ -1,20 +1,19 @@
 /**
- * Limits the total bytes of synced entries that a broker's logs keep in memory. Above the limit,
- * the least recently used log releases its entries, since its followers have probably read them. A
- * log that has been idle for a while releases its entries too.
+ * Limits the memory that a broker's logs use to cache synced entries. When the limit is exceeded,
+ * the least recently used log drops its cached entries, since its followers have probably read
+ * them. Idle logs drop theirs too.
  *
- * A log cannot release entries that are only in the journal (the write-ahead log that all
- * partitions share), and those entries may exceed the limit. Such a log is asked to release memory
- * again only after more of its entries have reached its own files. Otherwise every write would make
- * all logs try to release memory.
+ * Entries that have only been written to the journal (the write-ahead log that all partitions
+ * share) cannot be dropped, so the total can stay above the limit. A log with only such entries is
+ * skipped until it has written some of them to its own files. Otherwise every write would make all
+ * logs try in vain to free memory.
  */
 import { invariant } from '../../base/invariant.ts';
 
 export interface CacheMember {
   /**
-   * Releases as much memory as possible and returns the bytes still held. The cache is assumed to
-   * have nothing more to release until it reports otherwise by calling the budget's `loosened`
-   * method.
+   * Releases as much memory as possible and returns the bytes still held. To signal later that it
+   * can release more, the cache must call `CacheBudget.loosened`.
    */
   release(): number;
 }

@@ -12,8 +12,9 @@ import type { LogEntry } from '../../model/log-entry.ts';
 import { isAtOrBefore, isBefore, isSamePosition, type Position } from '../../model/log-position.ts';
 
 /**
- * A log is assumed to have no readers if the bytes appended since the last read exceed this
- * multiple of the cache size. Even a slow follower reads more often than that.
+ * A log is assumed to have no readers once this many times the cache size has been appended without
+ * any read. For example, with a 1 MiB cache, the limit is 16 MiB. Even a slow follower reads more
+ * often than that.
  */
 const MISSED_CACHES_MAX = 16;
 
@@ -106,7 +107,10 @@ export class RecentEntries {
     invariant(isSamePosition(this.end, to), 'a log is cut at a boundary');
   }
 
-  /** Drops the oldest entries while there are more than `bytesMax` bytes, but none that ends after `upTo`. */
+  /**
+   * Evicts the oldest entries until the cache holds at most `bytesMax` bytes. Entries that end
+   * after `upTo` are never evicted, so the cache can remain above the limit.
+   */
   evict(bytesMax: number, upTo: Position): void {
     while (this.head < this.entries.length && this.bytes > bytesMax) {
       const oldest = this.entries[this.head]!;

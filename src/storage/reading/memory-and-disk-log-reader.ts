@@ -59,9 +59,9 @@ export class LogView {
    * of an entry, but it may point into an offset gap left by compaction.
    */
   entries(from: Position, upTo: Position): readonly LogEntry[] | Promise<readonly LogEntry[]> {
-    // Notify the cache of recent entries that the log has a reader, but only if the read starts in
-    // the part that is already on disk. A read that starts later comes from a caught-up follower,
-    // which does not need the cache.
+    // `noteRead` tells the cache that entries are worth keeping in memory after they are written to
+    // the files. Skip the call if the read starts beyond the end of the files. That reader is a
+    // caught-up follower, and unwritten entries are in memory anyway.
     if (isBefore(from, this.files.end)) this.recent.noteRead();
     const { start } = this.recent;
     if (isAtOrBefore(start, from)) return this.recent.between(from, upTo);
@@ -71,9 +71,9 @@ export class LogView {
   }
 
   /**
-   * `resets` returns how many times the log has been reset (emptied and restarted at a new offset).
-   * If the count changes during a disk read, the entries in memory no longer follow the ones that
-   * were read.
+   * Returns the batches in `range`. A read that starts on disk continues with the entries in
+   * memory, unless the log was emptied and restarted at a new offset in the meantime. `resets`
+   * returns the number of such restarts, so that the read can detect one.
    */
   batches(
     range: BatchRange,

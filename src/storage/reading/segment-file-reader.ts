@@ -40,8 +40,8 @@ import type { Segment } from '../segments/segment.ts';
  */
 const SLACK_BYTES = 64 * 1024;
 /**
- * A fetch that has found at least one batch stops reading when fewer than this many bytes of its
- * size limit remain. Another file read would load more data than fits in the response.
+ * Once a fetch has at least one batch, it reads from the file again only if the response has room
+ * for this many more bytes. With less room, part of that read would be wasted.
  */
 const REMAINING_BYTES_MIN = READ_BYTES;
 const ATTEMPTS = 3;
@@ -111,8 +111,8 @@ export class LogReader {
           const at = { nextOffset: next, ordinal: 0 };
           const from = segment.floor(at).filePosition;
           const wantedBytes = Math.min(Math.max(room, 0) + SLACK_BYTES, READ_BYTES);
-          // End the read at an indexed position, because the entries under one write header (seal)
-          // can only be verified if they are all read.
+          // Entries are checksummed in groups, so a partly read group cannot be verified. End the
+          // read at a position from the index, which is always a group boundary.
           const firstReadBytes = segment.reach(at, from, wantedBytes).filePosition - from;
           await this.walk(segment, from, { firstReadBytes, isEnough }, (run) => {
             for (const entry of this.open(run)) {
@@ -226,7 +226,10 @@ export class LogReader {
   }
 }
 
-/** An unreadable sector or a missing file counts as damage. */
+/**
+ * Converts an I/O error or a missing file into a LogDamage error at position `at`. An existing
+ * LogDamage error is given that position too. Other errors are returned unchanged.
+ */
 function damageAt(at: Position, error: unknown): unknown {
   if (error instanceof LogDamage) return new LogDamage(error.message, error.kind, at);
   const isLost = error instanceof DiskFault && (error.kind === 'io' || error.kind === 'not-found');

@@ -81,7 +81,10 @@ export async function finishRewrite(
   await disk.syncDirectory(directory);
 }
 
-/** Creates the directory if there is none, and syncs its name. The parent must exist. */
+/**
+ * Returns the names of the files in the directory. If the directory does not exist, creates it and
+ * syncs its parent. The parent directory must already exist.
+ */
 export async function listOrMakeDirectory(disk: Disk, directory: string): Promise<string[]> {
   try {
     const entries = await disk.list(directory);

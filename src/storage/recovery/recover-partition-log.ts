@@ -1,15 +1,17 @@
 /**
- * Opens a partition's directory and returns a fully synced log (docs/internals/formats/segment.md).
- * Recovery first finishes any change that a crash interrupted. It then reads the checkpoint and the
- * segments, oldest first, and truncates a torn write at the end.
+ * Recovers a partition's log from its directory, and returns it fully synced
+ * (docs/internals/formats/segment.md). Recovery first finishes any change that a crash interrupted.
+ * It then reads the checkpoint and the segments, oldest first.
  *
- * Every write records how far the log was synced when the write began (the "durable mark").
- * Unreadable bytes count as a torn write if they are above that mark and no later write follows
- * them. Otherwise they count as damage, and recovery changes nothing.
+ * Unreadable bytes are either a write that a crash cut short, or damage to synced data. To tell the
+ * two apart, every write records how far the log was synced when that write began. If the
+ * unreadable bytes come after all data that is known to be synced, recovery truncates them.
+ * Otherwise, unless the journal has the missing entries, recovery reports the damage and changes
+ * nothing.
  *
- * After an unclean shutdown, recovery rewrites the last write into a new file and syncs that file.
- * Syncing the old file is not enough: after a failed sync, the kernel considers the pages clean, so
- * a second sync would succeed without writing them.
+ * After an unclean shutdown, recovery copies the last write to a new file and syncs that file.
+ * Syncing the old file is not enough. If an earlier sync failed, the kernel considers the pages
+ * clean, so a second sync would succeed without writing them.
  */
 import { position, type Position } from '../../model/log-position.ts';
 import type { Disk } from '../../platform/disk.ts';
@@ -113,12 +115,12 @@ export async function recoverDirectory(options: RecoveryOptions): Promise<Recove
 }
 
 /**
- * Returns a position up to which the segment files must have been durable, judging by the stored
- * compaction progress.
+ * Returns the position that compaction has reached. Recovery takes this as proof that the segment
+ * files were durable up to that position.
  *
- * Progress at or below the log start is ignored. A compaction pass that finds no records stores the
- * log start as its progress, even if the entries up to that position were only ever written to the
- * journal.
+ * Returns position 0 unless compaction got past the log start. A pass that finds no records saves
+ * the log start as its progress. That proves nothing about the segment files, because the earlier
+ * entries might have been written only to the shared write-ahead journal.
  */
 function passedWithin({ passedTo }: Compacted, { logStartOffset }: LogStart): Position {
   return position(passedTo > logStartOffset ? passedTo : 0, 0);
@@ -152,11 +154,11 @@ async function removeLeftovers(
 }
 
 /**
- * Finishes the changes that a crash interrupted. Before a change to the log's files begins, it is
- * described in an intent file.
+ * Completes any change to the log's files that a crash interrupted. Each such change first writes
+ * an intent file that describes it, and this function looks for those files.
  *
- * The intent file `reset` means that the log was being replaced, for example because it was
- * damaged. In that case, no other file is read.
+ * If it finds the intent file `reset`, the whole log was being replaced. The old files might be
+ * damaged, so they are not read.
  */
 export async function finishIntents({
   disk,
@@ -286,8 +288,8 @@ async function reopen(
   };
   const stale = names.filter(isStale);
   for (const name of stale) await disk.remove(`${directory}/${name}`);
-  // This also makes the directory entry of a new segment durable, if the process crashed before
-  // syncing it.
+  // Make the removals durable. The previous process might also have crashed after it created a
+  // segment and before it synced the directory, and this sync covers that case too.
   await disk.syncDirectory(directory);
 }
 

@@ -53,8 +53,8 @@ export class LogRepairer implements Repairer {
   }
 
   /**
-   * Finds the damaged range that caused a read starting at `from` to fail. The search covers the
-   * range that contains `from` and the next READ_BYTES, because one read cannot extend any further.
+   * Finds the damaged range that caused a read at `from` to fail. It checks the range that contains
+   * `from` and the READ_BYTES after that range, which is as far as one read can reach.
    */
   async firstUnreadable(from: Position): Promise<LogRange | undefined> {
     let left = READ_BYTES;
@@ -107,10 +107,11 @@ export class LogRepairer implements Repairer {
   }
 
   /**
-   * Returns the first entries of the range `wanted`. They are read from the local disk if possible,
-   * and otherwise fetched from other replicas. Fetching is needed because copying a segment
-   * requires all of its entries, and one bad disk block can damage several ranges. Readable ranges
-   * are never fetched, because the other replicas may have lost or deleted them.
+   * Returns the first entries of the range `wanted`, for copying into a replacement segment.
+   *
+   * The segment might have other damaged ranges, because one bad disk block can affect several.
+   * Those ranges are fetched from other replicas. Intact ranges are always read from the local
+   * disk, because the other replicas might no longer have them.
    */
   private async readOrFetch(wanted: LogRange, fetch: FetchEntries): Promise<readonly LogEntry[]> {
     const { reader } = this.modules;
@@ -231,16 +232,16 @@ export class LogRepairer implements Repairer {
   }
 
   /**
-   * Encodes the entries so that they have exactly the length of the damaged range. On disk, entries
-   * are stored in groups that each have a header, so the number of groups determines the length.
-   * Returns undefined if no number of groups gives the right length.
+   * Encodes the entries so that they take up exactly as many bytes as the damaged range. On disk,
+   * entries are stored in groups, and each group has a header. So the total size can be adjusted by
+   * using more or fewer groups. Returns undefined if an exact fit is impossible.
    */
   private encode(entries: readonly LogEntry[], place: LocatedRange): Uint8Array | undefined {
     const sizes = entries.map((entry) => entryBytes(entry).length);
     const runs = (place.bytes - sizes.reduce((sum, size) => sum + size, 0)) / SEAL_BYTES;
-    // No whole number of group headers fills the remaining bytes. This can happen because each
-    // replica compacts independently, so the fetched entries may be larger or smaller than the
-    // local ones that they replace.
+    // The entries and their headers must fill the damaged range exactly, so give up if that would
+    // take a fractional number of headers. This can happen because each replica compacts
+    // independently, so the fetched entries can differ in size from the local ones.
     if (!Number.isInteger(runs)) return undefined;
     const bytes = new Uint8Array(place.bytes);
     let at = 0;
@@ -259,9 +260,9 @@ export class LogRepairer implements Repairer {
         identity: this.modules.identity,
         filePosition: place.filePosition + at,
         prevTerm: this.modules.files.termAt(prev)!,
-        // The group's header records that the log is durable up to the start of the group, as it
-        // does when a segment is copied. This matters if the repaired range is at the end of the
-        // log.
+        // Record in the header that everything before this group of entries was synced, as a
+        // segment copy does. If the repaired range is at the end of the log, recovery relies on
+        // this field to tell damage from a torn write.
         synced: prev,
         writtenMs: place.segment.createdMs,
       });

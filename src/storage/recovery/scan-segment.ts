@@ -29,15 +29,16 @@ import { LogOutline, type PlacedConfiguration } from '../log-term-and-membership
 
 export interface SegmentScan {
   /**
-   * Summarizes the valid part of the file, which ends at the first invalid data (`fault`) if there
-   * is any.
+   * A summary of the valid part of the file. If the scan found invalid data (`fault`), the valid
+   * part ends there.
    */
   readonly summary: SegmentSummary;
   /** The highest position that any write header (seal) in the segment records as synced. */
   readonly mark: Position;
   /**
-   * The file position of the first run (a header followed by entries) that may not be durable in
-   * this file. If all runs are durable, this is the end of the valid part of the file.
+   * The file position from which the data is not known to be synced. Recovery writes the valid data
+   * after this position again to make it durable. If all valid data is known to be synced, this is
+   * the position where that data ends.
    */
   readonly unmarkedFrom: number;
   readonly fault: { readonly filePosition: number; readonly reason: string } | undefined;
@@ -51,8 +52,8 @@ export interface ScanOptions {
    */
   readonly start: Position | undefined;
   /**
-   * Used instead of `start` if the file contains no valid write. `prevTermIfEmpty` does the same
-   * for `prevTerm`.
+   * The position at which the segment starts if its file contains no valid write. In that case,
+   * `prevTermIfEmpty` is the term of the entry before the segment.
    */
   readonly startIfEmpty: Position;
   /**
@@ -81,9 +82,9 @@ class Scanner {
   private outline: LogOutline | undefined;
   private mark: Position;
   /**
-   * The highest position that a write header records as synced in this segment file. Unlike `mark`,
-   * it excludes entries that were synced only in the journal, because their copy in this file may
-   * not have been synced.
+   * How far this segment file is known to be synced, according to its write headers. `mark` can be
+   * higher, because it also counts entries that were synced only in the journal (the broker's
+   * shared write-ahead log).
    */
   private fileMark: Position;
   private unmarked: { filePosition: number; end: Position }[] = [];
@@ -166,8 +167,8 @@ class Scanner {
   }
 
   /**
-   * Throws unless this run (a write header followed by entries) begins exactly where the previous
-   * one ended.
+   * Throws unless this group of entries starts exactly where the previous group ended. `seal` is
+   * the group's header.
    */
   private expect({ seal }: SealedRun): void {
     const expected = this.segment?.end ?? this.options.start;
@@ -222,8 +223,9 @@ export async function findSeals(
 }
 
 /**
- * The highest synced position recorded by any valid write header (seal) from `from` on. Recovery
- * must not truncate anything below it.
+ * Each write to a segment starts with a header that records how far the log was synced at that
+ * time. Returns the highest such position in the valid headers from file position `from` onward.
+ * Recovery must not truncate the log below that position.
  */
 export async function highestMarkAfter(
   source: RunSource,

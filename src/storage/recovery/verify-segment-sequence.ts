@@ -35,7 +35,10 @@ import { SEAL_BYTES } from '../segments/entry-group-header.ts';
 import type { RunSource } from '../segments/entry-group-reader.ts';
 import type { Segment } from '../segments/segment.ts';
 
-/** The longest write: one batch of the highest `max.message.bytes`. A longer damaged range cannot be a torn write. */
+/**
+ * The size of the largest possible write: one batch at the upper limit of `max.message.bytes`, plus
+ * the write header. A damaged range that is longer than this cannot be a torn write.
+ */
 const TORN_BYTES_MAX = 64 * 1024 * 1024 + SEAL_BYTES;
 
 export interface RecoveryOptions {
@@ -80,10 +83,11 @@ export interface Leftover {
 export class SegmentChain {
   readonly segments: Segment[] = [];
   /**
-   * The leftover segments to remove. A segment is left over if the broker crashed while retention
-   * was deleting the segments before the new log start, or if the first write to a log was torn.
-   * Retention may already have deleted some of those segments, so a missing segment before the log
-   * start does not count as damage.
+   * The segments that recovery must delete. They are left behind by a crash, either while retention
+   * was deleting old segments or during the first write to a new log.
+   *
+   * Retention may have deleted only some of the segments before the log start, so a missing segment
+   * in that range does not count as damage.
    */
   readonly leftovers: Leftover[] = [];
   outline: LogOutline;
@@ -187,8 +191,9 @@ export class SegmentChain {
   }
 
   /**
-   * Handles a segment file that has no valid data and whose name is not the offset at which the log
-   * continues. It is either a leftover from before the start of the log, or a sign of damage.
+   * Handles a segment file that has no valid data and an unexpected base offset in its name. If the
+   * file precedes the start of the log, it is a harmless leftover and is skipped. Otherwise the log
+   * is damaged.
    */
   private skipSegment(name: string, isLast: boolean): void {
     const isBelowBase = Number(name) < this.start.base.position.nextOffset;

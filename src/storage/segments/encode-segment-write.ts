@@ -41,12 +41,13 @@ export interface RunContext {
   readonly prevTerm: Term;
   readonly synced: Position;
   /**
-   * The position up to which the journal has synced all entries.
+   * The position up to which the entries are already durable in the journal (the broker's shared
+   * write-ahead log).
    *
-   * A segment write consists of groups of entries. Each group's header records how far the log is
-   * durable. Entries up to `journaledTo` are already durable in the journal, so a header can count
-   * them even if they are in an earlier group of the same write. The last entry gets a group of its
-   * own, so that its header can record all earlier entries as durable.
+   * Entries are written in groups, and each group's header records how much of the preceding log is
+   * durable. Entries in the journal count as durable, even if this write is only now adding them to
+   * the segment. If this field is set, the last entry gets a header of its own, so that this header
+   * can cover all entries before it.
    */
   readonly journaledTo?: Position | undefined;
   readonly writtenMs: number;

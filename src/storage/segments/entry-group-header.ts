@@ -1,15 +1,15 @@
 /**
- * A segment file stores entries in groups called runs. Each run starts with a header called a seal
- * (byte table in docs/internals/formats/segment.md). A seal is local to this broker: it is not an
- * entry, is not replicated, and is never seen by clients. It has three purposes:
+ * The header that precedes each group of entries in a segment file (byte table in
+ * docs/internals/formats/segment.md). The code calls the group a "run" and its header a "seal". The
+ * header is local to this broker: it is neither replicated nor sent to clients.
  *
- * - Its checksum covers the fields that a batch's CRC leaves out: offset, length and term.
- * - It identifies the partition, so that bytes written to the wrong file are detected.
- * - It holds the *durable mark*: how far the log was synced when the write started.
+ * The header has three purposes. Its checksum covers the fields that a batch's CRC leaves out
+ * (offset, length and term). It names the partition, so that bytes written to the wrong file are
+ * detected. And it records how far the log was synced when the write started (the "durable mark").
  *
- * A write starts only after the previous write is synced, so the durable mark is normally the
- * position where the write starts. If the journal already held all entries before the run, the mark
- * is the position where the run starts.
+ * The durable mark is normally the start of the write, because each write waits until the previous
+ * one is synced. It can be later if entries are already durable in the journal, the broker's shared
+ * write-ahead log. It never lies beyond the start of its own group.
  */
 import { crc32c, crc32cOfFew } from '../../base/crc32c.ts';
 import { uuidToBytes, uuidToText } from '../../base/kafka-uuid-base64url.ts';
@@ -19,12 +19,15 @@ import type { PartitionId } from '../../model/topic-partition.ts';
 import { LogDamage } from '../log.ts';
 
 export const SEAL_BYTES = 80;
-/** "FLSG". No batch begins with these bytes, because its base offset would not be a safe integer. */
+/**
+ * "FLSG" in ASCII. A record batch cannot be mistaken for this header. A batch starts with its base
+ * offset, and an offset that starts with these bytes would exceed `Number.MAX_SAFE_INTEGER`.
+ */
 export const SEAL_MAGIC = 0x464c5347;
 export const SEAL_VERSION = 1;
 /**
- * The checksum in a seal (the header of a group of entries) covers this many bytes at the start of
- * each batch. Those bytes hold the batch's own CRC and the fields that this CRC does not cover.
+ * How many bytes at the start of each batch are included in the seal's checksum. They contain the
+ * batch's CRC, and the offset, length and term, which the batch's CRC does not cover.
  */
 export const SEALED_HEADER_BYTES = 21;
 
@@ -33,8 +36,8 @@ const IDENTITY_AT = 8;
 const CRC_AT = SEAL_BYTES - 4;
 const MARK_OF_JOURNAL = 1;
 /**
- * In the encoded header, the `replica` number and the MARK_OF_JOURNAL flag share one field. The
- * flag is the lowest bit, so the number is multiplied by this value.
+ * Multiplying the `replica` number by this value shifts it left by one bit. That frees the lowest
+ * bit of its header field for the MARK_OF_JOURNAL flag.
  */
 const REPLICA_UNIT = 2;
 const REPLICAS = 0x7fff;
@@ -46,9 +49,9 @@ export interface Seal {
   /** How far the log was synced when this write started (the "durable mark"). */
   readonly synced: Position;
   /**
-   * True if some entries before `synced` were durable only in the journal (the broker's shared
-   * write-ahead log), and not yet in this segment file. The current write may be the one that adds
-   * them to this file.
+   * True if `synced` includes entries that had been synced only to the journal, the broker's shared
+   * write-ahead log. In that case, `synced` does not prove that this segment file was synced that
+   * far.
    */
   readonly isMarkOfJournal?: boolean;
   /**
@@ -61,17 +64,20 @@ export interface Seal {
   /** A checksum of the first 21 bytes of each entry in the group. */
   readonly headersCrc: number;
   /**
-   * Identifies the replica that wrote this group of entries (see `sealedReplica`). It is set only
-   * in headers that are written to the journal, the broker's shared write-ahead log. It is 0 or
-   * absent if the replica is unknown.
+   * Distinguishes the replica that wrote these entries from earlier replicas of the same partition
+   * on this broker (see `sealedReplica`). It is set only in the journal, the broker's shared
+   * write-ahead log. It is 0 or absent if the replica is unknown.
    */
   readonly replica?: number;
 }
 
 /**
- * Maps a replica generation (model/recreated-replica-directory-id.ts) to the nonzero number stored with its
- * journal entries. A replica that returns to a broker has a later generation, and must not inherit
- * the previous replica's entries.
+ * Returns the nonzero tag that a replica stores with its entries in the journal (the broker's
+ * shared write-ahead log).
+ *
+ * Suppose that a partition moves off this broker and later moves back. The new replica has a higher
+ * `generation` (model/recreated-replica-directory-id.ts), so its tag is different. It therefore
+ * does not mistake the old replica's journal entries for its own.
  */
 export function sealedReplica(generation: number): number {
   return 1 + (generation % REPLICAS);
@@ -117,8 +123,8 @@ export function encodeSeal(target: Uint8Array, identity: Uint8Array, seal: Seal,
 }
 
 /**
- * Adds the first bytes of one more entry to `headersCrc`, the running checksum for a group of
- * entries. The checksum starts at 0.
+ * Updates `headersCrc` with the header (the first 21 bytes) of the next entry, and returns the new
+ * checksum. For the first entry of a group, pass 0.
  */
 export function sealHeader(headersCrc: number, entry: Uint8Array): number {
   return crc32cOfFew(entry, 0, SEALED_HEADER_BYTES, headersCrc);
@@ -135,8 +141,9 @@ export function decodeSeal(bytes: Uint8Array, at: number, identity: Uint8Array):
   if (view.getUint32(0) !== SEAL_MAGIC) return 'has no seal';
   const sealed = bytes.subarray(at, at + CRC_AT);
   if (view.getUint32(CRC_AT) !== crc32c(sealed)) return 'has a seal that fails its checksum';
-  // The checksum is at the same position in every format version, and it has just been verified. So
-  // the header was written completely, and an unknown version cannot come from a torn write.
+  // An unknown version is a real format mismatch, not a torn write, because the checksum above has
+  // passed. That check works for every format version, because the checksum is always at the same
+  // position.
   const version = view.getUint16(4);
   if (version !== SEAL_VERSION) {
     throw new LogDamage(

@@ -24,8 +24,8 @@ import { LogDamage } from '../log.ts';
 import { decodeSeal, SEAL_BYTES, SEALED_HEADER_BYTES, type Seal } from './entry-group-header.ts';
 
 /**
- * The size of one file read: 1 MiB, plus enough extra for a batch of the default maximum size to
- * fit together with its header (seal).
+ * The size of one file read. The 64 KiB on top of 1 MiB let a batch of the default maximum size fit
+ * in one read, together with the header that precedes it.
  */
 export const READ_BYTES = (1024 + 64) * 1024;
 
@@ -120,19 +120,20 @@ export async function walkRuns(
 }
 
 /**
- * Decodes the entries of a run, which is a header (seal) followed by entries. It verifies
- * everything that the header's checksum covers, as well as Raft's own entries. It does not check
- * the CRCs of record batches. To save work, the caller checks only the batches that it uses
- * (`entryIsIntact`).
+ * Decodes a run (a header followed by log entries). Verifies the checksum of the entry headers, and
+ * fully verifies Raft's control entries.
+ *
+ * To save work, this does not check the CRCs of record batches. The caller must call
+ * `entryIsIntact` for each batch that it uses.
  */
 export function openRun(run: SealedRun): LogEntry[] {
   const { seal, bytes } = run;
   const entries: LogEntry[] = [];
   let prev: Position = seal.prev;
   let prevTerm: Term = seal.prevTerm;
-  // Collect the entry headers so that one call checksums them all. Cap the count, so that a corrupt
-  // count in the write header (seal) cannot cause an allocation for more entries than `bytes` can
-  // hold.
+  // Copy the entry headers into one buffer, so that a single call can checksum them all.
+  // `seal.entryCount` might be corrupt, so size the buffer for no more entries than can fit in
+  // `bytes`.
   const countMax = Math.min(seal.entryCount, Math.floor(bytes.length / BATCH_HEADER_BYTES));
   const headers = new Uint8Array(countMax * SEALED_HEADER_BYTES);
   for (let at = 0; at < bytes.length;) {
@@ -188,7 +189,10 @@ export function decodeEntry(bytes: Uint8Array, prev: Position): LogEntry {
   return { kind: 'batch', prev, end, term: term(leaderEpochAt(bytes)), bytes };
 }
 
-/** Verifies a batch's own CRC, which covers the bytes that the write header (seal) does not. */
+/**
+ * Verifies a batch's own CRC. The checksum in the run's header covers only the first bytes of each
+ * batch, not its records.
+ */
 export function entryIsIntact(entry: LogEntry): boolean {
   return entry.kind !== 'batch' || crcIsTrue(entry.bytes);
 }

@@ -1,12 +1,14 @@
 /**
- * An empty marker file identifies a log's newest segment, so that recovery can detect that the
- * segment is missing. The marker's file name contains the segment name, as in
- * `newest-00000000000000000042`, so a single rename updates it.
+ * An empty marker file names a log's newest segment, so that recovery notices if that segment is
+ * missing. The segment name is part of the marker's file name, as in `newest-00000000000000000042`,
+ * so a single rename updates it.
  *
- * The marker is updated after a segment's first write is durable and before that write is
- * acknowledged. It is updated or removed again before the segment is deleted. After any crash, the
- * marker therefore refers to a segment that exists and is not empty. Older releases do not maintain
- * the marker and would leave a stale one behind.
+ * After any crash, the marker must name a segment that exists and is not empty. So it moves to a
+ * new segment after the segment's first write is durable, but before that write is acknowledged.
+ * And before a segment is deleted, the marker is moved or removed.
+ *
+ * Older releases would not update the marker, so it is used only in data directories that they can
+ * no longer open.
  */
 import type { Disk } from '../../platform/disk.ts';
 import type { Logger } from '../../platform/logger.ts';
@@ -26,8 +28,8 @@ export class NewestSegment {
   private readonly disk: Disk;
   private readonly directory: string;
   /**
-   * The segment names that may be recorded on disk as the newest. After a failed update there can
-   * be more than one.
+   * The segment names that the marker file might contain. Normally there is at most one. After a
+   * failed update, the marker might have either the old name or the new one, so both are listed.
    */
   private stems: readonly string[];
 
@@ -50,8 +52,9 @@ export class NewestSegment {
   }
 
   /**
-   * Records `stem` as the newest segment, or removes the record if `stem` is undefined. Resolves
-   * when the change is durable. The previously recorded segment may then be deleted.
+   * Updates the marker file so that it names the segment `stem`, or deletes the file if `stem` is
+   * undefined. Resolves when the change is durable. After that, it is safe to delete the segment
+   * that the file named before.
    */
   async replace(stem: string | undefined): Promise<void> {
     if (stem === undefined ? this.stems.length === 0 : this.isNamed(stem)) return;

@@ -60,9 +60,9 @@ export class SegmentCopy {
   }
 
   /**
-   * True if the segment copy may grow by `bytes`. The copy must leave as much disk space free as it
-   * uses itself, up to `SPARE_BYTES`. A small copy can therefore be written even on a nearly full
-   * disk, where compaction may be the only way to free more space.
+   * True if the disk has enough space to add `bytes` to the segment copy. Some space must stay free
+   * afterward: a 1 MiB copy must leave 1 MiB, and a large copy must leave `SPARE_BYTES`. Small
+   * copies need less so that compaction can still free space on a nearly full disk.
    */
   async hasSpaceFor(bytes: number): Promise<boolean> {
     const { disk, directory } = this.modules;
@@ -84,10 +84,11 @@ export class SegmentCopy {
   }
 
   /**
-   * Makes the file and its name durable. The last entry gets a header of its own, which records
-   * that all earlier entries are durable. This matters if the copy becomes the last segment of the
-   * log: without that header, recovery would mistake damage in the final group of entries for a
-   * torn write.
+   * Writes the remaining entries, and syncs the file and its directory.
+   *
+   * The last entry is written with its own header, which marks all earlier entries as durable.
+   * Suppose that this file becomes the log's last segment, and one of its final entries is later
+   * damaged. Without that header, recovery would mistake the damage for a torn write.
    */
   async finish(sources: readonly SwapSource[]): Promise<NewSegment> {
     const { disk, directory, flush } = this.modules;
@@ -134,9 +135,10 @@ export class SegmentCopy {
   }
 
   /**
-   * Encodes the entries in groups. Each group has a header that declares all earlier entries
-   * durable, although they may not be synced yet. This is safe because the whole file is synced
-   * before it becomes part of the log.
+   * Encodes entries in the segment file format, in which each group of entries has a header. The
+   * header records how far the log is synced. Here it claims that all earlier entries are synced,
+   * even if they are not yet. That is safe because the whole file is synced before it becomes part
+   * of the log.
    */
   private encode(entries: readonly LogEntry[]): readonly Uint8Array[] {
     const { segment } = this;

@@ -149,9 +149,9 @@ export class SegmentFiles {
   }
 
   /**
-   * Returns the end of a range of entries that starts at `position` and is at most about `bytesMax`
-   * bytes long. The range must end at a known boundary between two entries. If there is no such
-   * boundary within `bytesMax`, the range extends to the first boundary beyond that limit.
+   * Returns where a read of about `bytesMax` bytes from `position` should end. That is the last
+   * known entry boundary within `bytesMax`. If there is none, it is the first one beyond that
+   * limit.
    */
   reach(position: Position, bytesMax: number): Position {
     const segment = this.segments.find(({ end }) => isBefore(position, end));
@@ -174,7 +174,10 @@ export class SegmentFiles {
     return this.segments.at(-1)?.end ?? this.base;
   }
 
-  /** Returns an offset before which no record has this timestamp or a later one. */
+  /**
+   * Returns the offset at which to start searching for `timestampMs`. All records before that
+   * offset have earlier timestamps.
+   */
   offsetBefore(timestampMs: number): number {
     const segment = this.segments.find((one) => one.maxTimestampMs >= timestampMs);
     const hint = segment?.index.offsetBefore(timestampMs) ?? segment?.start.nextOffset;
@@ -194,8 +197,9 @@ export class SegmentFiles {
   }
 
   /**
-   * Runs `task` with the segment's file. The file stays open for the next read unless it may be
-   * about to be deleted, because Windows cannot delete an open file or rename its directory.
+   * Runs `task` with the segment's file. The file normally stays open for the next read. But if it
+   * might be deleted soon, it is closed, because Windows cannot delete an open file or rename its
+   * directory.
    */
   async read<T>(segment: Segment, task: (file: DiskFile) => Promise<T>): Promise<T> {
     const { handles } = this.modules;
@@ -277,9 +281,9 @@ export class SegmentFiles {
   }
 
   /**
-   * Rolls back a write that ran out of disk space. This frees the space that the write used and
-   * drops its pages from the page cache, because the kernel would not try to write those pages
-   * again.
+   * Rolls back a write that ran out of disk space, by truncating the file to its previous size.
+   * This frees the space. It also drops the failed write's pages from the page cache, which is
+   * necessary because the kernel does not retry writing them.
    */
   async takeBack(): Promise<void> {
     await this.file?.truncate(this.segments.at(-1)?.bytes ?? 0);
@@ -382,8 +386,9 @@ export class SegmentFiles {
     if (journaled !== undefined) await space.find(() => journaled.forget(), { isPriority: true });
     await handles.forgetDirectory(directory);
     await finishReset(disk, directory, { isLogOpen: true });
-    // Forget the cached file handles. A read in progress may have reopened an old file, and a new
-    // file may reuse its name.
+    // Clear the cached file handles a second time. A concurrent read might have reopened an old
+    // file during the reset. A new file with the same name would then be read through that stale
+    // handle.
     await handles.forgetDirectory(directory);
     this.newest?.forget();
     this.segments = [];
@@ -422,9 +427,9 @@ export class SegmentFiles {
   /**
    * Overwrites a range in the middle of the log. Returns the error if the write fails.
    *
-   * A crash may leave the range partly written. Recovery could mistake that for a torn write at the
-   * end of the log, and discard everything after it. To prevent this, a `clean-stop` file records
-   * where the log ends until the write is done.
+   * A crash could leave the range partly written. Recovery could mistake that for a torn write at
+   * the end of the log, and discard everything after it. To prevent this, the log's real end is
+   * first recorded in a `clean-stop` file. That file is removed after the write.
    */
   async writeAgain({ segment, filePosition }: LocatedRange, bytes: Uint8Array): Promise<unknown> {
     const { disk, handles, space } = this.modules;
@@ -438,16 +443,18 @@ export class SegmentFiles {
         fault = error;
       }
       await handles.forgetFile(this.pathOf(segment));
-      // `stopCleanly` wrote a `clean-stop` file, which records where the log ends. Remove that file
-      // before appends resume, or the next start would treat the new entries as corruption.
+      // Remove the `clean-stop` file that `stopCleanly` wrote above, before appends resume. That
+      // file records where the log ends, so after a restart any entries beyond that point would
+      // look like corruption.
       await space.find(() => this.withdrawCleanStop(), { isPriority: true });
     });
     return fault;
   }
 
   /**
-   * Whether an append may touch one of these segments. An append writes to the last segment, and
-   * may rename the `newest-` file that records the newest segment's name.
+   * True if replacing these segments could conflict with a concurrent append. That is the case if
+   * one of them is the last segment, which receives the appends. It is also the case if the
+   * `newest-` marker file might point to one of them, because an append can update that file.
    */
   concernsAppends(sources: readonly SwapSource[]): boolean {
     return sources.some(
@@ -475,8 +482,8 @@ export class SegmentFiles {
     try {
       await replaceFile(disk, directory, SWAP, encodeSwap(identity, swap));
     } catch (error) {
-      // The intent file (`SWAP`), which records the pending segment replacement for crash recovery,
-      // may have been created despite the error.
+      // The write might have created the `SWAP` file before it failed. If the disk is full, remove
+      // that file, so that crash recovery does not carry out the abandoned swap.
       if (isOutOfSpace(error)) {
         await space.find(() => dropSwap(priorityDisk, directory), { isPriority: true });
       }
@@ -560,9 +567,9 @@ export class SegmentFiles {
       if (this.isRolled) await disk.syncDirectory(directory);
       segment.cut(to, filePosition);
     } else {
-      // The truncation point is inside a group of entries that were written together, so the
-      // entries before that point must be rewritten. They may already be acknowledged, so they must
-      // remain on disk throughout the rewrite.
+      // The truncation point is inside a group of entries that share one header, so the group must
+      // be rewritten with only the entries before that point. Those entries might already be
+      // acknowledged, so a crash during the rewrite must not lose them.
       const encoded = encodeRuns(kept, {
         identity,
         filePosition,

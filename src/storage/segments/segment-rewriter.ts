@@ -48,8 +48,8 @@ export interface RewritingModules extends SegmentCopyModules {
   /** Runs a file operation (`step`) with exclusive access to the log's files. */
   readonly runExclusive: (step: Step) => Promise<void>;
   /**
-   * Runs a file operation (`step`) during which nothing else may change the log's files, except
-   * appends.
+   * Runs a file operation (`step`). Appends can continue while it runs, but all other changes to
+   * the log's files must wait.
    */
   readonly runOutsideQueue: (step: Step) => Promise<void>;
   /**
@@ -69,8 +69,8 @@ export interface RewritingModules extends SegmentCopyModules {
 export type EntriesFrom = (from: Position) => Promise<readonly LogEntry[]>;
 
 /**
- * The minimum size of one read during a copy. Verifying this many bytes does not block the thread
- * for long, however small the entries are.
+ * The minimum size of one read while a segment is copied. It is small enough that verifying the
+ * entries blocks the event loop only briefly, even if the read contains many tiny entries.
  */
 export const COPY_BYTES = 64 * 1024;
 /**
@@ -216,8 +216,9 @@ export class SegmentRewriter implements Rewriter {
   }
 
   /**
-   * Replaces segments with a copy. `fill` writes the copy and returns the segments that it covers.
-   * If `fill` leaves the copy empty, those segments stay as they are.
+   * Replaces one or more segments, starting at `first`, with a single rewritten segment. The `fill`
+   * callback writes the new segment and returns the old segments that it replaces. If `fill` writes
+   * nothing, the old segments are kept.
    */
   private async replaceWith(
     first: SwapSource | undefined,
@@ -242,8 +243,9 @@ export class SegmentRewriter implements Rewriter {
   }
 
   /**
-   * Writes nothing until compaction changes a batch or a second segment is merged in, because most
-   * segments of a large log stay as they are.
+   * Compacts the `candidates` segments into `copy`, and returns the segments that it covered. Most
+   * segments of a large log need no change. So writing starts only once a batch changes or a second
+   * segment is merged in.
    */
   private async compact(
     copy: SegmentCopy,
@@ -316,9 +318,9 @@ export class SegmentRewriter implements Rewriter {
     const holdsAppends = files.concernsAppends(copy.sources);
     let isSwapped = false;
     await (holdsAppends ? runExclusive : runOutsideQueue)(async () => {
-      // While this swap was waiting to run, a truncation may have made one of the source segments
-      // the last segment of the log, which receives appends. Skip the swap in that case, unless it
-      // has exclusive access to the files.
+      // If `holdsAppends` is false, appends continue during the swap, so the swap must not touch a
+      // segment that they use. While the swap was waiting to run, a truncation may have made a
+      // source segment the active segment. Skip the swap in that case.
       if (this.isStopped || (!holdsAppends && files.concernsAppends(copy.sources))) return;
       isSwapped = await files.swap(copy);
       if (isSwapped) swapped(copy.segment.end);

@@ -27,8 +27,8 @@ import type { Segment } from './segment.ts';
 const SWAP_FILE: FrameKind = { magic: 'FLSW', version: 1, name: 'the swap intent' };
 const READ_BYTES = 1 << 20;
 /**
- * The longest pause between two segment deletions. It is short so that compaction keeps up on a
- * slow disk too.
+ * Compaction pauses between segment deletions, so that syncs of produced records are not delayed.
+ * This limit keeps the pauses short, so that compaction keeps up even on a slow disk.
  */
 const PAUSE_MS_MAX = 5;
 
@@ -38,7 +38,7 @@ export interface SegmentSwap {
   readonly bytes: number;
   /** CRC-32C of the whole new file. */
   readonly crc: number;
-  /** The names of the segments that the new segment replaces, apart from the one called `name`. */
+  /** The names of the remaining segments that are replaced, from the second one on. */
   readonly others: readonly string[];
 }
 
@@ -86,9 +86,11 @@ function nameIn(text: string, before: string): string {
 }
 
 /**
- * Completes a segment swap once its intent file is durable. It is safe to repeat. The intent file
- * is removed last, and that removal is made durable before anything else changes, because a stale
- * intent file that reappeared after a crash would delete later segments.
+ * Completes a segment swap whose intent file is durable. It is safe to repeat.
+ *
+ * The last step durably removes the intent file, and the log must not change until that is done.
+ * Otherwise a crash could bring the intent file back, and recovery would replay it and delete newer
+ * segments.
  */
 async function finishSwap(disk: Disk, directory: string, swap: SegmentSwap): Promise<void> {
   await installNewSegment(disk, directory, swap);
@@ -110,7 +112,10 @@ export async function installNewSegment(
   await renameIfThere(disk, newSegmentPath(directory, name), logPath(directory, name));
 }
 
-/** The second half of `finishSwap`. `afterEach` runs after each deleted segment. */
+/**
+ * The second half of `finishSwap`: deletes the remaining old segments, and then the intent file.
+ * Calls `afterEach` after deleting each segment.
+ */
 export async function removeReplacedSegments(
   disk: Disk,
   directory: string,
@@ -127,9 +132,10 @@ export async function removeReplacedSegments(
 }
 
 /**
- * Freeing a file's blocks can stall the whole device, for example on a file system mounted with
- * `discard`. So each segment deletion is followed by a short pause, during which the broker can
- * sync produced records to disk. The pause is extended a little while such a sync is in flight.
+ * Returns a function that pauses briefly after a segment is deleted. Deleting a file can stall the
+ * whole device, for example on a file system mounted with `discard`. The pause gives the broker
+ * time to sync produced records to disk, and it lasts a little longer if such a sync is still
+ * running.
  */
 export function pauseBetweenDeletions(
   clock: Clock,
@@ -145,7 +151,10 @@ export function pauseBetweenDeletions(
   };
 }
 
-/** The file already has its new name if an earlier attempt got this far. */
+/**
+ * Renames a file. A missing source file is not an error, because an earlier attempt might already
+ * have renamed it.
+ */
 async function renameIfThere(disk: Disk, from: string, to: string): Promise<void> {
   try {
     await disk.rename(from, to);

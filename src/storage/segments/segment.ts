@@ -31,7 +31,10 @@ export class Segment {
    */
   maxTimestampMs = -1;
   index: SparseIndex;
-  /** True if the segment had its index files when it was last closed. */
+  /**
+   * True if the index files of this closed segment have been written to disk. If they have not, a
+   * clean shutdown writes them.
+   */
   isIndexed = false;
 
   constructor(start: Position, indexIntervalBytes: number) {

@@ -25,10 +25,13 @@ export function mayMerge(
 }
 
 /**
- * Returns the age difference between two segments. It compares both their creation times and their
- * newest record timestamps, and uses the larger difference. Timestamps alone are not enough,
- * because each merge raises the newest timestamp of `first`. Creation times alone are not enough,
- * because all segments of a new replica were created recently.
+ * Returns the age difference between two segments. It is measured in two ways, and the larger
+ * result is used, because each way can give too small a result.
+ *
+ * By newest record: every merge adds newer records to `first`, which makes it look younger.
+ *
+ * By creation time: a new replica has just created all of its segments, so they all look the same
+ * age.
  */
 function ageDifferenceMs(first: Segment, next: Segment): number {
   const byRecords = first.maxTimestampMs < 0 ? 0 : next.maxTimestampMs - first.maxTimestampMs;

@@ -11,12 +11,15 @@
 import type { Position } from '../../model/log-position.ts';
 
 export class SparseIndex {
-  /** The indexed offsets, in increasing order. `filePositions` has the file position of each. */
+  /**
+   * The indexed offsets, in increasing order. `offsets[i]` is stored at byte `filePositions[i]` of
+   * the segment file.
+   */
   readonly offsets: number[] = [];
   readonly filePositions: number[] = [];
   /**
-   * Every record below `timeOffsets[i]` has a timestamp of at most `timestamps[i]`. Both lists are
-   * in increasing order.
+   * The time index, stored as two parallel arrays in increasing order. No record before offset
+   * `timeOffsets[i]` has a timestamp later than `timestamps[i]`.
    */
   readonly timestamps: number[] = [];
   readonly timeOffsets: number[] = [];
@@ -53,7 +56,10 @@ export class SparseIndex {
     return floorOf(this.filePositions, filePosition);
   }
 
-  /** Returns an offset below which all records are older than `timestampMs`, or undefined if the index knows none. */
+  /**
+   * Returns the offset at which to start searching for `timestampMs`. All records before that
+   * offset have earlier timestamps. Returns undefined if the index has no such offset.
+   */
   offsetBefore(timestampMs: number): number | undefined {
     return this.timeOffsets[floorOf(this.timestamps, timestampMs - 1)];
   }

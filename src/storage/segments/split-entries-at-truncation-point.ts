@@ -19,9 +19,11 @@ export interface SplitRun {
 }
 
 /**
- * Finds the run that contains the truncation point `to`, and returns the run's entries before that
- * point. A run is a group of entries that share one header. `to` is a log position, and may be at
- * the start of the run. The search starts at byte offset `from` in the segment file.
+ * Finds the run (a group of entries that share one header) in which the log is to be truncated.
+ * Returns the run's file position and its entries before the log position `to`. There are no such
+ * entries if `to` is at the start of the run.
+ *
+ * The search starts at byte `from` of the segment file.
  */
 export async function splitRun(
   path: string,

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { ConsoleCases } from './console.test.ts';
 
 export const cases: ConsoleCases = (rig) => {
-  it('shows the cluster health and lists the brokers', async () => {
+  it('the overview page shows the cluster health and lists the brokers', async () => {
     const page = await rig().open('/');
     await page.getByRole('heading', { name: 'The cluster is healthy' }).waitFor();
     const rows = page.getByRole('grid', { name: 'Brokers' }).getByRole('row');

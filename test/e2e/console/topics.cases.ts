@@ -160,7 +160,7 @@ export const cases: ConsoleCases = (rig) => {
     expect(await button.getAttribute('title')).toContain('console.writes');
   });
 
-  it('creates a topic, writes a message and changes a setting if writes are allowed', async () => {
+  it('with console.writes enabled, a user can create a topic, produce a record and change a topic setting', async () => {
     await using cluster = await startCluster({
       brokers: 1,
       config: { 'console.writes': 'true' },

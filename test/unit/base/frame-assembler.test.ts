@@ -143,7 +143,7 @@ describe('a frame assembler', () => {
       expect(send(MIB)).toBe(200 * KIB);
     });
 
-    it('is not exposed for direct socket reads when the frame is small or complete, or when no frame is in progress', () => {
+    it('is available for direct socket reads only while a large frame is incomplete', () => {
       const assembler = new FrameAssembler(64 * MIB, allocate);
       expect(assembler.room()).toBeUndefined();
       assembler.push(frameHeader(1000));

@@ -22,7 +22,7 @@ class Sender implements BudgetHolder {
 }
 
 describe('the memory budget for frames', () => {
-  it('lets every frame complete, and memory use exceeds the budget by at most one frame plus one buffer increment per connection', () => {
+  it('lets every frame complete, and is exceeded by at most one frame in total plus one read per connection', () => {
     const [bytesMax, frameBytes, step] = [100, 60, 10];
     fc.assert(
       fc.property(
@@ -53,7 +53,7 @@ describe('the memory budget for frames', () => {
     );
   });
 
-  it('lets only the oldest frame grow while the budget is exhausted, and lets the other frames continue as memory is released', () => {
+  it('makes all frames except the oldest wait until memory is released', () => {
     const room = new FrameBudget(10);
     const [first, second, third] = [new Sender(), new Sender(), new Sender()];
     expect(room.hold(first, 6)).toBe(true);
@@ -106,7 +106,7 @@ describe('an incomplete frame', () => {
     expect(next.receive(new Uint8Array(3 * MIB))).toBe(false);
   });
 
-  it('does not time out while enough data keeps arriving, and otherwise times out with an error that says how many bytes arrived', () => {
+  it('times out only when its data arrives too slowly', () => {
     const { receive, reasons, timeOut } = watched();
     receive(frameHeader(MIB));
     receive(new Uint8Array(PROGRESS_BYTES_MIN));

@@ -106,7 +106,7 @@ describe('a uniformly distributed random integer', () => {
     expect(draws).toEqual([]);
   });
 
-  it('is evenly distributed', () => {
+  it('takes each value in its range about equally often', () => {
     const random = new SeededRandom(3);
     const counts = [0, 0, 0, 0, 0, 0];
     for (let i = 0; i < 60_000; i += 1) counts[uniformInteger(() => random.uint32(), 0, 5)]! += 1;

@@ -46,7 +46,7 @@ test('a frame with a flipped bit in its payload fails the checksum', () => {
   expect(() => new FrameSplitter().push(frame)).toThrow('checksum');
 });
 
-test('the number of committed batches is the highest batch count that a majority of the replicas has reached', () => {
+test('a batch counts as committed once a majority of the replicas has it', () => {
   expect(majorityCount([5])).toBe(5);
   expect(majorityCount([9, 3, 7])).toBe(7);
   expect(majorityCount([0, 0, 7])).toBe(0);

@@ -22,14 +22,14 @@ describe('JIT compiler time', () => {
     ['C2 CompilerThre', 1500],
     ['GC Thread#0', 0],
   ])(
-    'of the JVM counts only the CPU time of compiler threads (thread %s counts as %d ms)',
+    'in the JVM is the CPU time of its compiler threads (thread %s contributes %d ms)',
     (name, ms) => {
       const stat = `42 (${name}) S 7 42 42 0 -1 4194560 1 2 3 4 100 50 10 5 20 0 11 0 9000 1 2`;
       expect(parseJvmCompilerMs(stat)).toBe(ms);
     },
   );
 
-  it('of V8 is the CPU time of its optimizing compilers, not their elapsed time', () => {
+  it('is measured for V8 as the CPU time of the optimizing compilers, not as wall-clock time', () => {
     const events = [
       { name: 'V8.OptimizeBackground', dur: 90_000, tdur: 3000 },
       { name: 'V8.InstallOptimizedFunctions', dur: 700, tdur: 600 },

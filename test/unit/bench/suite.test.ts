@@ -31,7 +31,7 @@ describe('the warm-up', () => {
     });
   }
 
-  it('ends when the share of CPU time spent on JIT compilation averages below 5% over the latest runs, not at the first run below 5%', async () => {
+  it('ends once JIT compilation averages less than 5% of the CPU time over the most recent runs', async () => {
     const outcome = await warm(['produce-1'], [50, 1, 30, 5, 5, 5, 2]);
     expect(outcome).toEqual({ seconds: 70, isWarm: true, compilerShare: 0.04 });
   });
@@ -98,7 +98,7 @@ describe('a run of the benchmark suite', () => {
     ]);
   });
 
-  it('that is resumed repeats both measurements of a round if only one of the two systems was measured', async () => {
+  it('that was interrupted halfway through a round repeats that round for both systems when it resumes', async () => {
     const { calls, final } = await run(
       resultsOf(['produce-1'], 2, measured('produce-1', [1, 2], [1])),
     );
@@ -106,7 +106,7 @@ describe('a run of the benchmark suite', () => {
     expect(final.measurements.map(({ figures }) => figures.recordsPerSecond)).toEqual([1, 1, 7, 7]);
   });
 
-  it('retries once if a round that measures both compared systems fails, records the failures, and moves on to the next round', async () => {
+  it('retries a failed round once, and moves on to the next round if the retry fails too', async () => {
     const { final } = await run(resultsOf(['produce-1'], 2), { failing: [2, 3, 4] });
     expect(final.failures).toHaveLength(3);
     expect(remainingPairs(final).map(({ round }) => round)).toEqual([1]);

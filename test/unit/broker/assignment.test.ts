@@ -163,7 +163,7 @@ describe("a broker's replicas", () => {
     });
   });
 
-  test('keep their files when a metadata replay temporarily assigns the broker an older, since replaced replica of the same partition', async () => {
+  test('keep their files when a metadata replay after a restart briefly shows an outdated replica assignment', async () => {
     await play(async (rig) => {
       const { want, living, settled, names, restart } = rig;
       const first = specOf('a', 0);
@@ -183,7 +183,7 @@ describe("a broker's replicas", () => {
     });
   });
 
-  test('that were moved to another broker leave no files behind once their topic is deleted', async () => {
+  test('leave no files behind if they are moved away and their topic is then deleted', async () => {
     await play(async ({ assignment, want, living, settled, names }) => {
       const spec = specOf('a', 0);
       living.add(spec.id.topicId);
@@ -217,7 +217,7 @@ describe("a broker's replicas", () => {
     });
   });
 
-  test('of a new topic do not wait for the removal of a large deleted topic', async () => {
+  test('are opened for a new topic while a large deleted topic is still being removed', async () => {
     await play(async ({ host, want, settled, names }) => {
       want(...Array.from({ length: 200 }, (_, n) => specOf('many', n)));
       await settled();

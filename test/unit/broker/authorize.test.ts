@@ -76,7 +76,7 @@ describe('a broker with authorization checks', () => {
     expect(await reached(allowAll)).toEqual(new Set(all(localBroker())));
   });
 
-  it('lets only the expected operations through for a client without permissions, such as those whose results are filtered afterward', async () => {
+  it('lets a client without any permissions reach only a fixed list of operations', async () => {
     expect(await reached(refuse)).toEqual(
       new Set([
         ...['describeCluster', 'describeTopics', 'isLeaderProxy', 'lostMsAgo', 'group'],

@@ -73,7 +73,7 @@ test('a forward clock jump that is later reverted does not affect the age of dat
   expect(machine.ageOf(START)).toBe(26 * HOUR);
 });
 
-test('after weeks of downtime, the broker adds the downtime to the age of its data only once it has run for another 24 hours, summed across restarts', async () => {
+test('weeks of downtime count toward the age of the data only after the broker has run for another 24 hours in total', async () => {
   const machine = await new Machine().start();
   await machine.run(HOUR);
   machine.wallMs += WEEKS;

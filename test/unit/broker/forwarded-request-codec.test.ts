@@ -150,7 +150,7 @@ describe('with request forwarding between brokers', () => {
   });
 });
 
-test('a broker returns success when another broker asks whether it can forward Kafka requests to partition leaders (isLeaderProxy)', async () => {
+test('a broker tells its peers that it can forward Kafka requests to partition leaders', async () => {
   await play({}, async (remote) => {
     expect(await remote.isLeaderProxy()).toBeUndefined();
   });

@@ -116,7 +116,7 @@ describe('the cluster health report', () => {
     });
   });
 
-  test('includes why a replica is out of sync, and requests that reason only once from a broker that has several such replicas', async () => {
+  test('asks a broker only once why its replicas are out of sync, and includes the reason', async () => {
     await play(async (host) => {
       learn(host, 0, [1]);
       learn(host, 1, [1]);

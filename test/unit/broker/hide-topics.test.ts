@@ -46,7 +46,7 @@ test.each<[string, Partial<GroupMemberDescription>]>([
   ['assignment', { details: { ...DETAILS, assigned: [OPEN, SECRET], regex: 'secret|open' } }],
   ['target assignment', { details: { ...DETAILS, target: [SECRET, OPEN] } }],
 ])(
-  'a group description omits a topic that the client may not see, even if only one field of one member names that topic (here the %s)',
+  "a group description omits a topic that the client may not see from a member's %s",
   (_where, fields) => {
     const other = { ...MEMBER, memberId: 'other', details: { ...DETAILS, regex: 'op.*' } };
     expect(withoutHiddenTopics(groupOf(other, { ...MEMBER, ...fields }), isShown)).toEqual({

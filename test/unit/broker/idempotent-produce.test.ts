@@ -106,7 +106,7 @@ describe("an idempotent producer's retry", () => {
     expect(await rig.send({ sequence: 0 }, { rules })).toEqual(await first);
   });
 
-  test('is answered with the response of the first attempt, even while the partition rejects new writes', async () => {
+  test('gets the same response as the original request, even while the partition rejects new writes', async () => {
     const rig = await makeRig();
     const first = rig.send({ sequence: 0 });
     let refused: unknown;
@@ -122,7 +122,7 @@ describe("an idempotent producer's retry", () => {
     expect(await again).toEqual(await first);
   });
 
-  test('fails with REQUEST_TIMED_OUT, like the first attempt, if the replica fails before the commit', async () => {
+  test('fails with REQUEST_TIMED_OUT if the leader replica fails before the original batch is committed', async () => {
     const rig = await makeRig();
     const first = rig.send({ sequence: 0 });
     const again = rig.send({ sequence: 0 });
@@ -233,14 +233,14 @@ describe('a producer that may have written to an earlier topic with the same nam
   const again = 'NOT_ENOUGH_REPLICAS';
   const gap = 'OUT_OF_ORDER_SEQUENCE_NUMBER';
 
-  test('may continue from its nonzero sequence number once it has resent all its unacknowledged batches', async () => {
+  test('is allowed to start at a nonzero sequence number once it has resent its rejected batches', async () => {
     const { send } = await makeRounds();
     expect(await send(90, 91)).toEqual([again, gap]);
     expect(await send(90, 91)).toEqual([0, 1]);
     expect(await send(91, 92)).toEqual([1, 2]);
   });
 
-  test('has later batches rejected while an earlier batch is missing, and all batches are written in order after it resends them', async () => {
+  test('has its batches written in sequence order when the first batch is lost and then resent', async () => {
     const { send } = await makeRounds();
     // Sequence 90 was lost with the old leader.
     expect(await send(91)).toEqual([again]);
@@ -248,14 +248,14 @@ describe('a producer that may have written to an earlier topic with the same nam
     expect(await send(90, 91)).toEqual([0, 1]);
   });
 
-  test('gets an out-of-order error for a sequence number lower than that of its first accepted batch', async () => {
+  test('gets OUT_OF_ORDER_SEQUENCE_NUMBER for a batch that precedes the first one that the new topic accepted', async () => {
     const { send } = await makeRounds();
     expect(await send(90)).toEqual([again]);
     expect(await send(90, 91, 92, 93, 94, 95)).toEqual([0, 1, 2, 3, 4, 5]);
     expect(await send(89)).toEqual([gap]);
   });
 
-  test("must start at sequence 0 if the partition has seen so many producers that it may have evicted this producer's state", async () => {
+  test('must start at sequence 0 once 1,000 other producers have written to the partition', async () => {
     const rig = await makeRounds();
     const others = Array.from({ length: 1000 }, (_, at) => rig.sendAs(2000 + at));
     await rig.sync();
@@ -264,13 +264,13 @@ describe('a producer that may have written to an earlier topic with the same nam
     expect(await rig.send(0)).toEqual([1000]);
   });
 
-  test('gets an out-of-order error for a nonzero first sequence number if its producer id was allocated after the topic was re-created', async () => {
+  test('must start at sequence 0 if its producer id is newer than the re-created topic', async () => {
     const rig = await makeRounds({ producersBefore: 7 });
     expect([await rig.send(90), await rig.send(90)]).toEqual([[gap], [gap]]);
   });
 });
 
-test('an expired producer may restart at sequence 0, and the timestamps in its batches do not affect expiry', async () => {
+test("an idempotent producer can restart at sequence 0 once its state has expired according to the broker's clock", async () => {
   const rig = await makeRig();
   const send = async (sequence: number): Promise<ProduceReceipt | string> => {
     const sent = rig.send({ sequence, timestampMs: 0 });

@@ -96,7 +96,7 @@ function rig(given: Given = {}): Rig {
 }
 
 describe('leadership returns to the preferred leader', () => {
-  it("once two periodic checks have found the preferred leader's broker connected", async () => {
+  it('after its broker has been connected at two periodic checks', async () => {
     const { run, begunMs } = rig();
     await run(60_000);
     expect(begunMs).toEqual([2 * CHECK_MS]);
@@ -111,7 +111,7 @@ describe('leadership returns to the preferred leader', () => {
     expect(begunMs).toEqual([5 * CHECK_MS]);
   });
 
-  it("only after two more periodic checks if the preferred leader's broker reconnects after the first check", async () => {
+  it("one periodic check later than usual if the preferred leader's broker reconnects between two checks", async () => {
     const { run, begunMs, balance } = rig();
     await run(1.5 * CHECK_MS);
     balance.peerOpened(PREFERRED);
@@ -128,7 +128,7 @@ describe('leadership returns to the preferred leader', () => {
     expect(begunMs).toEqual([4 * CHECK_MS]);
   });
 
-  it('only if the partition has a preferred leader and that broker is not already the leader', async () => {
+  it('only if the partition has a preferred leader other than the current leader', async () => {
     for (const given of [{ preferred: SELF }, { preferred: undefined }]) {
       const { run, begunMs } = rig(given);
       await run(60_000);

@@ -42,7 +42,7 @@ test('the leadership history of a partition shows the most recently elected lead
   expect(leadershipAt(leaderships, 1000)).toBe(leaderships[0]);
 });
 
-test("the leadership history records that an unresponsive leader's term ended when the next leader detected the failure", () => {
+test("when a leader stops responding, the history shows its leadership ending at the moment its successor's election timeout expired", () => {
   expect(endOfFirst([...LED, ...OTHER_ELECTED])).toEqual({
     untilMs: 50,
     reason: 'Broker 2 stopped hearing from broker 1.',

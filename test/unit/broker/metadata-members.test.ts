@@ -91,7 +91,7 @@ describe('the members of the metadata partition', () => {
     ]);
   });
 
-  test('include fewer voters if that lets the quorum survive the loss of any one rack', () => {
+  test('are demoted from voter to learner if a smaller quorum can survive the loss of any one rack', () => {
     const four = { voters: [1, 2, 3, 4], brokers: [1, 2, 3, 4] };
     expect(steps({ ...four, racks: 'abca' })).toEqual(['1 2 3 + 4']);
     expect(steps({ ...four, racks: 'abca', lost: [2] })).toEqual([]);
@@ -112,7 +112,7 @@ describe('the members of the metadata partition', () => {
     expect(steps({ ...three, racks: 'abcdde', hosts: 'abcdde' })).toEqual(['1 2 3 4 6 + 5']);
   });
 
-  test('are removed when their broker leaves the cluster, and a learner, if there is one, replaces a removed voter', () => {
+  test('are removed when their broker leaves the cluster, and a learner takes the place of a removed voter', () => {
     expect(steps({ voters: [1, 2, 3], learners: [4], brokers: [1, 2, 4] })).toEqual(['1 2 4 + ']);
     expect(steps({ voters: [1, 2, 3], brokers: [1, 2] })).toEqual(['1 2 + ']);
     expect(steps({ voters: [1, 2, 3], learners: [4, 5], brokers: [1, 2, 3, 5] })).toEqual([

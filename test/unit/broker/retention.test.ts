@@ -95,7 +95,7 @@ test('the retention check does not contact the controller if no topic has a rete
   expect(metadataCaughtUp).not.toHaveBeenCalled();
 });
 
-test('the retention check first confirms the topic config with the controller, and then deletes only records that were already committed and expired before the confirmation', async () => {
+test('retention confirms the topic config with the controller, and deletes only records that were committed and expired before that confirmation', async () => {
   const [replica, deleted] = [fakeReplica(), fakeReplica()];
   const { clock, metadataCaughtUp, pass } = start(deleted, replica);
   const settings = { retentionMs: 9000, retentionBytes: -1 };
@@ -129,7 +129,7 @@ test('the retention check logs a warning and continues with the remaining replic
   expect([warnings, timesOf(healthy)]).toEqual([['retention-failed'], [5000]]);
 });
 
-test('retention deletes nothing and sets no timer if the broker stops while the controller is confirming the topic config', async () => {
+test('retention deletes nothing if the broker stops while it is waiting for the latest topic config', async () => {
   const replica = fakeReplica();
   const { clock, metadataCaughtUp, retention, pass } = start(replica);
   metadataCaughtUp.mockImplementation(async () => retention.stop());

@@ -118,7 +118,7 @@ function createdRow(change: Partial<StreamChange> = {}): StreamRow {
   return nextRow(undefined, { ...record, change: { op: 'create', ...change } })!;
 }
 
-describe('reading a stream that is stored in spans (offset ranges of the log)', () => {
+describe('reading a stream whose records are interleaved with those of other streams', () => {
   test("a read from any position returns all of the stream's data from that position on, and nothing else", () =>
     fc.assert(
       fc.asyncProperty(
@@ -144,7 +144,7 @@ describe('reading a stream that is stored in spans (offset ranges of the log)', 
       ),
     ));
 
-  test('reading the first page of a stream with 1,000 spans follows skip links instead of visiting every span', async () => {
+  test('reading the first page of a stream that is spread over 1,000 offset ranges takes fewer than 100 fetches', async () => {
     const log = new MemoryLog(0, 32);
     log.add('a', { op: 'create' });
     for (let count = 0; count < 1000; count += 1) {
@@ -159,7 +159,7 @@ describe('reading a stream that is stored in spans (offset ranges of the log)', 
 });
 
 describe('the stream table (one row of state per stream)', () => {
-  test('is rebuilt from the log with the same rows that the writer computed, and the rows survive encoding', () =>
+  test('has the same rows that the writer computed when it is rebuilt from the log', () =>
     fc.assert(
       fc.property(randomLog, (log) => {
         const table = tableOf(log.batches);
@@ -169,7 +169,7 @@ describe('the stream table (one row of state per stream)', () => {
       }),
     ));
 
-  test('reaches the correct state by replaying the log from a checkpoint, even if some rows in the checkpoint are already ahead of its offset', () =>
+  test('is restored correctly from a checkpoint even if some checkpointed rows already include later log records', () =>
     fc.assert(
       fc.property(randomLog, fc.nat(), fc.infiniteStream(fc.nat()), (log, at, ahead) => {
         const { batches } = log;

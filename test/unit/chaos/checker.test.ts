@@ -120,7 +120,7 @@ describe('the checker accepts', () => {
     expect(found(...happenings, polled('final', run(0, 1, 2)))).toEqual([]);
   });
 
-  it('committed offsets that never decrease, even if a response that was already in flight reports an older offset', () => {
+  it('an older committed offset in the response to a request that was sent before the latest commit', () => {
     const happenings = [groupPolled('member', run(0, 10, 11)), committed(1), asked, committed(2)];
     expect(found(...SOUND, ...happenings, told(1), asked, told(2))).toEqual([]);
   });
@@ -164,7 +164,7 @@ describe('the checker reports as missing', () => {
     expect(found(...SOUND, readToEnd('final', 3))).toEqual(['unseen']);
   });
 
-  it('a record that no member of a group polled', () => {
+  it('a record that a consumer group never received, although the group read to the end of the log', () => {
     const happenings = [groupPolled('member', run(0, 10)), readToEnd(GROUP, 2)];
     expect(found(...SOUND, ...happenings)).toEqual(['lost-write']);
   });
@@ -189,7 +189,7 @@ describe('the checker also detects', () => {
     ]);
   });
 
-  it('an aborted read: a polled record that was never sent, was not sent yet, or was sent to another partition', () => {
+  it('a consumed record that no producer had sent to that partition before it was read', () => {
     expect(found(...SOUND, polled('final', run(2, 99)))).toEqual(['aborted-read']);
     expect(found(...SOUND, polled('final', run(2, 12)), sent(12))).toEqual(['aborted-read']);
     const elsewhere = sent(12, 1, 'producer', OTHER_LOG);
@@ -229,7 +229,7 @@ describe('the checker also detects', () => {
     ]);
   });
 
-  it('a committed offset that disappears or falls below an acknowledged or fetched one', () => {
+  it("a group's committed offset that disappears or moves backward", () => {
     const happenings = [...SOUND, groupPolled('member', run(0, 10, 11)), committed(2)];
     expect(found(...happenings, asked, told(1))).toEqual(['commit-went-back']);
     expect(found(...happenings, asked, told(null))).toEqual(['commit-went-back']);
@@ -245,7 +245,7 @@ describe('the checker also detects', () => {
 });
 
 describe('a batch', () => {
-  it('of polled records is split into ranges of consecutive offsets', () => {
+  it('of polled records is split wherever an offset is not the previous offset plus 1', () => {
     const records = [4, 5, 7, 6].map((offset) => ({ offset, id: offset * 10 }));
     expect(runsOf(records)).toEqual([run(4, 40, 50), run(7, 70), run(6, 60)]);
     expect(runsOf([])).toEqual([]);

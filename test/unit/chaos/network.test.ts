@@ -113,7 +113,7 @@ describe('a proxied network link', () => {
     expect(listener.texts[0]).toBe('a');
   });
 
-  it('holds back one direction only, and delivers the held bytes when it heals', async () => {
+  it('can be blocked in one direction, and delivers the delayed bytes when it is unblocked', async () => {
     const one = dial();
     one.socket.write('a');
     await arrives('a');
@@ -217,12 +217,12 @@ describe('the proxy of a broker', () => {
     return asked;
   }
 
-  it('identifies the peer from the handshake, and forwards the handshake', async () => {
+  it("reads the connecting broker's id from the handshake and passes the handshake on", async () => {
     expect(await greeted(hello(1))).toEqual([1]);
     expect(link.connections).toBe(1);
   });
 
-  it('closes connections from anything other than a known peer', async () => {
+  it('closes a connection that does not start with the handshake of a known broker', async () => {
     expect(await greeted(hello(7))).toEqual([7]);
     expect(await greeted(Buffer.from('GET / HTTP/1.1\r\n'))).toEqual([]);
     expect(link.connections).toBe(0);

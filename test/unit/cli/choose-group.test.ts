@@ -34,7 +34,7 @@ const GROUPS = [
   group('orders/0', 'C:0', 3),
 ];
 
-test('by default, the Raft group with the most notable events, such as elections, is chosen for display', () => {
+test('the recording of a simulation shows the Raft group with the most elections by default', () => {
   expect(chooseGroup(GROUPS, { seed: 1 }, undefined)).toBe(GROUPS[1]);
 });
 

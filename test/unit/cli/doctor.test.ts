@@ -146,7 +146,7 @@ test('doctor reports a default replication factor above the broker count, and a 
   ]);
 });
 
-test('doctor checks the Kafka listener named OUTSIDE, not the one named INSIDE, if it connected through the HTTP listener named OUTSIDE', () => {
+test('doctor checks the Kafka listener that has the same name as the HTTP listener it connected to', () => {
   const address = (door: 'http' | 'kafka', listener: string, port: number) => ({
     nodeId: nodeId(1),
     door,

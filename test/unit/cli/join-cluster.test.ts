@@ -38,7 +38,7 @@ async function startCluster(clusterId: string) {
   return { config, broker, options: { urls: [`ws://127.0.0.1:${httpPort}`], nodeId: undefined } };
 }
 
-it('joining a cluster fails if the data directory belongs to another cluster, and succeeds if it already belongs to this cluster, even while the cluster is down', async () => {
+it('joining a cluster rejects a data directory of another cluster, and accepts one that has already joined', async () => {
   const other = await startCluster(OTHER_ID);
   await other.broker.stop();
   const { config, broker, options } = await startCluster(CLUSTER_ID);

@@ -41,7 +41,7 @@ describe('the configuration of the brokers on one machine', () => {
     ]);
   });
 
-  it('puts all brokers in one rack, which is broker.rack if that is set', () => {
+  it('puts all brokers in the same rack, named after the host unless broker.rack is set', () => {
     const racks = (settings = {}) => configsOf(settings).map(({ brokerRack }) => brokerRack);
     expect(racks()).toEqual(['host-a', 'host-a', 'host-a']);
     expect(racks({ 'broker.rack': 'r1' })).toEqual(['r1', 'r1', 'r1']);
@@ -74,20 +74,20 @@ describe('the configuration of the brokers on one machine', () => {
     [{ 'http.port': 65_400 }, 100, /Local broker 3 would need port 65600/],
     [{ 'http.port': 0 }, 100, /needs fixed ports/],
   ])(
-    'is rejected because of a duplicate or invalid port if the settings are %j and the ports of consecutive brokers are %i apart',
+    'is rejected if a port is invalid or used twice (settings %j, port step %i)',
     (settings, portStep, message) => {
       expect(() => configsOf(settings, portStep)).toThrow(message);
     },
   );
 
-  it('includes --brokers in the suggested restart command', async () => {
+  it('includes the --brokers option in the command that is suggested for restarting them', async () => {
     const { restartCommand } = await readBrokerConfig({ data: '/a b', brokers: 4 });
     expect(restartCommand).toMatch(/^npx flotilla broker start --data .\/a b. --brokers 4$/);
   });
 });
 
 describe('the files that --brokers keeps in the data directory', () => {
-  it('preserve the default rack name when the host name changes, and never use localhost as the default rack name', async () => {
+  it('keep the default rack name the same when the host name changes', async () => {
     const data = join(root, 'rack');
     mkdirSync(join(data, 'brokers'), { recursive: true });
     await expect(defaultRack(data, 'localhost.localdomain')).rejects.toThrow('cannot serve');
@@ -95,7 +95,7 @@ describe('the files that --brokers keeps in the data directory', () => {
     expect(await defaultRack(data, 'second')).toBe('first');
   });
 
-  it('make a restart with fewer brokers fail, with an error that suggests `broker remove` for the extra broker', async () => {
+  it('cause an error that suggests `broker remove` when the broker count is lowered', async () => {
     const data = join(root, 'fewer');
     const third = join(data, 'brokers/3');
     const voters = [{ nodeId: 8, host: 'a', port: 1, directoryId: undefined }];
@@ -126,22 +126,22 @@ describe('the safety checks for running several brokers on one machine', () => {
       defaultReplicationFactor: 3,
     });
 
-  it('allow a machine with a rack to add brokers, even if the brokers on the other machines have no rack yet', () => {
+  it('let a broker with a rack join even if the brokers on other machines have no rack yet', () => {
     expect(joining([inRackA(1), entry(2), entry(3)])).toBeUndefined();
   });
 
-  it('keep additional brokers from joining until the cluster accepts new brokers, all brokers are upgraded, and the first broker has registered its rack', () => {
+  it('reject a new broker if the cluster is not fully upgraded or the first broker has not registered its rack', () => {
     expect(joining([inRackA(1), entry(2)], 0)).toMatch('does not accept new brokers');
     expect(joining([inRackA(1), entry(2, { level: 6 })])).toMatch('Broker 2 runs an older');
     expect(joining([entry(1), entry(2), entry(3)])).toMatch('has not registered its rack');
   });
 
-  it('allow two machines to share a rack only if the number of racks is at least the default replication factor', () => {
+  it('reject two machines in the same rack if there are fewer racks than the default replication factor', () => {
     expect(joining([inRackA(1), inRackA(2), entry(3)])).toMatch('Broker 2 at host-2 is also in');
     expect(joining([inRackA(1), inRackA(2), entry(3), entry(4)])).toBeUndefined();
   });
 
-  it('reject a broker with a new data directory at the address of a registered broker until the registered broker has been removed', () => {
+  it('reject a new broker that uses the address of a registered broker, unless that broker has been removed', () => {
     const lost = entry(4);
     const at = (owner: BrokerEntry, directoryId?: BrokerEntry['directoryId']) =>
       addressBlocker(
@@ -153,7 +153,7 @@ describe('the safety checks for running several brokers on one machine', () => {
     expect(at({ ...lost, state: 'removed' })).toBeUndefined();
   });
 
-  it('let a new broker reuse the address of a registered broker only if the new broker is allowed to replace that broker', () => {
+  it("reject a registered broker's address unless the new broker is allowed to replace that broker", () => {
     const list = { level: METADATA_LEVEL, brokers: [entry(4)] };
     const joining = {
       host: 'host-4',
@@ -165,7 +165,7 @@ describe('the safety checks for running several brokers on one machine', () => {
     expect(addressBlocker(list, joining, [nodeId(5)])).toMatch('broker remove 4');
   });
 
-  it('allow replica balancing only while all brokers are connected, no broker is draining, and no partition is moving', () => {
+  it('refuse to balance replicas while a broker is disconnected or draining, or a partition is moving', () => {
     const connected = [nodeId(1)];
     const removed = entry(2, { state: 'removed' });
     expect(balancingBlocker([entry(1), removed], connected, 0)).toBeUndefined();

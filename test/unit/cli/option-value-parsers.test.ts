@@ -79,7 +79,7 @@ test('generated ids do not look like command-line options', () => {
   for (let i = 0; i < 1000; i += 1) expect(newId()).toMatch(/^[A-Za-z0-9_][A-Za-z0-9_-]{21}$/);
 });
 
-test('broker addresses are WebSocket URLs, and host:port and http URLs are converted', () => {
+test('a broker address given as host:port or as an http URL is converted to a WebSocket URL', () => {
   expect(parseUrls('ws://a:1, wss://b,http://c:2/,d:3,[::1]:4')).toEqual([
     'ws://a:1',
     'wss://b',

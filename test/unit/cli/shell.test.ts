@@ -27,7 +27,7 @@ test.each([
   ["a'; echo b; '", `'a'"'"'; echo b; '"'"''`],
   ['a’; echo b; ‘', `'a'"’"'; echo b; '"‘"''`],
 ])(
-  'a name with special characters (here %s) stays quoted in both a POSIX shell and PowerShell',
+  'the name %s is quoted safely for both a POSIX shell and PowerShell',
   (name, word) => {
     expect(shellWord(name)).toBe(word);
   },

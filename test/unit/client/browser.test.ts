@@ -84,7 +84,7 @@ describe('the client in a browser', () => {
     expect(await client.closed).toContain('closed by the client');
   });
 
-  it('treats a draining WebSocket send buffer as a sign that the connection is alive, but not a small message that is sent without buffering', async () => {
+  it('counts a shrinking WebSocket send buffer as a sign that the connection is alive, but not a send() call alone', async () => {
     let buffered = 0;
     class Socket extends EventTarget {
       binaryType = '';
@@ -112,7 +112,7 @@ describe('the client in a browser', () => {
     expect([hasMoved(0, 800), hasMoved(100, 850), hasMoved(100, 950)]).toEqual([true, true, false]);
   });
 
-  it('leaves no timer behind when a connection is lost with unsent bytes that the browser still reports', async () => {
+  it("leaves no timer running if a connection closes while the WebSocket's bufferedAmount is above zero", async () => {
     class Socket extends EventTarget {
       binaryType = '';
       readonly bufferedAmount = 1e9;

@@ -62,7 +62,7 @@ test.each([
   },
 );
 
-test('looking up the original records of several dead letters in ascending offset order takes only one fetch, and a later lookup of a lower offset still finds its record', async () => {
+test('the original records of several dead letters are read with a single fetch when they are looked up in offset order', async () => {
   const { fetch, find } = source();
   const found = [];
   for (const offset of [4, 5, 6, 6, 7, 8]) found.push(await find(letterOf(recordAt(offset))));
@@ -82,7 +82,7 @@ test.each([
   ['REQUEST_TIMED_OUT', true],
   ['TOPIC_AUTHORIZATION_FAILED', false],
 ] as const)(
-  "an error such as %s from fetching a dead letter's original record is passed on to the caller (dead letter contains a copy of the record: %s)",
+  "looking up a dead letter's original record rethrows the fetch error %s (dead letter has a copy: %s)",
   async (errorName, hasRecord) => {
     await expect(source(errorName).find(letterOf(recordAt(6), hasRecord))).rejects.toMatchObject({
       errorName,

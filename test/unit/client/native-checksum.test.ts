@@ -17,7 +17,7 @@ describe('the native checksum of the client', () => {
     expect(crc32c(bytes)).toBe(crc32cPure(bytes));
   });
 
-  it('is not pulled in by bundlers', async () => {
+  it('causes no warnings when the client is bundled with esbuild', async () => {
     const options = { bundle: true, platform: 'node', format: 'esm', write: false } as const;
     const entryPoints = [CLIENT];
     const { warnings } = await build({ ...options, entryPoints, external: OPTIONAL });

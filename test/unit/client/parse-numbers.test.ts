@@ -61,7 +61,7 @@ describe('an option', () => {
     expect(read(Infinity)).toBe(Number.MAX_SAFE_INTEGER);
   });
 
-  it('that is null or undefined in the more specific retry settings takes its value from the general retry settings', () => {
+  it('falls back to the general retry settings if a more specific setting is null or undefined', () => {
     const special = loose({ retries: null, factor: '0.5', maxRetryTime: undefined });
     const general = { retries: 3, factor: 0, maxRetryTime: 10 };
     expect(retryOptions(general, null, special)).toEqual({
@@ -120,7 +120,7 @@ describe('numeric options', () => {
     },
   );
 
-  it('are the only options checked as numbers, so ssl, sasl and socketFactory may be null or undefined', () => {
+  it('do not include ssl, sasl and socketFactory, which may be null or undefined', () => {
     expect(() => make.Kafka({ ssl: null, sasl: null, socketFactory: undefined })).not.toThrow();
   });
 });

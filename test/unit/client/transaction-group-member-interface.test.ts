@@ -22,7 +22,7 @@ test.each([
   [true, 'billing', 1, 0],
   [false, 'billing', 0, 0],
 ])(
-  'a transactional consumer that takes over a partition waits for the handlers of its own group that are still processing that partition in this process (transactions: %s, group: %s, partition: %d, handlers: %d)',
+  'with transactions=%s, a new owner in group %s of partition %d waits for %d running handlers of that group',
   (hasTransactions, groupId, partition, count) => {
     expect(
       handlersInGroup(membersOf(hasTransactions), groupId, { topic: 't', partition }),

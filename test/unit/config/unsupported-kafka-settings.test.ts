@@ -39,7 +39,7 @@ it('one error message lists all unknown setting names in a config file', () => {
   );
 });
 
-it('a Kafka server.properties file is rejected as a Java properties file, and the error contains none of its secrets', () => {
+it('a Kafka server.properties file is rejected with an error that names the wrong file format and reveals no passwords', () => {
   const text =
     '# Kafka\nnode.id=1\nlog.retention.hours = 168\nsasl.jaas.config=Module required \\\n  password="secret: x";\n';
   expect(parse(text)).toThrow(

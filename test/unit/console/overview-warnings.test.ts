@@ -4,7 +4,7 @@ import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
 
 const GB = 1e9;
 
-test('a cluster with free disk space, one version and groups that keep up has no warnings', () => {
+test('a cluster has no warnings if its disks have space, its brokers run the same version, and its consumer groups keep up', () => {
   const disk = { size: 100 * GB, available: 10 * GB };
   const warnings = warningsOf({
     brokers: [{ nodeId: nodeId(1), version: '0.5.0', disk }, { nodeId: nodeId(2) }],

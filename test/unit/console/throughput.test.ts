@@ -31,7 +31,7 @@ it.each([
   ['npx flotilla dev restart 2', 'http://127.0.0.1:9000/', 'npx flotilla dev restart 2'],
   ['', 'http://127.0.0.1:9000/', ''],
 ])(
-  'a CLI command that the console suggests is adjusted to reach the cluster that serves the page: "%s" on the page %s is shown as "%s"',
+  'the console adds --broker to a suggested CLI command when needed: "%s" on the page %s is shown as "%s"',
   (line, page, shown) => {
     expect(forThisCluster(line, new URL(page))).toBe(shown);
   },

@@ -62,7 +62,7 @@ describe('a mutation', () => {
     expect(inputs.filter((input) => input.at(-1) === 0xaa).length).toBeGreaterThan(50);
   });
 
-  it('changes the byte positions that are marked in the seed input more often than other positions', () => {
+  it('changes the bytes of a marked field more often than the other bytes of the input', () => {
     const touched = (at: number) =>
       inputs.filter(({ length }) => length === 40).filter((input) => input[at] !== BYTES[at])
         .length;
@@ -103,7 +103,7 @@ describe('the generated inputs of a fuzz target', () => {
 });
 
 describe('the positions marked for mutation', () => {
-  it('in a Kafka message are those of its numeric and length fields', () => {
+  it('are the numeric and length fields of a Kafka message', () => {
     const writer = new MarkingWriter();
     APIS.Metadata.request.write(writer, 1, { topics: [{ name: 'ab' }] });
     expect(joined(writer.chunks())).toEqual(Uint8Array.of(0, 0, 0, 1, 0, 2, 97, 98));
@@ -113,7 +113,7 @@ describe('the positions marked for mutation', () => {
     ]);
   });
 
-  it('in protobuf point to tags, values and lengths, including in nested messages', () => {
+  it('in a protobuf message are those of its tags, values and lengths, including nested ones', () => {
     // pass through the target's repair function three times out of four, except for the seeds
     const bytes = Uint8Array.of(0x08, 5, 0x12, 2, 0x18, 7);
     const marks = protobufMarks(bytes).toSorted((a, b) => a.at - b.at);

@@ -141,7 +141,7 @@ it('the fan-out pushes to fewer subscribers per event loop turn when pushes are 
   expect(served(all)).toBe(2);
 });
 
-it('the fan-out delivers records in order if new ones arrive during a push, and its subscribers share one fetch again once they have caught up', async () => {
+it('subscribers receive records in order when new records are appended during a push, and then share a single fetch again', async () => {
   const world = new World();
   const all = await world.subscribe(MANY);
   for (let record = 0; record < 5; record += 1) {

@@ -94,7 +94,7 @@ describe('the in-flight limits', () => {
     expect(produced).toHaveLength(2);
   });
 
-  it('stop counting a produce request that has been pending for 1.5 s, so that a partition whose leader is cut off does not block other requests on the connection', async () => {
+  it('stop counting a produce request after it has been pending for 1.5 s, so that other requests can proceed', async () => {
     const { methods, letGo } = holdingBroker();
     await startGreeted(methods, { bytesInFlightMax: 2000 });
     for (const id of [10, 11]) ask(id, produce(1000));
@@ -112,7 +112,7 @@ describe('the in-flight limits', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('keep counting the pending produce requests of a slow partition, as long as the partition completes one at least every 1.5 s', async () => {
+  it('still apply to the produce requests of a partition that is slow but keeps making progress', async () => {
     const { methods, letGo } = holdingBroker();
     await startGreeted(methods, { requestsInFlightMax: 3 });
     for (let id = 10; id < 20; id += 1) ask(id, produce());
@@ -124,7 +124,7 @@ describe('the in-flight limits', () => {
     }
   });
 
-  it('do not let the stuck writes of one session block other sessions', async () => {
+  it('stop counting a produce request that makes no progress, so that other sessions are served', async () => {
     const { methods, letGo } = holdingBroker();
     const modules = sessionModules(brokerWith(methods), clock, logger, { budgetBytes: 1000 });
     const [stuck, other] = [new RecordingConnection(), new RecordingConnection()];
@@ -149,7 +149,7 @@ describe('the in-flight limits', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('stop counting the bytes of a completed request whose response is delayed by a quota', async () => {
+  it('do not count a finished request while a quota delays its response', async () => {
     const broker = brokerWith({ produce: () => Promise.resolve(RECEIPT) });
     const quotas = byteQuota('test', clock);
     const modules = { ...sessionModules(broker, clock, logger, { budgetBytes: 1000 }), quotas };
@@ -172,7 +172,7 @@ describe('the in-flight limits', () => {
     expect(modules.budget.isExhausted).toBe(true);
   });
 
-  it("do not delay a throttled client's responses during shutdown: the broker sends them before it closes the connection", async () => {
+  it("do not hold back a throttled client's responses during shutdown", async () => {
     const broker = brokerWith({ produce: () => Promise.resolve(RECEIPT) });
     const modules = { ...sessionModules(broker, clock, logger), quotas: byteQuota('test', clock) };
     const session = new Session(modules, connection);

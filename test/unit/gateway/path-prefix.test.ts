@@ -47,7 +47,7 @@ it('the links on the front page work under the path prefix, and also when a prox
   expect(await linkOf('/')).toBe('/v1/topics');
 });
 
-it('flotilla/client connects to a URL with a path prefix, and the cluster description returns that prefix for reaching the other brokers', async () => {
+it('a client can connect through a URL with a path prefix, and describeCluster reports that prefix', async () => {
   const producer = cluster.kafka({ brokers: [`${cluster.url}${PREFIX}`] }).producer();
   await producer.connect();
   await producer.send({ topic: 'orders', messages: [{ value: 'a' }] });

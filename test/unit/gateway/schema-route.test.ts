@@ -26,7 +26,7 @@ it('the cache key of a schema request includes the subject, so requests for diff
   expect(queryThatCounts('/v1/schemas/7', 'x=1&subject=own-key')).toBe('subject=own-key');
 });
 
-it('a schema lookup by GUID is forwarded with the GUID as a string, and only if the client is allowed to read at least one topic', async () => {
+it('a client can look up a schema by GUID only if it has permission to read a topic', async () => {
   const id = 'abababab-0000-4000-8000-abababababab';
   const route = findRoute(`/v1/schemas/${id}`)!;
   const ask = (check: () => void) =>

@@ -79,13 +79,13 @@ describe('the hello message that opens a session', () => {
     expect(connection.closes).toEqual([{ code: 1002, reason: 'the first frame must be a hello' }]);
   });
 
-  it('closes the connection with WebSocket code 1002 if it is sent a second time', async () => {
+  it('causes the broker to close the connection with WebSocket code 1002 if the client sends it twice', async () => {
     await startGreeted();
     ask(2, HELLO);
     expect(connection.closes).toEqual([{ code: 1002, reason: 'a second hello' }]);
   });
 
-  it('must arrive within 5 s or the connection is closed, and an idle connection stays open after the hello', async () => {
+  it('must arrive within 5 s, or the connection is closed', async () => {
     start();
     clock.pass(4999);
     expect(connection.closes).toEqual([]);

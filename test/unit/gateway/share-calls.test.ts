@@ -46,7 +46,7 @@ beforeEach(async () => {
   connection.take();
 });
 
-it('the gateway caps the size and wait time of a share fetch, and rejects too many concurrent fetches with THROTTLING_QUOTA_EXCEEDED', async () => {
+it('the gateway limits the size, the wait time and the concurrency of share fetches', async () => {
   for (let i = 0; i < 3; i += 1) await ask({ ...FETCH, bytesMax: 2e9, waitMsMax: 2e9 });
   const { fetchBytesMax: bytesMax, waitMsMax } = SESSION_LIMITS;
   expect(calls).toMatchObject([{ request: { bytesMax, waitMsMax } }, {}]);
@@ -65,7 +65,7 @@ it('a malformed share request gets an error, and the connection stays open', asy
   expect(outcomes).toEqual(['INVALID_REQUEST', 'INVALID_REQUEST', 'share']);
 });
 
-it("a graceful shutdown waits for a share consumer to release its records, and only then aborts the consumer's requests", async () => {
+it("during a graceful shutdown, a share consumer's pending requests are aborted only after it has released its records", async () => {
   await ask({ ...FETCH, waitMsMax: 0 });
   await ask({ ...FETCH, waitMsMax: 1000 });
   session.drain(1000);

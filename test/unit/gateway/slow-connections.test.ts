@@ -95,7 +95,7 @@ it('a client that does not answer pings stays connected while it uploads a large
   await closed;
 });
 
-it('the broker sends a progress notification to a client whose large message has only partly arrived, even if a complete small message arrived just before it', async () => {
+it('the broker tells a client that its large message is still being received, even right after a small message', async () => {
   const clock = new ManualClock();
   const socket = await upgraded(await openGateway(clock));
   let received = Buffer.alloc(0);

@@ -52,7 +52,7 @@ async function stall(fault: LogBroker['fault'] = 'LEADER_NOT_AVAILABLE'): Promis
 
 describe('a subscription without a leader', () => {
   it.each(['LEADER_NOT_AVAILABLE', 'REQUEST_TIMED_OUT', 'NETWORK_EXCEPTION'] as const)(
-    'reports a stall after its fetches have failed with %s for two seconds, and resumes with the next record',
+    'reports a stall after two seconds of %s errors, and resumes when fetches succeed again',
     async (fault) => {
       await subscribe();
       await stall(fault);
@@ -97,14 +97,14 @@ describe('a subscription without a leader', () => {
     }
   });
 
-  it('does not count the time that a long poll spent waiting for new records as part of a later stall', async () => {
+  it('measures the outage from when the leader was lost, not from when its long poll began', async () => {
     await subscribe();
     await pass(4900);
     await stall();
     expect(await pass(1800)).toEqual([]);
   });
 
-  it('reports a stall when a long poll times out, and measures the stall from the time when the response was due', async () => {
+  it("reports a stall when a long poll times out, excluding the poll's normal wait time from the stall duration", async () => {
     const honest = { ...log.api };
     log.api.fetch = async (request) => {
       if (request.waitMsMax === 0) return honest.fetch(request);
@@ -116,7 +116,7 @@ describe('a subscription without a leader', () => {
     expect(await pass(100)).toMatchObject([{ subscriptionStalled: { stalledMs: 2000 } }]);
   });
 
-  it('continues after a fetch that never returns, as with a stalled disk', async () => {
+  it('resumes delivering records after one of its fetches hangs forever', async () => {
     await subscribe();
     const honest = { ...log.api };
     log.api.fetch = () => new Promise(() => undefined);

@@ -421,7 +421,7 @@ describe('many subscriptions', () => {
     expect(log.fetched.length - length).toBeLessThan(3);
   });
 
-  it("send nothing until the connection's send buffer has space, even if they all get new records at once", async () => {
+  it('on one connection wait for space in the send buffer before they push new records', async () => {
     await open();
     for (let id = 10; id < 60; id += 1) await subscribe(id, { latest: {} });
     connection.bufferedBytes = 2 << 20;
@@ -445,7 +445,7 @@ describe('many subscriptions', () => {
     expect(offsets(await take())).toHaveLength(100);
   });
 
-  it('do not cause a slow-reader disconnect if they ended while waiting for space in the send buffer', async () => {
+  it('do not get the client disconnected as a slow reader if it unsubscribed while the send buffer was full', async () => {
     await open();
     connection.bufferedBytes = 2 << 20;
     ask(5, { subscribe: { ...DEMO, ...PLENTY, latest: {} } });

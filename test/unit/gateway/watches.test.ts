@@ -103,7 +103,7 @@ it('a client that watches an admin view is notified once when the view becomes u
   expect([again!.viewChanged?.change, again!.viewChanged?.error]).toEqual([null, null]);
 });
 
-it('a client receives the reason when its watch on an admin view ends or cannot start', async () => {
+it('a client that subscribes to an admin endpoint receives the error if the subscription fails or is rejected', async () => {
   await ask(5, { watch: { path: '/v1/x' } });
   view = new BrokerError('GROUP_ID_NOT_FOUND');
   expect(await after(1000)).toMatchObject([{ viewChanged: { error: { retriable: false } } }]);
@@ -142,7 +142,7 @@ it('clients with the same permissions that watch the same admin view share one c
   expect(asked).toHaveLength(2);
 });
 
-it('a request to watch an admin view is rejected if the client already watches too many, and a very short refresh interval is raised to the minimum', async () => {
+it('the broker limits how many admin views a client can watch, and how often they are refreshed', async () => {
   await ask(5, { watch: { path: '/v1/x', intervalMs: 1 } });
   await ask(6, { watch: { path: '/v1/y' } });
   expect(await ask(7, { watch: { path: '/v1/z' } })).toMatchObject([

@@ -242,7 +242,7 @@ describe('joining', () => {
     expect(first.joined(token).members).toHaveLength(2);
   });
 
-  it('an empty group extends its initial rebalance delay as more members join, up to the rebalance timeout', () => {
+  it('the initial rebalance delay of a new group is extended as more members join, up to the rebalance timeout', () => {
     const rig = new GroupRig({ initialRebalanceDelayMs: 3 * SECOND });
     const options = { rebalanceTimeoutMs: 10 * SECOND };
     const members = Array.from({ length: 6 }, () => new TestMember(rig, options));
@@ -280,7 +280,7 @@ describe('syncing', () => {
     ]);
   });
 
-  it('is rejected for unknown members, old generations and other protocols', () => {
+  it("fails for an unknown member, an old generation, or a protocol that differs from the group's", () => {
     const rig = new GroupRig();
     const [member] = stableGroup(rig, 1) as [TestMember];
     const { identity } = member;
@@ -319,7 +319,7 @@ describe('syncing', () => {
     expect(other.join()).toMatchObject({ generationId: 4, leader: other.memberId });
   });
 
-  it('a follower that never syncs is removed too, even though the group is already stable', () => {
+  it('a member that never sends SyncGroup is removed after the rebalance timeout, even if the group is already stable', () => {
     const rig = new GroupRig();
     const options = { sessionTimeoutMs: 100 * SECOND, rebalanceTimeoutMs: 30 * SECOND };
     const [leader, other] = stableGroup(rig, 2, options) as [TestMember, TestMember];

@@ -155,7 +155,7 @@ describe('a client that disconnects', () => {
     expect(members[1].heartbeat()).toEqual({ kind: 'heartbeat' });
   });
 
-  it('while its JoinGroup request is waiting is treated as not having joined, and can rejoin until its session expires', () => {
+  it('during a pending JoinGroup makes the rebalance wait, and can rejoin before its session expires', () => {
     const rig = new GroupRig();
     const [first, second] = stableGroup(rig, 2) as [TestMember, TestMember];
     const changed = { protocols: [{ name: 'range', metadata: bytesOf('new') }] };
@@ -203,7 +203,7 @@ describe('a client that disconnects', () => {
     expect(rig.eventsOf('member-removed')).toMatchObject([{ loss: 'session' }]);
   });
 
-  it('before it has received its member id delays a rebalance for at most five minutes, even if the broker does not notice the disconnect', () => {
+  it('unnoticed during its first JoinGroup holds up the rebalance for at most five minutes', () => {
     const rig = new GroupRig();
     const [first] = stableGroup(rig, 1, { rebalanceTimeoutMs: 900 * SECOND }) as [TestMember];
     const lost = new TestMember(rig, { rebalanceTimeoutMs: 900 * SECOND }).startJoin();
@@ -232,7 +232,7 @@ describe('the limits of a group coordinator', () => {
     expect(first.joined(token).members).toHaveLength(2);
   });
 
-  it('member ids that were issued but not yet used to join are limited to group.max.size, and the oldest is evicted', () => {
+  it('the oldest pending member id is evicted when the number of pending ids exceeds group.max.size', () => {
     const rig = new GroupRig({ groupSizeMax: 2 });
     const members = [1, 2, 3].map(() => new TestMember(rig));
     for (const member of members) member.join({ requiresKnownMemberId: true });
@@ -280,7 +280,7 @@ describe('the limits of a group coordinator', () => {
     },
   );
 
-  it('250 members that each subscribe to a hundred long topic names can all join, and can rejoin once their metadata also lists owned partitions', () => {
+  it('allow 250 members that each subscribe to 100 topics with long names to join and rejoin', () => {
     // A quarter of the size for a thousand members.
     const bounds = { groupSizeMax: 250, batchBytesMax: 2 * MIB, stateBytesMax: 4 * MIB };
     const rig = new GroupRig(bounds);
@@ -326,7 +326,7 @@ describe('the limits of a group coordinator', () => {
     for (const { metadata } of toLeader.members) expect(metadata).toEqual(protocols[0]!.metadata);
   });
 
-  it('a static member that leads its group receives the subscriptions of all members when it joins, even after a coordinator failover', () => {
+  it("after a failover, a static group leader receives all members' subscriptions even if they were too large to store", () => {
     const protocols = [{ name: 'range', metadata: subscription('t'.repeat(200)) }];
     const options = { protocols, sessionTimeoutMs: 100 * SECOND };
     const failedOver = (isSynced: boolean): [GroupRig, TestMember[]] => {
@@ -351,7 +351,7 @@ describe('the limits of a group coordinator', () => {
     }
   });
 
-  it('a new static member is rejected if its subscription does not fit in the group metadata record, but existing members may enlarge their subscriptions', () => {
+  it('a new static member is rejected if its subscription would make the group metadata record too large', () => {
     const rig = new GroupRig({ batchBytesMax: 4000 });
     const protocolsOf = (bytes: number) => [{ name: 'range', metadata: new Uint8Array(bytes) }];
     const options = { protocols: protocolsOf(1000), sessionTimeoutMs: 100 * SECOND };

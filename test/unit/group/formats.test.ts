@@ -137,7 +137,7 @@ describe('a __consumer_offsets record', () => {
     expect(() => GroupImage.fromSnapshot(new Uint8Array())).toThrow(MalformedBytes);
   });
 
-  it('fails with a decoding error if it is truncated, and a flipped bit causes at most a decoding error', () => {
+  it('always fails with a decoding error if truncated, and never throws any other error after a bit flip', () => {
     const records: [Uint8Array, Uint8Array][] = [
       [encodeOffsetKey(offsetKey), encodeOffsetValue(offset)],
       [encodeGenerationKey('g'), encodeGenerationValue(generation)],
@@ -399,7 +399,7 @@ describe('a request and its response', () => {
     );
   });
 
-  it('are malformed if the member id is 1 MB long, but a 1 MB group id is decoded and left for the coordinator to reject', () => {
+  it('can carry a 1 MB group id, but not a 1 MB member id', () => {
     const long = 'x'.repeat(1_000_000);
     const heartbeat = { kind: 'heartbeat', groupId: long, generationId: 1, memberId: '' } as const;
     expect(decodeGroupRequest(encodeGroupRequest(heartbeat))).toEqual(heartbeat);
@@ -407,7 +407,7 @@ describe('a request and its response', () => {
     expect(() => decodeGroupRequest(encoded)).toThrow(MalformedBytes);
   });
 
-  it('are malformed if they have too many items or text that is not well-formed', () => {
+  it('never decode to more than 100,000 items or to invalid Unicode text', () => {
     const groupIds = Array.from({ length: 100_001 }, () => '');
     expect(() => decodeGroupRequest(encodeGroupRequest({ kind: 'delete', groupIds }))).toThrow(
       MalformedBytes,

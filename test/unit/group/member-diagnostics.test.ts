@@ -92,7 +92,7 @@ describe('a coordinator', () => {
     ['sends again', 'member-returned'],
     ['loses its connection', 'connection-ended'],
   ] as const)(
-    'emits one diagnostic event, not two, when a member that was removed after a session timeout %s twice',
+    'emits only one diagnostic event if a member whose session has expired %s and then does so a second time',
     (_what, kind) => {
       const rig = new GroupRig();
       const { memberId, generationId } = join(rig);
@@ -164,7 +164,7 @@ describe('a coordinator', () => {
 
   // The heartbeat interval of the second member is not known yet.
   it.each([2, 0])(
-    'keeps a disconnected member until its next heartbeat if its heartbeat interval is long or unknown (heartbeats so far: %i)',
+    'does not remove a disconnected member early if its heartbeat interval is long or not known yet (%i heartbeats received)',
     (beats) => {
       const rig = new GroupRig();
       const member = join(rig, { ...TIMES, sessionTimeoutMs: 30 * SECOND });

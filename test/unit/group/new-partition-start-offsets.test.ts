@@ -55,7 +55,7 @@ class Reader {
 }
 
 describe('a partition that a group is assigned for the first time', () => {
-  it("has no initial offset committed if it is assigned in the group's first generation or is older than the group", () => {
+  it('gets no start offset from the coordinator if the partition existed before the group was created', () => {
     const reader = new Reader();
     reader.add('a/0', 'b/0');
     reader.pass(SECOND);
@@ -89,7 +89,7 @@ describe('a partition that a group is assigned for the first time', () => {
     expect(reader.committed).toEqual(['a/1 0']);
   });
 
-  it('begins at offset 0 when its topic was just created, as with a pattern subscription', () => {
+  it('begins at offset 0 if its topic was just created', () => {
     const reader = new Reader();
     reader.assign({ a: [0] });
     reader.pass(DAY);
@@ -114,7 +114,7 @@ describe('a partition that a group is assigned for the first time', () => {
     },
   );
 
-  it('is not treated as newly created just because the wall clock jumped ahead while the machine was suspended', () => {
+  it('is not mistaken for a newly created partition after the wall clock jumps forward', () => {
     const reader = new Reader();
     reader.rig.clockAheadMs = 3 * DAY;
     reader.rig.addedAtMs.set('b/0', reader.rig.nowMs + 2 * DAY);
@@ -123,7 +123,7 @@ describe('a partition that a group is assigned for the first time', () => {
     expect(reader.committed).toEqual([]);
   });
 
-  it('has no initial offset committed if it belongs to an existing topic that the clients have only now subscribed to', () => {
+  it('gets no initial offset commit if its topic existed long before the group subscribed to it', () => {
     const reader = new Reader();
     reader.assign({ a: [0] });
     reader.pass(DAY);
@@ -149,7 +149,7 @@ describe('a partition that a group is assigned for the first time', () => {
 
 describe('a group that had no members for a while', () => {
   it.each(['the same', 'another'])(
-    'gets offset 0 committed only for the partitions that were created while it was empty (with %s coordinator)',
+    'starts at offset 0 only in the partitions that were created during that time (with %s coordinator)',
     (coordinator) => {
       const reader = new Reader();
       reader.add('a/0', 'b/0');
@@ -166,7 +166,7 @@ describe('a group that had no members for a while', () => {
     },
   );
 
-  it("gets offset 0 committed for a partition that was created after the group's first offset commit, even if the group had never had a member", () => {
+  it('starts at offset 0 in a partition added after its first commit, even if that commit came from a non-member', () => {
     const reader = new Reader();
     const offsets = [{ topic: 'a', partition: 0, offset: 7, metadata: '' }];
     const anybody = { groupId: 'g', generationId: -1, memberId: '' };
@@ -195,7 +195,7 @@ describe('a coordinator that takes over', () => {
 });
 
 describe('new partitions', () => {
-  it("fall back to the clients' auto.offset.reset policy if their initial offsets do not fit into one batch", () => {
+  it('get initial committed offsets only for as many partitions as fit into one batch', () => {
     const reader = new Reader({ batchBytesMax: 10_000 });
     reader.assign({ a: [0] });
     reader.pass(SECOND);

@@ -52,7 +52,7 @@ describe('committed offsets', () => {
     ]);
   });
 
-  it('a commit skips writing the records of unchanged offsets unless they were last written over 30 s ago, but always writes at least one record', () => {
+  it('a commit does not rewrite unchanged offsets for 30 s, but always writes at least one record', () => {
     const rig = new GroupRig();
     const [member] = stableGroup(rig, 1) as [TestMember];
     const commit = (offsets: readonly number[]): number => {
@@ -89,7 +89,7 @@ describe('committed offsets', () => {
     expect(rig.committed()).toBe(6);
   });
 
-  it('when an unchanged offset is committed again and no record is written for it, the coordinator still tracks the time of that commit in memory', () => {
+  it('remember in memory when an unchanged offset was last committed again', () => {
     const rig = new GroupRig();
     const offsets = [{ partition: 0 }, { partition: 1 }];
     const again = (): (number | undefined)[] =>
@@ -334,7 +334,7 @@ describe('deletion', () => {
     }
   });
 
-  it('of a topic with thousands of groups removes their offsets in small batches, and keeps an offset that is committed after the topic is recreated', () => {
+  it('of a topic removes the offsets of thousands of groups in small batches, but keeps an offset committed after the topic is recreated', () => {
     const rig = new GroupRig({ groupsMax: 5000 });
     const offsets = [0, 1, 2].map((partition) => ({ partition }));
     for (let i = 0; i < 3000; i += 1) rig.ask(simpleCommit(offsets, `g${i}`));
@@ -407,7 +407,7 @@ describe('offset expiration', () => {
     expect(rig.image.sizeBytes).toBe(0);
   });
 
-  it('is measured from the commit time, not from when the group became empty, for an offset that was committed after the last member left', () => {
+  it('is measured from the commit time if the offset was committed after the last member left', () => {
     const rig = new GroupRig();
     const [member] = stableGroup(rig, 1) as [TestMember];
     member.leave();
@@ -419,7 +419,7 @@ describe('offset expiration', () => {
     expect(rig.committed()).toBe(6);
   });
 
-  it('logs a warning halfway through a short retention time, and a new coordinator logs it again before deleting offsets that have already expired', () => {
+  it('logs a warning halfway through a short retention period, and again after a coordinator failover, before the offsets are deleted', () => {
     const rig = new GroupRig({ offsetsRetentionMs: 3600 * SECOND });
     rig.ask(simpleCommit([{}]));
     rig.advance(1800 * SECOND);
@@ -433,7 +433,7 @@ describe('offset expiration', () => {
     expect(rig.committed()).toBeUndefined();
   });
 
-  it("does not delete offsets early after a failover if the previous coordinator's machine had been suspended for days before they were committed", () => {
+  it("keeps offsets for the full retention period after a failover, even if the previous coordinator's machine had once been suspended for days", () => {
     const rig = new GroupRig();
     rig.clockAheadMs = 8 * DAY;
     const [member] = stableGroup(rig, 1) as [TestMember];
@@ -515,11 +515,11 @@ describe('offset expiration', () => {
   });
 });
 
-describe('an offset commit with the onlyForward flag, which must never lower the committed offset,', () => {
+describe('an offset commit with the onlyForward flag', () => {
   const commit = (rig: GroupRig, offset: number, more: Partial<OffsetToCommit> = {}) =>
     rig.ask(simpleCommit([{ offset, onlyForward: true, ...more }]));
 
-  it('is ignored without an error for a partition whose committed offset is higher, and still applies to the other partitions', () => {
+  it('skips a partition whose committed offset is already higher, and commits the other partitions', () => {
     const rig = new GroupRig();
     commit(rig, 10);
     const offsets = [0, 1].map((partition) => ({

@@ -17,7 +17,7 @@ function spread(counts: readonly number[]): number {
   return Math.max(...counts) - Math.min(...counts);
 }
 
-test('the share assignor gives every partition a member and every member a partition, and balances both counts to within one', () => {
+test('the share assignor spreads partitions evenly across members, and leaves no member or partition unassigned', () => {
   const count = fc.integer({ min: 1, max: 30 });
   fc.assert(
     fc.property(count, count, (memberCount, partitionCount) => {

@@ -118,7 +118,7 @@ describe('a static member', () => {
     expect(rig.describe().members).toHaveLength(1);
   });
 
-  it('keeps a rebalance open until its session expires if neither it nor any other member has rejoined', () => {
+  it('delays a rebalance until its session expires if no member rejoins', () => {
     const rig = new GroupRig();
     const members = stableGroup(rig, 3, (i) => (i === 2 ? {} : options(i)));
     members[2]!.leave();

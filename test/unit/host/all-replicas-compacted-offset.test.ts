@@ -94,7 +94,7 @@ test('the offset up to which all replicas are compacted does not advance while a
   });
 });
 
-test("if a replica's compacted offset moves back while the leader is polling the replicas, the offset up to which all replicas are compacted uses the lower value", async () => {
+test('the offset up to which all replicas are compacted reflects a replica that loses compaction progress while the leader is polling', async () => {
   await play(async ({ clock, hosts, at, clean, everywhere }) => {
     clean(40, 40, 40);
     const [third] = hosts[2]!.allReplicas();
@@ -111,7 +111,7 @@ test("if a replica's compacted offset moves back while the leader is polling the
   });
 });
 
-test('a learner holds back the offset up to which all replicas are compacted until its own log is compacted', async () => {
+test('the offset up to which all replicas are compacted does not advance until a new learner has compacted its log too', async () => {
   await play(
     async ({ clock, hosts, clean, everywhere }) => {
       clean(40, 40);
@@ -131,7 +131,7 @@ test('a learner holds back the offset up to which all replicas are compacted unt
   );
 });
 
-test("the offset up to which all replicas are compacted does not advance until a newly assigned replica is compacted, even if the leader's metadata was stale", async () => {
+test("compaction does not count as complete on all replicas until a newly assigned replica is compacted, even if the leader's metadata is stale", async () => {
   await play(
     async ({ clock, hosts, clean, everywhere }) => {
       let hasRecentContact = false;
@@ -162,7 +162,7 @@ test('the offset up to which all replicas are compacted does not advance while t
   });
 });
 
-test('after a leader change, the offset up to which all replicas are compacted is preserved, and does not advance while the old leader is down', async () => {
+test('a new leader keeps the offset up to which all replicas are compacted, and cannot advance it while the old leader is down', async () => {
   await play(async ({ clock, hosts, at, clean, everywhere }) => {
     clean(40, 40, 40);
     await sleep(clock, SOON_MS);
@@ -176,7 +176,7 @@ test('after a leader change, the offset up to which all replicas are compacted i
   });
 });
 
-test("every replica learns which transactions were still open at another replica's log start offset, once all replicas are compacted beyond that offset", async () => {
+test('replicas tell each other which transactions span their log start, once all of them are compacted past it', async () => {
   await play(async ({ clock, hosts, at, clean }) => {
     const open = (producerId: number, tableEnd: number) => ({ producerId, tableEnd });
     const bases = [[open(7, 10)], [open(7, 10), open(8, 40)], [open(7, 39)]];

@@ -110,7 +110,7 @@ test('an idle replica receives no Raft clock ticks, and its timers are up to dat
   });
 });
 
-test("a broker that accepts all of a peer's idle heartbeats delays its response until its own next heartbeat is due or the peer's next heartbeat arrives", async () => {
+test("a broker delays its acknowledgment of a peer's idle heartbeats until the next heartbeat of either broker", async () => {
   const sent: (readonly [number, PeerItem])[] = [];
   const heartbeats = new Heartbeats(
     { heartbeatTicks: HEARTBEAT_TICKS, electionTicksMin: 30 },

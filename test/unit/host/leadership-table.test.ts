@@ -25,7 +25,7 @@ describe('the table of known partition leaders', () => {
     expect(table.get(KEY)?.leader).toBe(3);
   });
 
-  test("keeps the in-sync set that the leader announced when a follower's announcement arrives", () => {
+  test("keeps a partition's in-sync replicas when it receives an update that does not list them", () => {
     const table = new LeadershipTable();
     table.learn(row(3, 1, [1, 2, 3]));
     expect(table.learn(row(3, 1))).toBe(false);

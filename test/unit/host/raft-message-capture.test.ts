@@ -9,7 +9,7 @@ import { simulatedWorld, sleep } from '../../support/worlds.ts';
 const KEY = 'AAAAAAAAAAAAAAAAAAAABA:0' as PartitionKey;
 const BEAT = { kind: 'beat', term: term(3), commitIndex: ORIGIN } as const;
 
-test('Raft messages are not captured for display before a client first polls for them, or long after its last poll', async () => {
+test('Raft messages are captured for display only while a client has recently polled for them', async () => {
   const { clock, run } = simulatedWorld();
   const tap = new MessageTap(clock, nodeId(1));
   await run(async () => {

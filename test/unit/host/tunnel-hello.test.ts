@@ -17,7 +17,7 @@ it.each([
   [5, { host: '10.0.0.1', port: 7, login: { listener: 'WEB', isEncrypted: true } }],
   [5, { host: '', port: 0, login: { listener: '', isEncrypted: false } }],
 ] as [number, PassedClient][])(
-  'the handshake that relays a client connection to another broker uses a separate message kind if it includes login information (kind %i for %o)',
+  'the handshake for a tunneled client connection has a different message kind when it carries login information (kind %i for %o)',
   (kind, client) => {
     const frame = encodeHello({ kind: 'hello', hello: { ...broker, client, sinceMs: 5 } });
     expect(frame[KIND_AT]).toBe(kind);

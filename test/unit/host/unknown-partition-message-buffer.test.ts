@@ -51,7 +51,7 @@ describe('Raft messages that arrive before their Raft group exists', () => {
     expect(terms).toEqual(Array.from({ length: 16 }, (_, at) => at + 5));
   });
 
-  test('are dropped for the oldest group when there are too many groups', () => {
+  test('are buffered for a limited number of groups, and those of the oldest group are dropped first', () => {
     const early = new EarlyMessages();
     for (let n = 0; n <= 4096; n += 1)
       early.hold(keyOf(n), { from: FROM, item: itemOf(n, timeoutNow(1)) });
@@ -60,7 +60,7 @@ describe('Raft messages that arrive before their Raft group exists', () => {
     expect(early.take(keyOf(4096))).toHaveLength(1);
   });
 
-  test('are buffered if they carry only Raft control entries, but not if they carry records, which would keep whole frames in memory', () => {
+  test('are buffered if they contain only Raft control entries, and dropped if they contain records', () => {
     const early = new EarlyMessages();
     early.hold(keyOf(0), { from: FROM, item: itemOf(0, appendOf([new EntryMaker().batch()])) });
     expect(early.take(keyOf(0))).toEqual([]);

@@ -37,7 +37,7 @@ it('if Flotilla and Kafka return different error codes, the report lists only th
   expect(found).toMatchObject([{ where: 'Metadata 1, a topic: errorCode', kafka: 3, flotilla: 0 }]);
 });
 
-it("an entry in the list of known differences from Kafka can be restricted to a specific value in Kafka's response, or to error responses", () => {
+it('a known difference from Kafka can be limited to responses that have a specific value or an error code', () => {
   const found = compare(answers({ errorCode: 3, end: 1 }), answers({ errorCode: 3, end: 2 }));
   const unknown = (known: object) =>
     judge(found, [{ sentence: '', where: /end$/, ...known }]).unknown.length;

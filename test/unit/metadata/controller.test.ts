@@ -30,7 +30,7 @@ describe('registering a broker', () => {
     expect(metadata.image.broker(nodeId(1))).toEqual(brokerOf(1));
   });
 
-  it('again with another address updates the address', () => {
+  it('a second time with a different address updates its address', () => {
     const metadata = new Metadata(1);
     const moved = { ...brokerOf(1), host: 'elsewhere', kafkaPort: 9092 };
     metadata.handle({ kind: 'register-broker', broker: moved });
@@ -242,7 +242,7 @@ describe('creating a topic', () => {
     );
   });
 
-  it('that exceeds the limits is rejected up front, so that absurdly large counts cause no work', () => {
+  it('is rejected if it would exceed the partition limit per topic or per broker', () => {
     const metadata = new Metadata(3);
     metadata.context = contextOf({ 'topic.partitions.max': 10, 'broker.partitions.max': 12 });
     for (const count of [11, 2_147_483_647]) {
@@ -451,7 +451,7 @@ describe('a topic that is recreated under the same name', () => {
     expect(resumed.topic('a')).toEqual(metadata.image.topic('a'));
   });
 
-  it('is no longer recognized as recreated if 1,000 other topics were deleted after the original topic', () => {
+  it('counts as a new topic once 1,000 later deletions have evicted its name from the list of deleted topics', () => {
     const metadata = new Metadata(1);
     for (let n = 0; n <= 1000; n += 1) {
       metadata.create(`t${n}`, 1, 1);
@@ -479,7 +479,7 @@ describe('producer ids', () => {
     expect(resumed.nextProducerId).toBe(3000);
   });
 
-  it('are never allocated twice: replaying the same allocation record throws an InvariantViolation', () => {
+  it('cannot be allocated twice by replaying the same allocation record', () => {
     const ids = { brokerId: nodeId(1), first: 0, count: 1000 };
     const record = encodeRecord({ kind: 'producer-ids-allocated', ids });
     const { image } = new Metadata(1);

@@ -114,7 +114,7 @@ describe('the metadata level (feature version)', () => {
     expect(metadata.refusal({ kind: 'register-broker', broker: brokerOf(1) }).error).toBe(error);
   });
 
-  it('that a broker supports is stored in its registration, and is updated when the broker registers again with a different level', () => {
+  it('supported by a broker is updated when the broker registers again with a different level', () => {
     const metadata = new Metadata(1);
     metadata.handle(register(1));
     metadata.handle(register(1));
@@ -122,7 +122,7 @@ describe('the metadata level (feature version)', () => {
     expect(metadata.image.broker(nodeId(1))?.level).toBe(METADATA_LEVEL);
   });
 
-  it('must be above 0 before the controller accepts requests that older brokers do not understand', () => {
+  it('at level 0 makes the controller reject partition moves and broker draining with UNSUPPORTED_VERSION', () => {
     const metadata = new Metadata(3);
     metadata.create('demo', 1, 1);
     for (const request of [
@@ -193,7 +193,7 @@ describe('moving a partition', () => {
     expect(metadata.image.topic('demo')!.moved).toBeUndefined();
   });
 
-  it('assigns a new replica directory id to a broker that lost its log, or that is assigned the partition again after it was moved away', () => {
+  it('gives a replica a new directory id if it lost its log, or if it moves back to a former broker', () => {
     const metadata = withDemo();
     const idOn = (id: number) =>
       metadata.image.topic('demo')!.partitions[0]!.find((one) => one.nodeId === id)!.directoryId;
@@ -260,7 +260,7 @@ describe('moving a partition', () => {
     expect(rate()).toBeUndefined();
   });
 
-  it('can be redirected to a new target and then reverted, and keeps the replicas of the first target until the move completes', () => {
+  it('keeps the replicas of every earlier target until the move completes, if the move is redirected and then reverted', () => {
     const metadata = withDemo();
     metadata.handle(move(to(0, 4)));
     metadata.handle(move(to(0, 3)));
@@ -325,7 +325,7 @@ describe('moving a partition', () => {
     },
   );
 
-  it('writes nothing with validateOnly, and is rejected if the text that gives the reason for the move is too long or the target broker is at its partition limit', () => {
+  it('writes nothing with validateOnly, and is rejected if the reason is too long or the target has too many partitions', () => {
     const metadata = withDemo();
     const request = { kind: 'move-partitions', moves: [to(0, 4)], reason: 'r' } as const;
     const written = metadata.log.length;
@@ -338,7 +338,7 @@ describe('moving a partition', () => {
     expect(metadata.refusal(move(to(0, 4), to(1, 4))).message).toContain('broker.partitions.max');
   });
 
-  it('continues while partitions are added, and ends when the topic is deleted', () => {
+  it('is not interrupted by adding partitions to the topic, but is canceled by deleting the topic', () => {
     const metadata = withDemo();
     metadata.handle(move(to(0, 4, 2), to(1, 3)));
     metadata.handle({ kind: 'add-partitions', name: 'demo', partitionCount: 4 });
@@ -397,7 +397,7 @@ describe('a broker', () => {
     expect(metadata.refusal(set(9, 'draining')).message).toBe('There is no broker 9.');
   });
 
-  it('that was removed stays removed, even after a snapshot', () => {
+  it('that was removed stays removed after the metadata is restored from a snapshot', () => {
     const metadata = withDemo();
     metadata.handle(set(4, 'removed'));
     metadata.image = MetadataImage.fromSnapshot(metadata.image.snapshot());
@@ -407,7 +407,7 @@ describe('a broker', () => {
     expect(metadata.refusal(() => metadata.create('a', 1, 4)).message).toMatch(/are 3 brokers/);
   });
 
-  it('that was removed does not prevent creating a topic with the default replication factor; the topic gets fewer replicas and a warning', () => {
+  it('that was removed leaves too few brokers for the default replication factor, so a new topic gets fewer replicas', () => {
     const metadata = Metadata.upgraded(3);
     metadata.handle(set(3, 'removed'));
     expect(metadata.create('a')).toMatchObject({

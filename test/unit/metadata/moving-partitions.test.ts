@@ -166,7 +166,7 @@ class World {
 }
 
 describe('moving partitions', () => {
-  it('between brokers never drops a replica that a Raft group may still need, and leaves each partition on the most recently requested brokers', () => {
+  it('between brokers in random steps keeps every current Raft voter in the replica list, and always targets the most recently requested brokers', () => {
     fc.assert(
       fc.property(fc.array(anyStep, { minLength: 20, maxLength: 80 }), (steps) => {
         const world = new World();

@@ -13,7 +13,7 @@ function clusterOf(registered: number, members: readonly number[]): Metadata {
 }
 
 describe('a topic in a cluster whose brokers are still registering', () => {
-  it('is rejected with a retriable error if the brokers that have yet to register would satisfy its replication factor', () => {
+  it('cannot be created until there are enough brokers for its replication factor, and the error is retriable', () => {
     const metadata = clusterOf(2, [1, 2, 3]);
     expect(metadata.refusal(() => metadata.create('orders', 1, 3))).toEqual({
       error: 'LEADER_NOT_AVAILABLE',
@@ -30,7 +30,7 @@ describe('a topic in a cluster whose brokers are still registering', () => {
     });
   });
 
-  it('is created at once if the registered brokers are enough', () => {
+  it('is created immediately if enough brokers have registered for its replication factor', () => {
     const metadata = clusterOf(2, [1, 2, 3]);
     expect(metadata.create('orders', 1, 2)).toMatchObject({ topic: { replicationFactor: 2 } });
   });

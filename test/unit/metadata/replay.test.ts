@@ -161,7 +161,7 @@ describe('the metadata image', () => {
 });
 
 describe('a snapshot of version 1', () => {
-  it('has no field for the next producer id, so that id is 0 after the snapshot is loaded', () => {
+  it('loads with a next producer id of 0, since version 1 does not store that id', () => {
     const { brokers, topics } = MetadataSnapshot.decode(new Metadata(2).image.snapshot());
     const old = MetadataSnapshot.encode({ version: 1, brokers, topics }).finish();
     const image = MetadataImage.fromSnapshot(old);
@@ -249,7 +249,7 @@ describe('a metadata request that is forwarded to the controller', () => {
     });
   });
 
-  it('has a response that survives encoding and decoding', () => {
+  it('gets a response that is unchanged after encoding and decoding', () => {
     const metadata = new Metadata(3);
     const ids = metadata.handle({ kind: 'allocate-producer-ids', brokerId: nodeId(2) });
     for (const response of [metadata.create('a', 2, 2), ids, { kind: 'done' as const }]) {

@@ -83,7 +83,7 @@ describe('placement', () => {
     );
   });
 
-  it('spreads the leaders of many topics with one partition', () => {
+  it('spreads the leaders of many single-partition topics across the brokers', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 7 }), fc.integer({ min: 1, max: 40 }), (brokers, n) => {
         const cluster: PartitionReplicas[] = [];
@@ -225,7 +225,7 @@ describe('placement in racks', () => {
     expect(Math.max(...leadersOf(placed))).toBe(4);
   });
 
-  it('keeps a majority of the replicas on reachable brokers, even if they share a rack', () => {
+  it('puts both replicas in one rack if the only broker in the other rack is unreachable', () => {
     const [replicas] = placeReplicas({
       brokers: [1, 2, 3].map(brokerOf),
       unreachable: new Set([nodeId(3)]),

@@ -55,7 +55,7 @@ describe('the config of a topic', () => {
     });
   });
 
-  it('is described with the source of each value (topic, broker or default), and a value such as 9223372036854775807 is returned exactly as it was set', () => {
+  it('is described with each value exactly as it was set, and with its source (topic, broker or default)', () => {
     const { image } = topicWith({ 'segment.ms': '9223372036854775807', 'flush.messages': '1' });
     const entries = describeTopicConfig(image, 'demo', BROKER);
     expect(entries.map((entry) => entry.name)).toEqual(

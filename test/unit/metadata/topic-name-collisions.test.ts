@@ -20,7 +20,7 @@ it('a topic name that differs from another only in dots and underscores is rejec
   metadata.handle(create('a_b_c', 7));
 });
 
-it('two topics with colliding names (a.b and a_b) that an earlier version created both survive a metadata replay and a snapshot', () => {
+it('existing topics with colliding names (a.b and a_b) are both kept when the metadata is replayed or loaded from a snapshot', () => {
   const names = ['a.b', 'a_b'];
   const image = new MetadataImage();
   for (const [at, name] of names.entries()) {

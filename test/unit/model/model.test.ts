@@ -64,7 +64,7 @@ describe('log positions', () => {
     expect(showPosition(afterMarker(ORIGIN))).toBe('(0,1)');
   });
 
-  it('cannot have a negative offset, or a negative or fractional ordinal', () => {
+  it('reject a negative offset, and an ordinal (a count of Raft control entries) that is negative or fractional', () => {
     expect(() => position(-1, 0)).toThrow('not negative');
     expect(() => position(0, -1)).toThrow('ordinal');
     expect(() => position(0, 0.5)).toThrow('ordinal');

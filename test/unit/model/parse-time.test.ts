@@ -8,7 +8,7 @@ it('a date without a time zone is local time, with or without a time of day', ()
   expect(timeOf('2026-12-23T00:00Z')).toBe(Date.UTC(2026, 11, 23));
 });
 
-it('seconds since 1970 are not mistaken for milliseconds', () => {
+it('a Unix timestamp is parsed correctly whether it is in seconds or in milliseconds', () => {
   expect(timeOf('1735000000')).toBe(1_735_000_000_000);
   expect(timeOf('1735000000000')).toBe(1_735_000_000_000);
   expect([timeOf('0'), timeOf('5000'), timeOf('soon')]).toEqual([0, 5000, undefined]);

@@ -109,7 +109,7 @@ describe('TermRuns', () => {
     );
   });
 
-  it('finds the term range of the last entry whose position and term do not exceed the given position and term', () => {
+  it('finds the last term range at or before a given position, ignoring terms above a given maximum', () => {
     fc.assert(
       fc.property(
         operations,
@@ -141,7 +141,7 @@ describe('TermRuns', () => {
     expect(runs.toArray()).toHaveLength(5);
   });
 
-  it('throws on an append that does not advance the position or that lowers the term, and on a truncation outside the log', () => {
+  it('throws on an out-of-order append and on a truncation outside the log', () => {
     const runs = new TermRuns(ROOT, [{ term: term(2), from: ORIGIN, to: position(3, 0) }]);
     expect(() => runs.append(position(3, 0), term(2))).toThrow('positions strictly increase');
     expect(() => runs.append(position(4, 0), term(1))).toThrow('never decrease');

@@ -44,7 +44,7 @@ it.each<[Grant[] | undefined, AclOperation, Parameters<typeof isGranted>[2], boo
   },
 );
 
-it('a token grants only the transactional ids that it names', () => {
+it('a token grants access only to the transactional ids that it lists', () => {
   const grants = readGrants([
     { operations: ['write'], topic: '*' },
     { operations: ['write'], transactionalId: 'pay-*' },

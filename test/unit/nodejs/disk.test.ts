@@ -169,7 +169,7 @@ describe('a lock between processes', () => {
     },
   );
 
-  it('does not mistake a later process with the same pid for the holder', async () => {
+  it("can be acquired when the dead holder's pid has been reused by another process", async () => {
     const path = `${root}/lock-b`;
     mkdirSync(path);
     // Lock files of this process and of a dead process, and an unrelated file.
@@ -234,7 +234,7 @@ describe('a lock on systems where only "ps" reports process start times', () => 
     await (await lockByAnnouncement(path, inParis)).release();
   });
 
-  it('is denied while an older Flotilla version holds it, and is written in a format that the older version recognizes', async () => {
+  it('is compatible with the lock files of an older Flotilla version', async () => {
     const path = `${root}/lock-f`;
     mkdirSync(path);
     const older = `${process.pid}.Sun_Sep_9_10_46_40_2001.1`;

@@ -53,7 +53,7 @@ it('the data directory lock cannot be acquired while its holder is alive in anot
   expect(readdirSync(path)).toEqual([]);
 });
 
-it('the data directory lock can be acquired when its holder sends no heartbeats, regardless of clock differences', async () => {
+it('the data directory lock can be acquired when its former holders are dead and send no heartbeats', async () => {
   const path = `${root}/dead`;
   mkdirSync(path);
   // Left by a killed container, by another one with the same pid, and by a process from before a
@@ -97,7 +97,7 @@ describe('the heartbeat of a lock holder', () => {
     ['came long ago', at(1e12 - 20_000, 1e12 - 20_000, 30_000), limits],
     ['is from before a restart', at(1e12 - 20_000, 1e12 - 20_000, 9e9), elsewhere],
   ])(
-    'counts as expired if it is older than the time limit (case: the heartbeat %s)',
+    'counts as expired if it %s and is older than the time limit',
     (_, last, known) => {
       expect(isLongBefore(last, now, known)).toBe(true);
     },
@@ -114,7 +114,7 @@ describe('the heartbeat of a lock holder', () => {
     ['the clock of the other machine is behind', at(1e12 - 1e9, 1e12 - 500, 30_000), elsewhere],
     ['the clock of the file system is behind', at(1e12 - 500, 1e12 - 1e9, 30_000), elsewhere],
   ])(
-    "does not count as expired merely because the lock file's timestamps look old (case: %s)",
+    "is not considered expired when the lock file's timestamps are misleading (case: %s)",
     (_, last, known) => {
       expect(isLongBefore(last, now, known)).toBe(false);
     },

@@ -24,7 +24,7 @@ function check(
   return { collected, waitsMs };
 }
 
-test('runs a minor GC when memory use has grown by a threshold amount since its lowest point', () => {
+test('triggers a minor GC when memory use rises a fixed amount above its recent minimum', () => {
   expect(check([1, 9, 17, 18, 3, 11, 18, 19]).collected).toEqual([2, 7]);
 });
 

@@ -143,7 +143,7 @@ it('accepts a reference to a Protobuf well-known type, such as Timestamp', async
   expect(await shownWithSchema1('000a020805')).toEqual({ at: '1970-01-01T00:00:05Z' });
 });
 
-it('uses the version that is referenced first if a schema references two versions of the same file', async () => {
+it('uses the first version that it encounters if a schema references two versions of the same imported file', async () => {
   answers.set(
     '/schemas/ids/1',
     proto('import "a"; import "b"; message M { A a = 1; }', ['a', 2], ['b', 1]),
@@ -160,7 +160,7 @@ it('finds the message types of a Protobuf schema that contains only an "import p
   expect(await shownWithSchema1('000805')).toEqual({ n: 5 });
 });
 
-it('looks up a schema id in the registry context of its subject first, and then in the default context', async () => {
+it("looks up a schema id in the subject's Schema Registry context first, and falls back to the default context", async () => {
   const references = [{ name: 'A', subject: 'a', version: 1 }];
   answers.set('/schemas/ids/1', { schema: '"default"' });
   answers.set('/schemas/ids/1?subject=t-value', {
@@ -207,7 +207,7 @@ it('looks up a schema GUID at /schemas/guids instead of /schemas/ids', async () 
   expect(await registry.schema({ id, subject: 't-value' })).toEqual({ type: 'JSON' });
 });
 
-it('the schema registry cache does not fall back to the default context when a lookup by subject fails with status 500', async () => {
+it('a schema lookup by id and subject that gets HTTP 500 fails instead of retrying without the subject', async () => {
   answers.set('/schemas/ids/1', { schema: '"default"' }).set('/schemas/ids/1?subject=t-value', 500);
   const registry = registryAt({ url: `http://${base}` });
   await expect(registry.schema({ id: 1, subject: 't-value' })).rejects.toThrow('status 500');
@@ -226,7 +226,7 @@ it('looks up a nested schema reference in the same registry context as the schem
   });
 });
 
-it('a schema lookup fails with an error that names a missing reference, and succeeds after the backoff once that reference is registered', async () => {
+it('a schema lookup fails while a schema that it references is missing, and succeeds once that schema is registered', async () => {
   answers.set('/schemas/ids/1', { schema: '"B"', references: [{ subject: 'a', version: 3 }] });
   let nowMs = 0;
   const clock = new NodeClock();

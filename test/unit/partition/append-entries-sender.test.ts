@@ -135,7 +135,7 @@ describe('log entries that must be read from disk for a follower', () => {
     expect(sent).toEqual(['2 5+1']);
   });
 
-  test('do not fail the replica or block later messages if a truncation or retention removes them during the read', async () => {
+  test('do not fail the replica or block later messages if they are deleted during the read', async () => {
     const { log, sent, damages, sendEntries } = rig();
     log.isCold = true;
     sendEntries(0, 3);
@@ -147,7 +147,7 @@ describe('log entries that must be read from disk for a follower', () => {
     expect(sent).toEqual(['2 3+2']);
   });
 
-  test('are not reported as damaged when file descriptors run out, and are left for the Raft core to resend', async () => {
+  test('are skipped without a corruption report if the read fails because the process is out of file descriptors', async () => {
     const { log, sent, damages, sendEntries } = rig();
     log.isCold = true;
     sendEntries(0, 3);
@@ -159,7 +159,7 @@ describe('log entries that must be read from disk for a follower', () => {
     expect(sent).toEqual(['2 3+2']);
   });
 
-  test('are reported as corrupt after a checksum error, and put the replica into a failed state after any other read error', async () => {
+  test('are reported as corrupt after a checksum error, while an I/O error fails the replica', async () => {
     const { log, sent, damages, sendEntries } = rig();
     log.isCold = true;
     sendEntries(0, 3);
@@ -172,7 +172,7 @@ describe('log entries that must be read from disk for a follower', () => {
     expect(sent).toEqual([]);
   });
 
-  test("cause later messages to be queued during the read, and messages beyond the queue's limit to be dropped", async () => {
+  test('delay later messages to that follower, and at most 1,024 messages are queued', async () => {
     const { log, sent, sender, sendEntries } = rig();
     log.isCold = true;
     sendEntries(0, 3);

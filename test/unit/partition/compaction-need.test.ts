@@ -53,7 +53,7 @@ it('a compaction pass that is needed only to remove tombstones skips the segment
 });
 
 it.each([{ minCleanableDirtyRatio: 0.3 }, { maxCompactionLagMs: 4999 }])(
-  'a compaction pass for expired tombstones also includes uncompacted segments if they are due for compaction (settings: %j)',
+  'a compaction pass that removes expired tombstones also compacts any new segments that are due (settings: %j)',
   (changes) => {
     const closed = [0, 10, 20].map((from) => segment(from, from + 10, NOW_MS - 5000));
     const passed = { passedTo: offset(20), cleanEnd: offset(20), lastPassMs: NOW_MS - 1000 };

@@ -14,7 +14,7 @@ const COMPACTED = {
   horizonMs: 0,
 };
 
-it('moving the compaction checkpoint back fails while the disk is full, and a retry persists the lower offset', async () => {
+it('lowering the compacted offset fails if the disk is full, and succeeds durably on a retry', async () => {
   const rig = await new LogRig(new SimDisk({ seed: 3 })).open();
   rig.append(rig.maker.batches(20, { records: 1 }));
   await rig.recorder.synced();

@@ -39,13 +39,13 @@ async function pass(
   return { totalMs: nowMs, longestSliceMs, stepsDuringAppends };
 }
 
-it('compaction runs for at most half a millisecond at a time, and for a quarter of the total time', async () => {
+it('compaction is throttled to a quarter of the elapsed time, in slices of at most half a millisecond', async () => {
   const { totalMs, longestSliceMs } = await pass(0);
   expect(longestSliceMs).toBeLessThanOrEqual(0.5);
   expect(125 / totalMs).toBeCloseTo(0.25, 2);
 });
 
-it('time spent waiting for a slow disk counts toward the pause between compaction steps', async () => {
+it('compaction shortens its throttling pauses by the time that it has already spent waiting for a slow disk', async () => {
   const { totalMs } = await pass(10);
   expect(totalMs).toBeLessThanOrEqual(125 + 250 * 11);
 });
@@ -54,7 +54,7 @@ it.each([
   ['for as long as its bytes require', Infinity, 2000],
   ['only briefly once the pass is cancelled', 250, 300],
 ])(
-  'after copying 2,000 bytes with a rate limit of 1,000 bytes per second, compaction pauses %s',
+  'compaction that has copied 2,000 bytes at a limit of 1,000 bytes per second pauses %s',
   async (_what, cancelledAtMs, expectedMs) => {
     let nowMs = 0;
     const rate = new CopyRate(1000, {

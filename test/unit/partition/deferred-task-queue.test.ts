@@ -6,7 +6,7 @@ import { settle } from '../../support/settle.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 
-it('a task that is added while the queue runs starts only after the promise callbacks triggered by the earlier tasks', async () => {
+it('a task that is queued by a running task starts after all pending promise callbacks', async () => {
   const turn = new EndOfTurnQueue();
   const ran: string[] = [];
   turn.atEnd(() => {

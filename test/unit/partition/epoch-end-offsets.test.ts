@@ -110,7 +110,7 @@ describe('a reader that started at the log end reported by a new leader', () => 
   const LIMITS = { fetchBytesMax: 1 << 20, waitMsMax: 0, timeoutMsMax: 0 };
   const READ = { topic: 'orders', partition: 0, bytesMin: 0, bytesMax: 1 << 20, waitMsMax: 0 };
 
-  test("can keep fetching from that offset even though it has not seen any record of that leader's epoch", async () => {
+  test('can fetch from that offset before the new leader has written any records', async () => {
     const rig = await singleReplica();
     const service = new PartitionService(rig.clock, LIMITS, { fetched: () => undefined }, () =>
       expect.unreachable(),
@@ -131,7 +131,7 @@ describe('a reader that started at the log end reported by a new leader', () => 
     expect(await readOn()).toEqual([3]);
   });
 
-  test('can keep fetching from that offset after another election, even though the leader that reported the offset never wrote a record', async () => {
+  test('can fetch from that offset after the next election, even if that leader wrote no records', async () => {
     const rig = await singleReplica();
     const service = new PartitionService(rig.clock, LIMITS, { fetched: () => undefined }, () =>
       expect.unreachable(),

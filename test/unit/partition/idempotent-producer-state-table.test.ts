@@ -85,7 +85,7 @@ describe('a batch of an idempotent producer', () => {
     expect(rig.judge({ sequence: 3 })).toBe(3);
   });
 
-  test('that partly overlaps written batches is out of order', () => {
+  test('is rejected with OUT_OF_ORDER_SEQUENCE_NUMBER if it partly overlaps a batch that is already written', () => {
     const rig = new Rig().append({ sequence: 0, count: 4 }).commit();
     expect(rig.judge({ sequence: 0, count: 3 })).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER');
     expect(rig.judge({ sequence: 2, count: 4 })).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER');
@@ -123,7 +123,7 @@ describe('a batch of an idempotent producer', () => {
     expect(rig.judge({ sequence: 0, epoch: 2 })).toBe(1);
   });
 
-  test('is accepted as new if it is resent after being truncated from the log, even if the truncated range also had a higher producer epoch', () => {
+  test('is accepted as new when it is resent after a log truncation removed both it and a later batch with a higher producer epoch', () => {
     const rig = new Rig().appendEach(0, 2).commit().append({ sequence: 2 });
     rig.append({ sequence: 0, epoch: 1 });
     rig.table.truncate(offset(2));

@@ -134,7 +134,7 @@ describe('if the producer state checkpoint cannot be stored', () => {
     return { rig, entry: entries[0]! };
   }
 
-  test('repairing a part of the log that contains a transactional batch fails, and succeeds once the checkpoint can be stored', async () => {
+  test('restoring a transactional batch during a log repair fails until the checkpoint can be stored again', async () => {
     const { rig, entry } = await withTransaction();
     const restore = (committed: number): Promise<void> =>
       rig.producers.restoring([entry], position(committed, 0));
@@ -158,7 +158,7 @@ describe('if the producer state checkpoint cannot be stored', () => {
 });
 
 describe('loading the producer state at startup', () => {
-  test('after a clean shutdown reads the checkpoint and none of the log before it', async () => {
+  test('reads the checkpoint and skips the log before it, if the last shutdown was clean', async () => {
     const rig = await new Rig().open();
     fill(rig).commit();
     await rig.stop();
@@ -224,7 +224,7 @@ describe('loading the producer state at startup', () => {
     expect([rig.judge(0), rig.judge(1)]).toEqual([0, 'new']);
   });
 
-  test('without a checkpoint treats all but the most recent batches as committed, so truncating an older batch throws', async () => {
+  test('without a checkpoint assumes that old batches are committed, and refuses to truncate them', async () => {
     const rig = await new Rig().open();
     fill(rig).commit();
     await rig.log.close();
@@ -305,7 +305,7 @@ describe("a follower that resets its log to the leader's snapshot", () => {
   });
 });
 
-test('retention deletes no segments beyond the upper bound that its caller specifies, even if their records are committed', async () => {
+test('retention stops at the limit that its caller passes, even if later records are committed', async () => {
   const rig = await new Rig().open(0);
   await fill(rig).commit().recorder.synced();
   const limit = position(36, 0);
@@ -353,7 +353,7 @@ describe('a batch that repeats the sequence numbers of an earlier transaction', 
     ['abort', {}, 'TRANSACTION_ABORTABLE'],
     ['abort', { reusesSequences: true }, 'appended'],
   ] as const)(
-    'is deduplicated only if the leader knows that the earlier transaction is still open or was committed (earlier transaction: %s, options: %j, expected result: %s)',
+    'is treated as a duplicate only if that transaction is known to be open or committed (transaction: %s, options: %j, expected: %s)',
     async (outcome, options, expected) => {
       expect(await judged(outcome, options)).toBe(expected);
     },

@@ -23,7 +23,7 @@ test.each([
     [20, 30, 50],
   ],
 ])(
-  "compaction keeps each producer's last transaction marker, and the marker of any transaction that spans a replica's log start offset (log start offsets %j, markers kept %j)",
+  'compaction keeps the transaction markers that some replica still needs (replicas with log start offsets %j need the markers at %j)',
   (ends, kept) => {
     const isNeeded = neededMarkers(
       CURRENT,
@@ -35,7 +35,7 @@ test.each([
   },
 );
 
-test("if a producer's transaction spans a replica's log start offset, compaction keeps that producer's next marker, but not an earlier marker of another producer", () => {
+test("compaction keeps the marker that ends a transaction open at the log start, but not another producer's old marker", () => {
   const isNeeded = neededMarkers(CURRENT, [{ producerId: 7, tableEnd: 0 }]);
   expect([isNeeded(8, 5), isNeeded(7, 10)]).toEqual([false, true]);
 });

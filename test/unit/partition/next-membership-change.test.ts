@@ -53,7 +53,7 @@ describe('a membership change', () => {
     ]);
   });
 
-  test('replaces a lost replica without waiting for another new replica whose broker is down', () => {
+  test('replaces a lost replica even while it is waiting to add a replica on a broker that is down', () => {
     const fresh = { nodeId: nodeId(2), directoryId: replicaOfGeneration(1) };
     const target = [replicaIdOf(1), fresh, replicaIdOf(4)];
     expect(shown(steps([1, 2, 3].map(replicaIdOf), target, [4]))).toEqual([
@@ -65,7 +65,7 @@ describe('a membership change', () => {
     ]);
   });
 
-  test('promotes no learners while a target broker is down, if promoting only the reachable ones would not improve fault tolerance', () => {
+  test('does not promote learners while one target broker is down, unless doing so improves fault tolerance', () => {
     const from = [replicaIdOf(1)];
     expect(shown(steps(from, [1, 2, 3].map(replicaIdOf), [3]))).toEqual(['1 + ', '1 + 2 3']);
     expect(shown(steps([1, 2, 3].map(replicaIdOf), [4, 5, 6].map(replicaIdOf), [6]))).toEqual([

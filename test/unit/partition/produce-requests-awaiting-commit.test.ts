@@ -81,7 +81,7 @@ describe('a produce request that waits for its batch to be committed', () => {
     expect(outcomes).toEqual(['NOT_LEADER_OR_FOLLOWER']);
   });
 
-  test('fails with NOT_LEADER_OR_FOLLOWER when an entry of a later term is committed at an earlier log position than its batch', () => {
+  test("fails with NOT_LEADER_OR_FOLLOWER once a later leader commits an entry that precedes the batch's position", () => {
     const { acks, outcomes } = waiting(END);
     const termStart = position(9, 1);
     acks.settle(logOf({ commitIndex: position(9, 0), ends: [[position(9, 0), term(2)]] }));

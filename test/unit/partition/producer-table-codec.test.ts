@@ -68,7 +68,7 @@ describe('an encoded producer table', () => {
     expect([table.committedTo, table.size]).toEqual([0, 0]);
   });
 
-  test('is rejected as malformed if it is truncated, and either decodes or is rejected as malformed if a bit is flipped', () => {
+  test('causes no error other than MalformedBytes when it is truncated or has a flipped bit', () => {
     const bytes = goldenBytes('../storage/producer-state');
     for (let length = 1; length < bytes.length; length += 1) {
       expect(() => decodeProducerTable(bytes.subarray(0, length), 0)).toThrow(MalformedBytes);

@@ -49,7 +49,7 @@ describe('a read', () => {
     expect(ended.result).toMatchObject({ highWatermark: 12, logStartOffset: 0, leaderEpoch: 1 });
   });
 
-  test('never returns uncommitted records, and returns an empty result at their offsets', async () => {
+  test('returns no records at or above the high watermark', async () => {
     const rig = await singleReplica();
     void rig.append(1);
     await rig.sync();

@@ -20,7 +20,7 @@ const JOURNAL = {
 };
 
 describe('a caller of a replica', () => {
-  test('that waits for a commit is notified when the batch is synced, not before', async () => {
+  test('that waits for a batch to commit is notified only after the batch is synced to disk', async () => {
     const rig = await singleReplica();
     const deadlineMs = rig.clock.monotonic() + 1000;
     let outcome = 'none yet';

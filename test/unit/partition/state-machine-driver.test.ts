@@ -176,7 +176,7 @@ describe('snapshots', () => {
     expect(compacted).toEqual([position(10, 0), position(30, 0)]);
   });
 
-  test("that the leader sends replace both the state machine's state and its applied log position", async () => {
+  test("from the leader replace the state machine's state and its applied position", async () => {
     const log = logWith(...new EntryMaker().batches(3));
     const { applier, journal, positions } = applierOn(log);
     applier.committed(position(2, 0));
@@ -218,7 +218,7 @@ describe("when the leader's snapshot replaces the log while the state machine is
     return open();
   }
 
-  test("the state machine ends up with the snapshot's state and does not fail, whatever the timing", async () => {
+  test("the state machine ends up with the snapshot's state, regardless of how far the read has progressed", async () => {
     const random = new SimRandom(1, 'moments');
     for (let round = 0; round < 40; round += 1) {
       const log = await reopenedOnFiles();

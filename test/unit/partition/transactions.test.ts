@@ -120,7 +120,7 @@ test("a partition's transaction state matches its log after any truncation, and 
   );
 });
 
-test('a full list of aborted transactions evicts the short transactions first, so that readers never have to scan far ahead for a marker', () => {
+test('when the in-memory list of aborted transactions is full, those that span the fewest offsets are evicted first', () => {
   const list = new AbortedTransactions(100);
   for (let n = 1; n <= 1000; n += 1) {
     const markerOffset = 10_000 * n;
@@ -158,7 +158,7 @@ test.each([
   [{ before: 5, spanMax: 20 }, { before: 10, spanMax: 20 }, true],
   [{ before: 10, spanMax: 10 }, { before: 10, spanMax: 10 }, false],
 ])(
-  'distrustBefore(10) records that any transaction that ended before offset 10 may be missing from the list of aborted transactions (missing range before the call: %j, after: %j)',
+  'distrustBefore(10) marks the list of aborted transactions as incomplete below offset 10 (from %j to %j)',
   (forgotten, expected, isNew) => {
     const aborted = new AbortedTransactions(100, forgotten);
     expect(aborted.distrustBefore(10)).toBe(isNew);

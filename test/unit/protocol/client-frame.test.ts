@@ -17,7 +17,7 @@ const { ClientFrame, ServerFrame } = flotilla.v1;
 
 describe('a frame with records', () => {
   it.each([0, 1, 100, 127, 128, 8191, 8192, 20_000, 300_000])(
-    'of %i bytes is encoded exactly as the generated protobuf code encodes it',
+    'is encoded exactly as the generated protobuf code would encode it, with %i bytes of records',
     (size) => {
       const records = new Uint8Array(size).fill(7);
       const produce = { topic: 'demo', partition: 3, acks: 1, timeoutMs: 30_000, records };
@@ -79,7 +79,7 @@ describe("the envelope reader, which reads only a frame's request type and corre
     );
   });
 
-  it('rejects nesting that would overflow the stack', () => {
+  it('rejects a frame that is nested deeply enough to overflow the stack', () => {
     const groups = new Uint8Array(100_000).fill((20 << 3) | 3);
     expect(() => readEnvelope(groups)).toThrow(MalformedBytes);
     expect(() => decodeClientFrame(groups)).toThrow(MalformedBytes);

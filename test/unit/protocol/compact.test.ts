@@ -159,7 +159,7 @@ describe('when the table-driven decoder gets invalid or unusual input', () => {
     ['adds to the first', [0x08, 1, 0x92, 1, 2, 0x08, 1, 0x92, 1, 2, 0x10, 2]],
     ['of a oneof is the one', [0x08, 1, 0x3a, 2, 0x08, 1, 0x22, 0]],
   ])(
-    'a message field that occurs twice is handled in the same way as by the generated protobuf code: %s',
+    'it decodes a message field that occurs twice exactly as the generated protobuf code does (%s)',
     (_, bytes) => {
       const source = Uint8Array.from(bytes);
       const theirs = generatedFlotilla.v1.ClientFrame.decode(source);

@@ -20,7 +20,7 @@ function baseAt(offset: number, ofTerm: number): LogBase {
 }
 
 describe('a new log start that results from retention', () => {
-  test('is ignored by a follower that has received a snapshot and is about to reset its log to that snapshot', () => {
+  test('is ignored by a follower that is installing a snapshot', () => {
     const log = {
       base: { position: ORIGIN, term: term(0), configuration },
       lastPosition: END,

@@ -36,13 +36,13 @@ test.each([
   ['commits are sent to followers eagerly', 2, { sendsCommitsEagerly: true }],
   ['the election timeout is short', 2, { electionTicksMin: 19 }],
 ])(
-  'the leader still sends the heartbeat to a follower that is receiving entries if %s',
+  'if %s, the leader does not skip the heartbeat to a follower that is already receiving entries',
   (_, batches, options) => {
     expect(heartbeatsOf(worldAfter(batches, options))).toBe(2);
   },
 );
 
-test('the leader sends its heartbeat to a follower that has not acknowledged the latest entries, and skips the follower that has', () => {
+test('the leader sends a heartbeat only to the follower that has not acknowledged the latest entries', () => {
   const world = worldAfter(2);
   for (let count = 0; count < 4; count += 1) world.step(1, { kind: 'tick', isHeartbeatDue: false });
   world.propose(1);

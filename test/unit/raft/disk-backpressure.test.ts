@@ -57,7 +57,7 @@ test('while all disks are full, the leader keeps leading and confirms reads, eve
 });
 
 describe('a follower whose disk is full', () => {
-  test('is sent each entry only once and acknowledges none of them, and catches up after disk space is freed', () => {
+  test('acknowledges no new entries until space is freed, and then catches up', () => {
     const world = servingWorld();
     world.fill(2);
     for (let n = 0; n < 5; n += 1) world.propose(1);
@@ -70,7 +70,7 @@ describe('a follower whose disk is full', () => {
     expect(showPosition(world.raft(2).commitIndex)).toBe('(6,0)');
   });
 
-  test("still truncates an old leader's uncommitted entries, and the new leader does not keep resending the entries that the follower cannot store", () => {
+  test('still truncates its conflicting entries, and is not repeatedly sent entries that it cannot store', () => {
     const world = new RaftWorld({ servers: 3 });
     const { base } = world.server(1).disk.stored;
     world.boot(1, { term: 3, log: logFrom(base, 's1 1 s3 3 3') });
@@ -86,7 +86,7 @@ describe('a follower whose disk is full', () => {
     expect(showPosition(world.raft(2).commitIndex)).toBe(showPosition(world.raft(1).commitIndex));
   });
 
-  test('rejects one heartbeat of an idle partition to tell the leader that the disk is full, and another when it has space again', () => {
+  test('rejects one idle heartbeat when its disk fills up, and one more when it has space again', () => {
     const world = servingWorld({ usesIdleHeartbeats: true });
     const beat = (): boolean => {
       const { currentTerm, commitIndex } = world.raft(1);
@@ -157,7 +157,7 @@ describe('a leader whose disk is full', () => {
     expect(world.raft(1).role).toBe('leader');
   });
 
-  test("does not transfer leadership while the followers' disks are stalled, even though no follower has reported a full disk", () => {
+  test('does not transfer leadership to followers whose disks are stalled', () => {
     const world = servingWorld();
     for (const id of [2, 3]) world.hold(id);
     world.fill(1);

@@ -38,7 +38,7 @@ describe('Outbox', () => {
     expect(outbox.withheldCount).toBe(0);
   });
 
-  it('consecutive appends are merged, but not across a truncation, and only the latest hard state is written', () => {
+  it('merges consecutive appends unless a truncation separates them, and keeps only the latest hard state', () => {
     const outbox = new Outbox();
     outbox.persistHardState(hardState(1));
     outbox.append(entryFrom('1', positionFrom('(0,0)')));

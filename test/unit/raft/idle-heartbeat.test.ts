@@ -76,7 +76,7 @@ describe('an idle Raft group', () => {
 describe('an idle heartbeat, which replaces an empty AppendEntries while a Raft group is idle,', () => {
   const commit = position(1, 0);
 
-  test('is rejected if it is from another term or from a server that is not the leader, or has a commit index that the follower has not seen', () => {
+  test('is rejected if its term, sender or commit index does not match what the follower knows', () => {
     const world = quietWorld();
     const follower = world.raft(2);
     expect(follower.handleIdleHeartbeat(nodeId(1), term(1), commit)).toBe(true);
@@ -85,7 +85,7 @@ describe('an idle heartbeat, which replaces an empty AppendEntries while a Raft 
     expect(follower.handleIdleHeartbeat(nodeId(1), term(1), position(2, 0))).toBe(false);
   });
 
-  test('is rejected by a restarted follower, and is accepted again once an AppendEntries has told the follower who the leader is', () => {
+  test('is rejected by a restarted follower until that follower has received an AppendEntries from the leader', () => {
     const world = quietWorld();
     world.crash(2);
     world.restart(2);
@@ -101,7 +101,7 @@ describe('an idle heartbeat, which replaces an empty AppendEntries while a Raft 
     expect(carry(world, beatsOf(world))).toEqual([true, true]);
   });
 
-  test('does not count as contact with a follower if its acknowledgment is from an earlier term, so the leader still steps down', () => {
+  test('does not keep the leader from stepping down if its acknowledgments are from an earlier term', () => {
     const world = quietWorld();
     for (let tick = 0; tick < 59; tick += 1) world.tick(1);
     for (const id of [2, 3]) world.raft(1).idleHeartbeatAcked(nodeId(id), term(0), true);

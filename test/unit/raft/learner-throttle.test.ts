@@ -57,7 +57,7 @@ describe('a learner whose replication is throttled to a byte allowance', () => {
     ).toBeGreaterThan(100);
   });
 
-  it('is sent an entry that exceeds its allowance, and then gets no more entries until the allowance is positive again', () => {
+  it('can exceed its allowance by one entry, and then gets nothing until the allowance is positive again', () => {
     const world = copying();
     allow(world, 64);
     settle(world);
@@ -74,7 +74,7 @@ describe('a learner whose replication is throttled to a byte allowance', () => {
     expect(endOf(world, 4)).toBe(before);
   });
 
-  it('is throttled only for old entries, so it catches up however many new entries are appended', () => {
+  it('catches up while new entries are being appended faster than the throttle rate', () => {
     const world = copying();
     for (let i = 0; i < 30; i += 1) {
       allow(world, 10);

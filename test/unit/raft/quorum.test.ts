@@ -31,7 +31,7 @@ describe('majorities', () => {
     expect(isQuorum(voters(), () => true)).toBe(false);
   });
 
-  it('are reported as lost as soon as too few voters remain to form one', () => {
+  it('become impossible once too many voters reject a candidate, so the election is reported as lost', () => {
     const ballot = (answers: Record<number, boolean>): string =>
       countVotes(voters(1, 2, 3, 4), ({ nodeId }) => answers[nodeId]);
     expect(ballot({ 1: true, 2: true })).toBe('open');

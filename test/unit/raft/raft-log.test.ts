@@ -26,7 +26,7 @@ describe('RaftLog', () => {
     { at: '(2,0)^3', found: '(0,0)^0' },
     { at: '(9,0)^0', found: '(0,0)^0' },
   ])(
-    'finds the last boundary between entries at or below a given position and term (here $at gives $found, written as (offset,ordinal)^term)',
+    'given the position and term $at, finds $found as the last entry boundary that exceeds neither',
     ({ at, found }) => {
       const { log } = logOf('1*3 s4 4*2 4*3');
       const { position, term } = log.greatestBoundary(pointFrom(at))!;
@@ -34,7 +34,7 @@ describe('RaftLog', () => {
     },
   );
 
-  it('finds no entry boundary at or below a position that is before the log start, or that is at the log start but has an earlier term', () => {
+  it('greatestBoundary returns undefined for a position or a term that precedes the start of the log', () => {
     const { log } = logOf('2', '(3,0)^2');
     expect(log.greatestBoundary(pointFrom('(3,0)^1'))).toBe(undefined);
     expect(log.greatestBoundary(pointFrom('(2,0)^2'))).toBe(undefined);
@@ -52,7 +52,7 @@ describe('RaftLog', () => {
     expect(log.isHandedOver(positionFrom('(5,0)'))).toBe(false);
   });
 
-  it('applies a truncation and later appends to its position lookups before they are handed to the storage layer', () => {
+  it('reflects a truncation and new appends in its lookups before they are written to storage', () => {
     const { disk, log } = logOf('1*3 1*3 1*3');
     log.truncate(positionFrom('(3,0)'));
     append(log, '2*2');

@@ -72,7 +72,7 @@ describe('the batch builder', () => {
     expect(record?.value?.constructor).toBe(Uint8Array);
   });
 
-  it('reports the exact size of the batch, which grows by at most recordBytesMax for each appended record', () => {
+  it('reports the exact size of the batch, and no record adds more than its estimated maximum size', () => {
     fc.assert(
       fc.property(anyRecords, (records) => {
         const builder = new BatchBuilder({ capacityBytes: 0 });
@@ -88,7 +88,7 @@ describe('the batch builder', () => {
     );
   });
 
-  it('returns bytes that the next batch does not modify', () => {
+  it('does not overwrite a finished batch when it builds the next one', () => {
     const builder = new BatchBuilder();
     builder.append({ key: null, value: bytesOf('first'), timestampMs: T });
     const first = builder.finish();

@@ -60,7 +60,7 @@ describe('a batch header', () => {
     );
   });
 
-  it('is stamped with LogAppendTime and a new checksum', () => {
+  it('has the new timestamp and a valid checksum after it is stamped with LogAppendTime', () => {
     const batch = simpleBatch(2);
     header.stampLogAppendTime(batch, T + 5000);
     expect(header.attributesAt(batch)).toBe(header.LOG_APPEND_TIME_BIT);

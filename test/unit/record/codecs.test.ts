@@ -123,7 +123,7 @@ it('an LZ4 frame may have checksums, a content size, and linked blocks', () => {
   expect(Buffer.compare(decompressLz4(frame, MIB), LONG_TEXT)).toBe(0);
 });
 
-it('a Zstandard frame allocates no more than its content size, whatever window it requests', () => {
+it('a Zstandard frame is decompressed correctly even if its header declares a huge window size', () => {
   const frame = goldenBytes('compressed/frame-zstd-stream');
   const windowAt = 5;
   const [ofTwoGib, largestOfAll] = [21 << 3, 0xff];

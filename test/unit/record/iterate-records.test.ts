@@ -76,7 +76,7 @@ describe('the records of a batch', () => {
     expect(valuesOf(goldenBytes('gzip'))).toEqual(['y'.repeat(100), 'y'.repeat(100)]);
   });
 
-  it('are empty for a Raft control batch', () => {
+  it('are returned as an empty list if the batch is a Raft control batch', () => {
     expect([...iterateRecords(goldenBytes('marker-joint'))]).toEqual([]);
   });
 

@@ -68,7 +68,7 @@ const anyReplicas = fc.uniqueArray(
 );
 
 describe('a Raft control batch (marker)', () => {
-  it.each(GOLDEN)('%s is encoded to the bytes of its golden file', (name, entry) => {
+  it.each(GOLDEN)('is encoded exactly as in its golden file (%s)', (name, entry) => {
     const bytes = goldenBytes(name);
     expect(encodeMarker(entry)).toEqual(bytes);
     expect(decodeMarker(bytes, entry.prev)).toEqual(entry);

@@ -79,7 +79,7 @@ describe('a batch for a compacted topic', () => {
     );
   });
 
-  it('is rejected as too large or throttled if the broker cannot decompress it to check its keys', () => {
+  it("is rejected if checking its keys would exceed the broker's decompression limits", () => {
     const tooLarge = batchOf([record('a', 17 * 1024 * 1024)], { compression: 1 });
     expect(errorOf(tooLarge, KEYED)).toBe('MESSAGE_TOO_LARGE');
     const large = batchOf([record('a', 3 * 1024 * 1024)], { compression: 1 });
@@ -150,7 +150,7 @@ describe('a valid batch', () => {
     expect(validateIncomingBatch(batch, LIMITS).maxTimestamp).toBe(T);
   });
 
-  it('is accepted without checking its records if it is large and other batches have used up the decompression budget', () => {
+  it("is accepted without record validation if it is large and the broker's decompression budget is used up", () => {
     let nowMs = 0;
     const clock = { monotonic: () => nowMs } as Clock;
     const limits = { ...LIMITS, allowance: new DecompressionBudget(clock) };

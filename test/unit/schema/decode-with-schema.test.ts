@@ -114,7 +114,7 @@ describe('Protobuf', () => {
     notes: ['a', 'b'],
   };
 
-  it('is decoded with the message type that is identified by the message indexes at the start of the value', () => {
+  it("is decoded using the message type that the value's message-index prefix selects", () => {
     const bytes = encode('shop.Order', order);
     expect(shown(value('0202', bytes), schema)).toEqual({
       ...order,

@@ -8,7 +8,7 @@ function connectionWithView() {
   return { watch, close, view: () => watch.mock.lastCall![0] };
 }
 
-it('fetchSchema sends the subject with the lookup, and closes its subscription once the schema arrives', async () => {
+it('fetchSchema looks up a schema by id and subject, and unsubscribes once the schema arrives', async () => {
   const connection = connectionWithView();
   const schema = fetchSchema(connection, { id: 7, subject: 't-key' });
   expect(connection.view().path).toBe('/v1/schemas/7?subject=t-key');

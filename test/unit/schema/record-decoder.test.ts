@@ -58,7 +58,7 @@ it('the record decoder waits ten seconds after a schema registry failure before 
   expect(state.queries).toHaveLength(2);
 });
 
-it('the record decoder stops querying the registry after 1,000 unknown schema ids, and reports each unknown id as a decoding failure unless the id is 0', async () => {
+it('the record decoder stops querying the schema registry after 1,000 unknown schema ids', async () => {
   const { decoder, state } = decoderWith(() => {
     throw new BrokerError('INVALID_REQUEST');
   });

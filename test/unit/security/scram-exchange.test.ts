@@ -125,7 +125,7 @@ describe('a login', () => {
     expect(ofNobody).toHaveLength(ofAda.length);
   });
 
-  it("of an unknown user gets an alphanumeric fake salt if the real users have alphanumeric salts, which Kafka's tools generate", async () => {
+  it("of an unknown user gets a fake salt in the same alphanumeric format as the real users' salts", async () => {
     const written = { ...users.sample(SHA_256)!, salt: utf8('1xkn2jd8a0f9e3z7q5w4') };
     const exchange = new ScramExchange(SHA_256, usersWith({ ada: written }));
     const [, salt] = /,s=(.*),i/.exec(textOf(await exchange.answer(utf8('n,,n=nobody,r=abcdef'))))!;

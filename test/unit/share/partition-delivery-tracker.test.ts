@@ -139,7 +139,7 @@ function modules(nowMs = () => 0): DeliveryModules {
   return { clock: { now: nowMs, monotonic: nowMs }, rules: () => RULES, ended: noop, lost: noop };
 }
 
-test("the delivery tracker matches a reference model that keeps one state for each offset, even if the tracker's state was stored in the middle of a batch", () => {
+test('the delivery tracker agrees with a simple per-offset reference model over random sequences of operations, including reloads of its stored state', () => {
   fc.assert(
     fc.property(fc.array(step, { minLength: 20, maxLength: 80 }), (steps) => {
       const pair = new Pair();

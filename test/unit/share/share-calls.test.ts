@@ -5,7 +5,7 @@ import type { BrokerApi } from '../../../src/api/broker-api.ts';
 import { ShareCalls } from '../../../src/gateway/ws/share-group-requests.ts';
 import type { ShareRequest } from '../../../src/api/share/requests.ts';
 
-test('a connection that two share group members use counts as holding acquired records until both members have sent a release request', async () => {
+test('a connection shared by two share group members reports mayHoldRecords until both members have released their records', async () => {
   const acquired = [{ firstOffset: 0, lastOffset: 0, attempt: 1 }];
   const partitions = [{ topic: 'jobs', partition: 0, batches: [], acquired }];
   const share = async ({ kind }: ShareRequest) => ({ kind, lockMs: 1, partitions });

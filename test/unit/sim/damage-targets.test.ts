@@ -67,7 +67,7 @@ const bytesIn = (targets: readonly DamageTarget[]): number =>
   targets.reduce((sum, { end }) => sum + end, 0);
 
 describe('in a log', () => {
-  test('corruption of any byte that the simulator may damage is detected, even if a power failure discards all unsynced data', async () => {
+  test('a bit flip is detected wherever the simulator is allowed to inject one, even after a power failure', async () => {
     const disk = await diskWithLog();
     const targets = segmentsOf(disk, position(GROUPS_WRITTEN, 0));
     expect(targets.length).toBeGreaterThan(1);
@@ -96,7 +96,7 @@ describe('in a log', () => {
     expect(disk.fileAt('/data/log-3/00000000000000000008.log')!.durableSize).toBe(GROUP_BYTES);
   });
 
-  test('the simulator corrupts a write only if a later write is committed, because uncommitted writes may be truncated', async () => {
+  test('the simulator corrupts only writes that are followed by a committed write', async () => {
     const disk = await diskWithLog();
     const whole = bytesIn(segmentsOf(disk, position(GROUPS_WRITTEN, 0)));
     const half = bytesIn(segmentsOf(disk, position(5, 0)));
@@ -107,7 +107,7 @@ describe('in a log', () => {
 });
 
 describe('in the file that stores Raft terms and votes', () => {
-  test('corruption of any byte that the simulator may damage is either detected or harmless', async () => {
+  test('a corrupted byte is either detected or does not change the stored term', async () => {
     const disk = await newDisk();
     const options = { path: HARD_STATE, logger: SILENT };
     const store = await openHardStateStore({ ...options, disk, create: true });

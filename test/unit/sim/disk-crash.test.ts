@@ -169,7 +169,7 @@ describe('after a power cut', () => {
     expect((await bytesOf(disk.clone('power', { data: 'synced' }), '/log')).length).toBe(10);
   });
 
-  it('a write that is in flight when its node is killed takes effect fully, partly, or not at all', async () => {
+  it('a write that was still in flight may be applied fully, partly, or not at all', async () => {
     const lengths = new Set<number>();
     for (const seed of SEEDS) {
       const simulation = new Simulation({ seed, settle });
@@ -211,7 +211,7 @@ describe('injected faults', () => {
     await disk.open('/data/other', 'write');
   });
 
-  it('that fail a write may leave part of the written data in the file', async () => {
+  it('can leave part of a failed write in the file', async () => {
     const lengths = new Set<number>();
     for (const seed of SEEDS) {
       const disk = new SimDisk({ seed });
@@ -266,7 +266,7 @@ describe('injected faults', () => {
     expect((await bytesOf(disk.clone('power')))[3]).toBe(0x80);
   });
 
-  it('injected corruption is hidden where unsynced writes cover it, and appears after a power cut discards those writes', async () => {
+  it('corrupted bytes are hidden by an unsynced overwrite, and reappear when a power failure discards that write', async () => {
     const { disk, file } = await makeDisk();
     await file.write(0, [filled(10, 1)]);
     await file.sync();

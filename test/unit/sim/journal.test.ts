@@ -64,8 +64,8 @@ describe('the journal of simulation results', () => {
   });
 });
 
-describe('the statistics of a journal', () => {
-  it('count each seed once, grouped by version of the code', () => {
+describe('the summary of simulation results', () => {
+  it('counts a repeated seed only once, and reports each version of the code separately', () => {
     const path = newPath();
     const journal = new Journal(path, HERE);
     journal.add(kept(1));

@@ -186,7 +186,7 @@ describe('a killed node', () => {
     expect(closings).toEqual(['the peer reset the connection']);
   });
 
-  it('is restarted by a call to `simulation.clock()`, which returns a new clock with working timers', async () => {
+  it('restarts with a new, working clock when `simulation.clock()` is called for it', async () => {
     const simulation = new Simulation({ seed: 3, settle });
     const before = simulation.clock('n1').monotonic();
     simulation.killNode('n1');

@@ -5,7 +5,7 @@ import { toleratedProblemsOf } from '../../../src/sim/randomized-runs/tolerated-
 import { StorageRefused } from '../../../src/storage/unusable-directory-error.ts';
 
 test.each([[[0]], [[0, 1]]])(
-  'the simulator tolerates under-replicated partitions (%j) only if the missing replica is on the broker whose disk was deliberately corrupted',
+  'the simulator tolerates under-replicated partitions (%j) only if the missing replica is on the disk that it corrupted',
   async (partitions) => {
     const refusal: unknown = Object.create(StorageRefused.prototype);
     const tolerated = toleratedProblemsOf({

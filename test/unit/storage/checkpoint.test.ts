@@ -30,7 +30,7 @@ describe('a checkpoint of a partition log', () => {
     expect((await openLog(rig.disk)).checkpoint).toEqual(STATE);
   });
 
-  test('is removed when the log is reset, so the reopened log has only the state snapshot that was passed to the reset', async () => {
+  test('is deleted when the log is reset to a snapshot', async () => {
     const rig = await rigWithCheckpoint();
     const { base } = rig.log;
     rig.log.reset(base, offset(0), Uint8Array.of(1));

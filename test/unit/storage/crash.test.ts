@@ -147,7 +147,7 @@ describe(
       });
     });
 
-    it('during a truncation at the end of a write, to the start of a segment, or to an empty log', async () => {
+    it('while it is being truncated to a write boundary, to a segment boundary, or to empty', async () => {
       await checkAll(async (rig) => {
         for (let i = 0; i < 4; i += 1) {
           rig.append(rig.maker.batches(2, { valueBytes: 300 }));
@@ -165,7 +165,7 @@ describe(
       });
     });
 
-    it('during a truncation that spans several segments and ends in the middle of an old one', async () => {
+    it('while it is being truncated across several segments, back to the middle of an older segment', async () => {
       await checkAll(async (rig) => {
         rig.append(rig.maker.batches(12, { valueBytes: 250 }));
         await rig.recorder.synced();
@@ -217,7 +217,7 @@ describe(
       });
     });
 
-    it("after a segment is truncated and written again, and recovery ignores the segment's outdated index", async () => {
+    it('after a segment is truncated and refilled, which leaves an outdated index file on disk', async () => {
       const rig = await new LogRig(new SimDisk()).open();
       const appendOneByOne = async (): Promise<void> => {
         for (let i = 0; i < 5; i += 1) {

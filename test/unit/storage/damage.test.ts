@@ -137,7 +137,7 @@ async function outcomeOf(
 }
 
 describe('a flipped bit', () => {
-  it('in any byte that is known to have been synced is reported as damage, and nothing is truncated or served', async () => {
+  it('in data that is known to have been synced is reported as damage, and the log is not truncated', async () => {
     const { rig, sizes } = await smallLog();
     for (let at = 0; at < sizes[1]!; at += 1) {
       const disk = rig.disk.clone('process');
@@ -147,7 +147,7 @@ describe('a flipped bit', () => {
     }
   });
 
-  it('in any byte of the last write, which is not known to have been synced, is treated as a torn write', async () => {
+  it('anywhere in the last write before a crash is treated as a torn write', async () => {
     const { rig, ends, sizes } = await smallLog();
     for (let at = sizes[1]!; at < sizes[2]!; at += 1) {
       const disk = rig.disk.clone('process');
@@ -208,14 +208,14 @@ describe('a flipped bit', () => {
   });
 });
 
-describe('unexpected files', () => {
+describe('missing or unexpected files in a log directory', () => {
   it('a log directory that belongs to another partition is rejected', async () => {
     const { rig } = await smallLog();
     const opening = SegmentedLog.open({ ...optionsFor(rig.disk), id: OTHER_GROUP });
     await expect(opening).rejects.toThrow('belongs to another partition');
   });
 
-  it('a segment from another partition is rejected, not truncated', async () => {
+  it('cause opening the log to fail if one of them is a segment from another partition', async () => {
     const { rig, sizes } = await smallLog();
     const file = await rig.disk.open(FIRST, 'read');
     const bytes = await file.read(0, sizes[2]!);
@@ -253,7 +253,7 @@ describe('unexpected files', () => {
     }
   });
 
-  it('a misnamed segment, a directory in place of a file, and segments without a log-start checkpoint are rejected', async () => {
+  it('a log fails to open if its directory has a misnamed segment, has a subdirectory, or lacks the log-start checkpoint', async () => {
     const { rig } = await smallLog();
     const misnamed = rig.disk.clone('process');
     await misnamed.rename(FIRST, `${DIRECTORY}/7.log`);

@@ -29,7 +29,7 @@ function openFormat(
   return DirectoryFormat.open('/data', { disk, clock: simulation.clock('a'), logger: SILENT });
 }
 
-it('raising the format version stores it in meta.properties, and callbacks that wait for the upgrade run only after it is stored', async () => {
+it('raising the format version updates meta.properties before it runs the callbacks that wait for the new version', async () => {
   const disk = new SimDisk();
   await formatDirectory(disk, '/data', META);
   const format = await openFormat(disk);
@@ -60,7 +60,7 @@ it('raising the format version of the data directory is retried if the version f
   expect((await readMetaProperties(disk, '/data')).formatVersion).toBe(FORMAT_VERSION);
 });
 
-it('raising the format version several times at once stores the highest version, and prepares the directory for the upgrade only once', async () => {
+it('concurrent upgrades of the format version store the highest version, and run the preparation step only once', async () => {
   const disk = new SimDisk();
   await formatDirectory(disk, '/data', META);
   const format = await openFormat(disk);

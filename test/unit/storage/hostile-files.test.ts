@@ -88,7 +88,7 @@ async function retainedLog(): Promise<{ disk: SimDisk; base: number; end: number
 }
 
 describe('a segment file outside the offset range of the log', () => {
-  it('is removed if it is empty and below the log start, and the segment at the log start is kept', async () => {
+  it('is deleted when the log is opened, if the file is empty and lies before the log start offset', async () => {
     const { disk, base, end } = await retainedLog();
     expect(base).toBeGreaterThan(0);
     await put(disk, '00000000000000000000.log', new Uint8Array(0));

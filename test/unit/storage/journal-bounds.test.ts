@@ -45,7 +45,7 @@ describe('a journal that records the range of its files in a bounds file', () =>
     ['all its files', () => true],
     ['its newest file', (_name: string, i: number) => i === 1],
     ['its oldest file', (_name: string, i: number) => i === 0],
-  ])('refuses to start if a journal file is missing (here %s)', async (_what, isLost) => {
+  ])('refuses to start if it has lost %s', async (_what, isLost) => {
     const running = await new Process(disk).start(BOUNDED);
     // Both journal files are needed while no log can write to its own files.
     holdWrites(disk, '.log');
@@ -65,7 +65,7 @@ describe('a journal that records the range of its files in a bounds file', () =>
     expect(last.logs.map((log) => log.lastPosition.nextOffset)).toEqual([30, 30, 30, 30, 30]);
   });
 
-  it('always starts after a crash, and loses no synced records', async () => {
+  it('recovers all synced records after a power failure at any of its disk operations', async () => {
     const images: { readonly disk: SimDisk; readonly synced: readonly number[] }[] = [];
     const running = await new Process(disk).start(BOUNDED);
     disk.onOperation(({ path }) => {
@@ -85,7 +85,7 @@ describe('a journal that records the range of its files in a bounds file', () =>
     }
   });
 
-  it('overwrites a stale bounds file left from before a downgrade, so that later restarts recover all records', async () => {
+  it('replaces an outdated bounds file that a downgrade left behind, and then recovers all records after a power cut', async () => {
     // Simulate an older version having run in between.
     await replaceFile(disk, '/data', JOURNAL_FILES, encodeBounds({ from: 70, to: 80 }));
     const running = await new Process(disk).start({ fileBytes: 2000 });
@@ -98,7 +98,7 @@ describe('a journal that records the range of its files in a bounds file', () =>
     expect(last.logs.map((log) => log.lastPosition.nextOffset)).toEqual([20, 20, 20, 20, 20]);
   });
 
-  it('can restart after a power failure if the bounds file was created while an old journal file was being removed', async () => {
+  it('recovers from a power failure right after it creates the bounds file while removing an old journal file', async () => {
     const running = await new Process(disk).start({ fileBytes: 2000 });
     const kept = new Promise<SimDisk>((resolve) => {
       disk.onOperation(({ operation, path }) => {

@@ -50,7 +50,7 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
     }
   });
 
-  it('syncs at startup the entries that a killed process had written but not synced, so that they survive a later power failure', async () => {
+  it('fsyncs at startup any entries that the previous process left unsynced', async () => {
     const running = await new Process(disk).start();
     await running.appendToEach(makers);
     let killed: SimDisk | undefined;
@@ -94,7 +94,7 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
       return new Process(after).start();
     }
 
-    it('still opens if all its entries were flushed to segment files some time before the restart', async () => {
+    it('still opens if its entries were flushed to segment files well before the restart', async () => {
       const running = await new Process(disk).start();
       for (let round = 0; round < 5; round += 1) await running.appendToEach(makers);
       running.later(10_000);
@@ -105,7 +105,7 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
       expect(next.logs.map((log) => log.lastPosition.nextOffset)).toEqual([10, 10, 10, 10, 10]);
     });
 
-    it('still opens if the damaged entries were already flushed to segment files and the journal was written to afterward', async () => {
+    it('still opens if a later journal write shows that the damaged entries are no longer needed', async () => {
       const running = await new Process(disk).start();
       for (let round = 0; round < 5; round += 1) await running.appendToEach(makers);
       running.later(10_000);
@@ -216,7 +216,7 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
     expect(next.logs[0]!.lastPosition).toEqual(position(0, 0));
   });
 
-  it('does not leak a journal file whose directory entry could not be synced', async () => {
+  it('leaves no unused file behind when the directory sync for a new journal file fails', async () => {
     const running = await new Process(disk).start({ fileBytes: 2000 });
     let isFaulty = true;
     disk.onOperation(({ operation, path }) => {
@@ -258,7 +258,7 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
     expect(warnings).toEqual([]);
   });
 
-  it('does not let a retention check change the log start offset while a reset of that log to a new offset is waiting for a pending write', async () => {
+  it("keeps retention from changing a log's start offset while a reset of that log is pending", async () => {
     const running = await new Process(disk).start({ fileBytes: 2000, count: 1 });
     const log = running.logs[0]!;
     const recorder = running.recorders[0]!;
@@ -312,7 +312,7 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
       return { running, writes: () => writes };
     }
 
-    it('does not copy the backlog to new journal files, and still recovers it after a restart', async () => {
+    it('keeps those entries across a restart without copying them to new journal files', async () => {
       const { running, writes } = await startWithMuch();
       expect(writes()).toBeLessThan(100);
       await running.stop();
@@ -320,7 +320,7 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
       expect(next.logs.map((log) => log.lastPosition.nextOffset)).toEqual([282, 82, 82, 82, 2]);
     });
 
-    it('is bypassed by new writes until it discards the backlog of the logs that will never be opened', async () => {
+    it('accepts new writes again after it discards the entries of logs that will never be opened', async () => {
       const { running, writes } = await startWithMuch();
       await running.journal.forgetAllBut(({ partition }) => partition === 0);
       const count = writes();
@@ -331,7 +331,7 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
       expect(next.logs[0]!.lastPosition).toEqual(position(284, 0));
     });
 
-    it('is bypassed by new writes until those logs have opened and flushed the backlog to their segment files', async () => {
+    it('accepts new writes again once those logs have opened and copied their entries to their own files', async () => {
       const { running, writes } = await startWithMuch();
       while (running.logs.length < LOGS - 1) await running.openNext();
       running.later(10_000);

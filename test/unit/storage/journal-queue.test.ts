@@ -80,7 +80,7 @@ describe('a log that is waiting for the next write to the shared journal', () =>
     expect((await afterPowerCut()).lastPosition).toEqual(position(2, 0));
   });
 
-  it('writes nothing if all its pending entries are truncated, and still persists entries that are appended later', async () => {
+  it('drops its queued entries if they are truncated, but still persists later appends', async () => {
     log.append(maker.batches(2));
     log.truncate(ORIGIN);
     await goOn();
@@ -130,7 +130,7 @@ describe('a log that is waiting for the next write to the shared journal', () =>
     expect((await afterPowerCut()).lastPosition).toEqual(position(2, 0));
   });
 
-  it('fails if its `persisted` callback throws, without affecting the other logs in the same write', async () => {
+  it('is the only log that fails when its `persisted` callback throws', async () => {
     recorder.persisted = () => {
       throw new Error('listener');
     };
@@ -143,7 +143,7 @@ describe('a log that is waiting for the next write to the shared journal', () =>
   });
 
   describe('on a full disk', () => {
-    it('waits for space if the disk filled up in the meantime', async () => {
+    it('syncs its entries only after space has been freed', async () => {
       log.append(maker.batches(1));
       room.isFull = true;
       await goOn();
@@ -154,7 +154,7 @@ describe('a log that is waiting for the next write to the shared journal', () =>
       expect(log.syncedPosition).toEqual(position(1, 0));
     });
 
-    it('writes only as many bytes as it could borrow from the reserved disk space, and keeps its remaining entries queued', async () => {
+    it('writes only the entries that fit into the reserved disk space, and keeps the rest queued', async () => {
       const borrowed = maker.batch();
       Object.assign(room, { isFull: true, spareBytes: entryBytesOf(borrowed) });
       log.append([borrowed]);
@@ -165,7 +165,7 @@ describe('a log that is waiting for the next write to the shared journal', () =>
       expect([log.syncedPosition, log.isWaiting]).toEqual([borrowed.end, true]);
     });
 
-    it('still makes the no-op entry that starts a term durable, while the record batch after it waits for disk space', async () => {
+    it("still persists a new leader's no-op entry, while the record batch after it waits for disk space", async () => {
       room.isFull = true;
       const start = maker.termStart();
       log.append([start]);

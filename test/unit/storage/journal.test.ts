@@ -133,7 +133,7 @@ describe('the journal (the write-ahead log that all partitions share)', () => {
       return { running, writes, go };
     }
 
-    it('new entries are still accepted, and a later write moves them to the segment files', async () => {
+    it('new entries are accepted, and are stored in the segment files later', async () => {
       const { running, writes, go } = await writeBeside();
       go();
       await settle();
@@ -192,7 +192,7 @@ describe('the journal (the write-ahead log that all partitions share)', () => {
     for (const log of next.logs) expect(log.lastPosition).toEqual(position(18, 0));
   });
 
-  it('is shown by `log dump`, which distinguishes damage from unused space after the last write', async () => {
+  it('is reported as damaged by `log dump` if a byte is corrupted, but not if it has unused space', async () => {
     const running = await new Process(disk).start({ fileBytes: 20_000 });
     for (let round = 0; round < 30; round += 1) await running.appendToEach(makers);
     const lines: string[] = [];

@@ -40,7 +40,7 @@ async function put(disk: SimDisk, path: string, bytes: Uint8Array): Promise<void
 }
 
 describe('meta.properties', () => {
-  it('can be read back unchanged after formatting, which also creates a valid Raft hard state file', async () => {
+  it('can be read back unchanged after the data directory is formatted', async () => {
     const disk = new SimDisk();
     await formatDirectory(disk, '/data', META);
     expect(await readMetaProperties(disk, '/data')).toEqual(META);
@@ -96,7 +96,7 @@ describe('meta.properties', () => {
     await expect(formatDirectory(disk, '/data', META)).rejects.toThrow('has votes of a broker');
   });
 
-  it('cannot be read from an unformatted directory or in a newer format, and the error explains the cause', async () => {
+  it('is reported with a clear error if it is missing or has a newer format version', async () => {
     const disk = new SimDisk();
     await disk.makeDirectory('/data');
     await expect(readMetaProperties(disk, '/data')).rejects.toThrow(

@@ -134,7 +134,7 @@ describe('recovering a compacted log after a crash', () => {
     }
   });
 
-  it('detects damage even in the last entry of a compacted last segment, once the compaction pass is complete', async () => {
+  it('detects damage to the very last entry of the log if compaction has finished up to the log end', async () => {
     const { log, openDamaged, size } = await compacted();
     const end = log.lastPosition.nextOffset;
     await log.rewriter.setCompacted({ ...NOT_COMPACTED, passedTo: end, cleanEnd: end });

@@ -4,7 +4,7 @@ import { DiskFault } from '../../../src/platform/disk.ts';
 import { LayoutLock } from '../../../src/storage/segment-delete-and-replace-lock.ts';
 import { settle } from '../gateway/recording-connection.ts';
 
-it("the lock on a log's files runs changes one at a time, and is released after the last one", async () => {
+it("the lock on a log's files runs queued operations one at a time, and is released after the last one", async () => {
   const lock = new LayoutLock();
   const events: string[] = [];
   for (const name of ['a', 'b', 'c']) {
@@ -18,7 +18,7 @@ it("the lock on a log's files runs changes one at a time, and is released after 
   expect(events).toEqual(['start a', 'end a', 'start b', 'end b', 'start c', 'end c']);
 });
 
-it("the lock on a log's files rejects waiting and later changes after one change has failed", async () => {
+it("once an operation fails while holding the lock on a log's files, all queued and future operations are rejected", async () => {
   const lock = new LayoutLock();
   const error = new Error('I/O error');
   const change = vi.fn(async () => undefined);

@@ -86,7 +86,7 @@ describe('when a log is written', () => {
     expect(seen.map((line) => line.split(' ')[0])).toEqual(['write', 'sync', 'write', 'sync']);
   });
 
-  it('a segment rolls when it reaches its size limit, unless it contains only Raft control entries, and always accepts one oversized batch', async () => {
+  it('a full segment rolls only after it holds at least one record batch, however large that batch is', async () => {
     const disk = new SimDisk();
     const { log, recorder, maker } = await open(disk, {
       settings: { ...SETTINGS, segmentBytes: 600 },
@@ -152,7 +152,7 @@ describe('the newest entries', () => {
     return neededDisk;
   }
 
-  it('stay in a cache that is over its budget until they are written to disk, and are then evicted', async () => {
+  it('are not evicted from a full cache until they have been written to disk', async () => {
     const cacheBudget = new CacheBudget(1);
     const { log, recorder, maker } = await open(new SimDisk(), { cacheBudget });
     log.append(maker.batches(1));
@@ -165,7 +165,7 @@ describe('the newest entries', () => {
     expect(cacheBudget.bytes).toBe(0);
   });
 
-  it('are not kept in the cache after they are synced if followers have already read them', async () => {
+  it('are evicted from the cache as soon as they have been both read by followers and synced', async () => {
     const cacheBudget = new CacheBudget(1_000_000);
     const { log, recorder, maker } = await open(new SimDisk(), {
       tailCacheBytes: 2000,
@@ -221,7 +221,7 @@ describe('a disk that fails', () => {
     });
   }
 
-  it('during a sync loses no data, because the next startup rewrites the entries that reached only the page cache', async () => {
+  it('during a sync loses no entries if the broker restarts while they are still in the page cache', async () => {
     const rig = await new LogRig(new SimDisk({ seed: 3 })).open();
     rig.append(rig.maker.batches(3));
     await rig.recorder.synced();
@@ -252,7 +252,7 @@ describe('a disk that fails', () => {
     }
   });
 
-  it('while the log is truncated to the end of an earlier write puts the log into the failed state, and the log can be reopened after a crash', async () => {
+  it('during a truncation makes the log report a failure, and the log can still be reopened after a crash', async () => {
     const rig = await new LogRig(new SimDisk()).open();
     for (let n = 0; n < 2; n += 1) {
       rig.append(rig.maker.batches(1));
@@ -320,7 +320,7 @@ describe('a full disk', () => {
     expect([log.obstacle, recorder.failures]).toEqual([undefined, []]);
   });
 
-  it('prevents retention and log prefix truncation (compactTo) from moving the log start, but the log accepts writes again once space is freed', async () => {
+  it('leaves the log start unchanged when old records should be deleted, and the log accepts writes once space is freed', async () => {
     const rig = await new LogRig(new SimDisk()).open();
     rig.append(rig.maker.batches(8, { valueBytes: 300 }));
     await rig.recorder.synced();
@@ -384,7 +384,7 @@ describe('retention', () => {
     expect(rig.log.logStartOffset).toBe(12);
   });
 
-  it('deletes nothing from a log that backs a state machine', async () => {
+  it('does not apply to a log whose entries are replayed into a state machine', async () => {
     const disk = new SimDisk();
     const { log, recorder, maker } = await open(disk, { hasStateMachine: true });
     log.append(maker.batches(3));
@@ -532,7 +532,7 @@ describe('a read in progress', () => {
   });
 });
 
-it("a lookup of the entry boundary at or before a position stays within that position's segment, so that startup need not read earlier segments", async () => {
+it('boundaryAtOrBefore never returns a position in an earlier segment', async () => {
   const rig = await new LogRig(new SimDisk()).open();
   rig.append(rig.maker.batches(12, { valueBytes: 400 }));
   await rig.recorder.synced();

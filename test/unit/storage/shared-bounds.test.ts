@@ -107,7 +107,7 @@ describe('CacheBudget', () => {
     expect(budget.bytes).toBe(5);
   });
 
-  it('asks a log only once to evict entries that it cannot evict yet, and asks again after the log signals that it can', () => {
+  it('does not ask a log again to evict entries until the log signals that it can evict some', () => {
     const budget = new CacheBudget(100);
     let [asked, keeps] = [0, 10];
     const members = Array.from({ length: 1000 }, () => ({

@@ -17,7 +17,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-it('`advance` moves the clock of a startCluster cluster forward, and fires the timers that become due', async () => {
+it("`advance` moves a test cluster's clock forward and fires the timers that become due", async () => {
   await using cluster = await startCluster({ brokers: 1 });
   const { clock } = cluster;
   const startMs = clock.now();

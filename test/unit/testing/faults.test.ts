@@ -61,7 +61,7 @@ describe('crashing a broker in a test cluster', () => {
     expect(await read(cluster)).toEqual([]);
   });
 
-  it('slowDisk() on all brokers delays the acknowledgement of a write, with both in-memory and on-disk storage', async () => {
+  it('slowDisk() on all brokers delays the acknowledgement of a write', async () => {
     for (const storage of ['memory', 'disk'] as const) {
       await using cluster = await startCluster({ storage, topics: { orders: 1 } });
       await write(cluster, 'fast');
@@ -156,7 +156,7 @@ describe('advancing the clock', () => {
 });
 
 describe('DrivenClock, a real-time clock that a test can advance', () => {
-  it('fires the timers that are due once and in order when it is advanced, and leaves later timers pending', async () => {
+  it('fires each due timer once, in order, when it is advanced', async () => {
     const clock = new DrivenClock();
     const fired: string[] = [];
     clock.setTimer(2 * HOUR_MS, () => fired.push('second'));

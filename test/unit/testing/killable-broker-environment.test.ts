@@ -43,7 +43,7 @@ function slowDisk(): { disk: Disk; open: Set<DiskFile>; release: () => void } {
   };
 }
 
-it("an incarnation's timers fire only until it ends", async () => {
+it("a test broker's timers do not fire after the broker is killed", async () => {
   const incarnation = new Incarnation();
   const fired: string[] = [];
   await new Promise<void>((resolve) => {
@@ -63,7 +63,7 @@ it("an incarnation's timers fire only until it ends", async () => {
   expect(fired).toEqual(['first']);
 });
 
-it('when a broker incarnation ends, disk operations in flight finish without resolving their promises, and no file stays open', async () => {
+it("when a test broker is killed, a sync in flight never resolves, and the broker's files are closed", async () => {
   const { disk, open, release } = slowDisk();
   const incarnation = new Incarnation();
   const view = incarnation.disk(disk);
@@ -81,7 +81,7 @@ it('when a broker incarnation ends, disk operations in flight finish without res
   expect(await (await disk.open('/log', 'read')).read(0, 10)).toEqual(new Uint8Array([1, 2, 3]));
 });
 
-it('no disk operation starts after the broker incarnation has ended', async () => {
+it('a broker that a test has killed cannot start any more disk operations', async () => {
   const disk = new SimDisk();
   const incarnation = new Incarnation();
   const view = incarnation.disk(disk);
@@ -96,7 +96,7 @@ it('no disk operation starts after the broker incarnation has ended', async () =
   expect(await (await disk.open('/log', 'read')).size()).toBe(0);
 });
 
-it('a file that is being opened when the incarnation ends is closed', async () => {
+it('killing a broker while it is opening a file does not leave the file open', async () => {
   const { disk, open } = slowDisk();
   const incarnation = new Incarnation();
   void incarnation.disk(disk).open('/log', 'write');

@@ -262,7 +262,7 @@ describe('a test cluster throws a one-sentence error that says how to fix the mi
     await expect(startCluster({ topics: { 'no spaces': 1 } })).rejects.toThrow(/no spaces/);
   });
 
-  it('for invalid calls on a running cluster, and for calls on a cluster that has ended', async () => {
+  it('when a call is invalid or the cluster has already been shut down', async () => {
     const cluster = await startCluster({ brokers: 2, topics: { orders: 2 } });
     await expect(cluster.kill(3)).rejects.toThrow('There is no broker 3; this cluster has 1, 2.');
     await expect(cluster.restart(1)).rejects.toThrow(

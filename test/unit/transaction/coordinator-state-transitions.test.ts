@@ -119,7 +119,7 @@ describe('InitProducerId', () => {
     ['a later epoch', at(5), 'PRODUCER_FENCED'],
     ['another id', at(1, 9), 'PRODUCER_FENCED'],
   ])(
-    'returns the expected producer id and epoch, or the expected error, for each producer identity in the request (here: %s)',
+    'checks the producer id and epoch in the request against the current ones (case: %s)',
     (_, named, answer) => {
       expect(shown(() => after('init').init(named))).toBe(answer);
     },
@@ -141,7 +141,7 @@ describe('EndTxn when no transaction is open', () => {
     ['abort', ['1/1', '1/2', 'INVALID_TXN_STATE', 'INVALID_TXN_STATE']],
     ['commit', ['INVALID_TXN_STATE', '1/2', '1/1', 'INVALID_TXN_STATE']],
   ] as const)(
-    'accepts only a retry of the previous EndTxn or an abort at the current epoch, if every transaction bumps the producer epoch (previous operation: %s)',
+    'accepts only an abort at the current epoch or a retried request, under KIP-890 (previous operation: %s)',
     (last, answers) => {
       const asked = (['abort', 'commit'] as const).flatMap((outcome) =>
         [at(0), at(1)].map((producer) => shown(() => after(last).end(producer, outcome))),
@@ -155,7 +155,7 @@ describe('EndTxn when no transaction is open', () => {
     ['abort', ['1/1', 'INVALID_TXN_STATE']],
     ['commit', ['INVALID_TXN_STATE', '1/1']],
   ] as const)(
-    'accepts only a commit after a commit, and only an abort otherwise, if transactions do not bump the producer epoch (previous operation: %s)',
+    'without epoch bumps, accepts a commit if the previous operation was a commit, and otherwise accepts only an abort (previous operation: %s)',
     (last, answers) => {
       const outcomes = ['abort', 'commit'] as const;
       expect(

@@ -104,7 +104,7 @@ describe('the certificate of a broker', () => {
     ['has expired', { certificate: validFor(-DAY_MS) }, /has expired/],
     ['is not valid yet', { certificate: validFor(DAY_MS) }, /is not valid yet/],
   ])(
-    'is rejected on both incoming and outgoing connections outside its validity period (here it %s)',
+    'is rejected on both incoming and outgoing connections if it %s',
     async (_, options, sentence) => {
       const [good, bad] = [await peerWith(), await peerWith(options)];
       await expect(greet(good.network, bad.network)).rejects.toThrow(sentence);
@@ -153,7 +153,7 @@ describe('the certificate of a broker', () => {
     await expect(peerWith({ names })).rejects.toThrow(/names no host of peer.ssl.names/);
   });
 
-  it('is accepted on an incoming connection if peer.ssl.names is not set, and the connection reports which hosts the certificate is valid for', async () => {
+  it('can be checked against host names after the connection is accepted, if peer.ssl.names is not set', async () => {
     const [caller, called] = [await peerWith(), await peerWith()];
     const accepted = new Promise<Connection>((resolve, reject) => {
       called.network
@@ -170,7 +170,7 @@ describe('the certificate of a broker', () => {
     ]);
   });
 
-  it('causes a fallback to plaintext if it has expired while the cluster is migrating to TLS', async () => {
+  it('may be expired during the migration to TLS, in which case connections fall back to plaintext', async () => {
     const bad = await peerWith({ mode: 'accept', certificate: validFor(-DAY_MS) });
     const good = await peerWith({ mode: 'accept' });
     expect(await greet(good.network, bad.network)).toBe('hello');

@@ -22,8 +22,8 @@ async function pair(): Promise<{ readonly client: Socket; readonly accepted: Soc
   return { client, accepted };
 }
 
-describe('readingTo(), which wraps an accepted connection in a new socket that reads directly into a provided buffer,', () => {
-  it('writes incoming bytes into the buffer while it has space, and delivers all other bytes as separate chunks', async () => {
+describe("readingTo(), which replaces an accepted socket with one that reads into the caller's buffer,", () => {
+  it('uses that buffer when it has space, and otherwise delivers the bytes as ordinary chunks', async () => {
     const { client, accepted } = await pair();
     const target = new ReadTarget();
     const socket = readingTo(target, accepted)!;
@@ -54,7 +54,7 @@ describe('readingTo(), which wraps an accepted connection in a new socket that r
     await once(client, 'close');
   });
 
-  it("returns undefined and leaves the original socket usable if Node's internal socket handle is not accessible", async () => {
+  it("returns undefined and leaves the socket usable if Node's internal handle is unavailable", async () => {
     const { client, accepted } = await pair();
     const handle = Reflect.get(accepted, '_handle') as object;
     Reflect.set(accepted, '_handle', undefined);

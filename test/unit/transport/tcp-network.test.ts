@@ -294,7 +294,7 @@ describe('TcpNetwork', () => {
     await expect(connecting).rejects.toThrow('no answer within 200 ms');
   });
 
-  it('reports an invalid host name as unreachable, and names the address when it cannot listen on it', async () => {
+  it('fails to connect to an invalid host name with "unreachable", and includes the address in the error when listening fails', async () => {
     const network = new TcpNetwork();
     await expect(network.connect({ host: 'no..host', port: 1 })).rejects.toMatchObject({
       kind: 'unreachable',

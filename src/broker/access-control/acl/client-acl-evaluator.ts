@@ -21,7 +21,10 @@ const { read, write, alter, 'alter-configs': alterConfigs } = ACL_OPERATIONS;
 const { delete: deletion, describe, 'describe-configs': describeConfigs } = ACL_OPERATIONS;
 const ALL = -1;
 
-/** The operations that an allow ACL implies. A deny ACL implies nothing. */
+/**
+ * Maps an operation to the other operations that are allowed along with it. For example, an ACL
+ * that allows Read also allows Describe. This does not apply to deny ACLs.
+ */
 const IMPLIED = new Map<number, number>([
   ...[read, write, deletion, alter].map((operation) => [operation, 1 << describe] as const),
   [alterConfigs, 1 << describeConfigs],

@@ -24,11 +24,17 @@ const EVERYONE = showUser(WILDCARD);
 export class AclRules {
   private readonly source: () => EntrySource;
   private readVersion: object | undefined;
-  /** Parsed ACLs by entry key, so that a change stays cheap when there are many ACLs. */
+  /**
+   * The parsed ACLs, by their key in the metadata. When the index is rebuilt, only new ACLs have to
+   * be parsed.
+   */
   private acls: ReadonlyMap<string, Acl> = new Map();
   private byPrincipal = new Map<string, Acl[]>();
   private readonly clients = new Map<string, ClientRules>();
-  /** Caches the rules per session object, which avoids building a string key for each lookup. */
+  /**
+   * Caches each client's rules by the identity of its `Client` object. A hit here avoids building
+   * the string key that `clients` needs.
+   */
   private ofPrincipals = new WeakMap<Client, ClientRules>();
   /** True if any ACL names a host. Only then does a decision depend on the client's address. */
   private haveHosts = false;

@@ -41,8 +41,9 @@ const SECOND_MS = 1000;
 /** The burst that a client may use without being throttled, in seconds of its quota. */
 const BURST_S = 1;
 /**
- * The maximum throttle time for each kind of quota. For `request_percentage` it is the same as in
- * Kafka. For the byte rates it is below the clients' request timeout.
+ * The maximum throttle time for each kind of quota. The maximum for `request_percentage` matches
+ * Kafka's. The maximums for the byte rates are short enough that a throttled request does not time
+ * out in the client.
  */
 const WAIT_MS_MAX: Readonly<Record<QuotaLimit, number>> = {
   producer_byte_rate: 10_000,
@@ -90,8 +91,9 @@ export class ClientQuotas {
   }
 
   /**
-   * Returns how much of its quota a client may use in a single request: its rate multiplied by the
-   * maximum throttle time. Any usage beyond this amount would go unthrottled.
+   * Returns the most that a client may use in a single request without escaping its quota. For
+   * example, with a quota of 1 MB/s and a maximum throttle time of 10 s, the result is 10 MB. A
+   * larger request would need a longer throttle time than the maximum.
    */
   atOnce(client: QuotaClient, limit: QuotaLimit): number {
     this.refresh();

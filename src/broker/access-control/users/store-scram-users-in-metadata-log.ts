@@ -49,8 +49,9 @@ export function findCredential(image: Entries, id: UserId): ScramCredential | un
 }
 
 /**
- * Returns the first credential for this SCRAM mechanism, regardless of which user it belongs to.
- * The fake credentials for unknown users imitate its salt format and iteration count.
+ * Returns the credential of any one user for this SCRAM mechanism. When an unknown user tries to
+ * log in, the broker makes up a credential with the same salt format and iteration count, so that
+ * the user appears to exist.
  */
 export function anyCredential(
   image: Entries,
@@ -80,8 +81,8 @@ export function byUser({ set, removed }: UsersChange): ReadonlyMap<string, Users
 }
 
 /**
- * Combines the changes of several users into one. An invalid change for one user does not block the
- * others.
+ * Combines the credential changes of several users into one metadata change. An invalid change is
+ * left out and reported in `refusals`, so it does not block the other users.
  */
 export function entriesOfEach(
   image: Entries,

@@ -61,8 +61,8 @@ export interface PartitionView extends CommittedOffset {
   /** Why the partition leader did not respond. */
   readonly fault: ErrorName | undefined;
   /**
-   * The delivery progress in this partition, such as the unfinished records. Set only for share
-   * groups.
+   * Set only for share groups. Shows the next offset of this partition, and the records that were
+   * delivered but are not finished yet.
    */
   readonly delivery?: DeliveryView;
 }
@@ -80,13 +80,15 @@ const ENDS_MAX = 2000;
  */
 const AGES_MAX = 64;
 /**
- * The age of the first unread record is also looked up for partitions with at most this much lag,
- * because such a small lag may consist only of transaction markers and aborted records.
+ * If a partition's lag is at most this value, its first unread record is always looked up,
+ * regardless of `AGES_MAX`. Such a small lag might be nothing but transaction markers and aborted
+ * records.
  */
 const SMALL_LAG = 100;
 /**
- * A partition counts as being consumed for this long after an offset commit, even if the group has
- * no members. Clients can commit offsets without joining the group.
+ * If an offset was committed for a partition within this period, assume that someone is consuming
+ * the partition. This applies even to an empty group, because clients can commit offsets without
+ * joining.
  */
 const COMMITS_SHOW_READER_MS = 60_000;
 /** Two lag samples must be at least this far apart to show a trend. */
@@ -291,9 +293,9 @@ async function withUnread(
     const first = await offsetAt(broker, one, { kind: 'record', from: stable });
     return { ...one, heldAt: stable, unreadSinceMs: first.timestampMs };
   }
-  // No unread record was found, so the lag is reset to 0 below. The exception is a group whose
-  // committed offset is below the log start: retention has removed records that the group had not
-  // read, and those still count as lag.
+  // There is nothing left to read, so the code below reports a lag of 0. But if the committed
+  // offset is below the log start offset, retention has deleted records that the group never read.
+  // Keep the lag in that case.
   if (from > (offset ?? from)) return one;
   const samples = one.samples.map((sample) =>
     sample.lag === one.lag ? { ...sample, lag: 0 } : sample,

@@ -1,6 +1,6 @@
 /**
- * The parts of a group view that are specific to share groups: the delivery rules and the
- * unfinished records.
+ * Builds the parts of a group's description that only share groups have: the delivery settings, and
+ * the records that were delivered but are not finished.
  */
 import type { QueueRules } from '../../../api/views/groups.ts';
 import { BrokerError } from '../../../model/errors.ts';

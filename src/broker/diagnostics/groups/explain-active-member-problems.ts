@@ -103,9 +103,9 @@ function explainAbsence(
 ): Finding | undefined {
   const { who, heardAtMs, sessionTimeoutMs } = member;
   const silentMs = nowMs - heardAtMs;
-  // Do not report a member that has been silent for longer than its session timeout. It can only
-  // still be in the group because one of its requests is waiting for other members, so it counts as
-  // alive.
+  // Report a member only if it has been silent for more than half of its session timeout, but not
+  // for more than all of it. A member that is still in the group after its session timeout is not
+  // dead: it is waiting for the response to a request that other members are holding up.
   if (silentMs <= Math.max(SILENT_MS_MIN, sessionTimeoutMs / 2) || silentMs > sessionTimeoutMs) {
     return undefined;
   }

@@ -7,9 +7,9 @@ import { leadershipAt } from '../history/leadership-history.ts';
 import { clockTime, type Finding } from '../../../api/views/group-diagnostic-finding.ts';
 
 /**
- * How long a new coordinator is assumed to need for loading its log. After loading, it resets the
- * last heartbeat time of all members. A heartbeat time this soon after a failover therefore does
- * not show that the member has contacted the new coordinator.
+ * The time that a new coordinator is assumed to need to load its log. After loading, it sets every
+ * member's last heartbeat time to the current time. So if a member's last heartbeat time falls
+ * within this period after a failover, the member might never have contacted the new coordinator.
  */
 const TAKING_OVER_MS = 3000;
 

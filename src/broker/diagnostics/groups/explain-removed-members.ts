@@ -9,8 +9,8 @@ import { explainTakeover } from './explain-coordinator-failover.ts';
 import { clockTime, memberAt, type Finding } from '../../../api/views/group-diagnostic-finding.ts';
 
 /**
- * The diagnosis ignores member removals that are older than this. The exception is the latest
- * removal, if the group has no members and the removed client has not rejoined.
+ * Member removals older than this are ignored. However, if the group is empty, its latest removal
+ * is reported at any age unless that client has rejoined.
  */
 const RECENT_MS = 3_600_000;
 const LOSSES_MAX = 5;
@@ -32,8 +32,8 @@ export interface LossContext {
   /** True if the group has no members left and there are records to read. */
   readonly isMissed: boolean;
   /**
-   * True if the group had consumed all its records at the given time, which is when the member went
-   * silent.
+   * Returns true if the group had no unread records at time `ms`. It is called with the time of a
+   * removed member's last heartbeat.
    */
   readonly wasAllReadAt: (ms: number) => boolean;
   readonly coordinators: readonly Leadership[];

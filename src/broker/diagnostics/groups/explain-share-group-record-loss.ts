@@ -8,10 +8,7 @@ import { showTopicPartition } from '../../../model/topic-partition.ts';
 import { showPartitions, type Finding } from '../../../api/views/group-diagnostic-finding.ts';
 import type { GroupView, PartitionView } from './describe-group-with-lag.ts';
 
-/**
- * How long records that were deleted before the group finished them keep being reported. Long
- * enough for an operator to notice.
- */
+/** Lost records are reported for this long, so that an operator has time to notice them. */
 const REPORTED_FOR_MS = 24 * 3_600_000;
 
 export function explainRemovals({ partitions }: GroupView, nowMs: number): Finding[] {
@@ -36,9 +33,9 @@ function removed(all: readonly PartitionView[], nowMs: number): Finding[] {
 }
 
 /**
- * Counts the records that were deleted before the group finished them. The partition leader updates
- * its own count only when a member fetches. So this adds the unfinished records that are already
- * below the log start offset.
+ * Counts the records that were deleted before the group finished processing them. The partition
+ * leader keeps such a count, but updates it only when a member fetches. To include deletions since
+ * the last fetch, this function adds the unfinished records that are below the log start offset.
  */
 function removedIn({ delivery, start = 0 }: PartitionView, nowMs: number): number {
   const { removed: known, nextOffset = start, records = [] } = delivery ?? {};

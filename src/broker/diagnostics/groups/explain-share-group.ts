@@ -19,8 +19,8 @@ import type { GroupFacts } from './group-diagnosis-input.ts';
 import type { GroupView, PartitionView } from './describe-group-with-lag.ts';
 
 /**
- * A member with free capacity receives a record immediately, so a record that waits this long
- * suggests that the members are not fetching.
+ * If a record has not been delivered after this long, the members are probably not fetching. A
+ * member that is fetching would have received it immediately.
  */
 const WAITING_MS = 15_000;
 const RECENT_MS = 600_000;

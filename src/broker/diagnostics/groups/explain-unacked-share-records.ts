@@ -15,8 +15,8 @@ import { recordsIn } from './describe-share-group.ts';
 type Range = UnfinishedRecords & TopicPartition;
 
 /**
- * A record that a member has held for this long is reported. This is half of the default lock
- * duration for Kafka clients.
+ * The diagnosis reports a member that has held a record's lock for this long. The value is half of
+ * the default lock duration for Kafka clients.
  */
 const HELD_LONG_MS = 15_000;
 /**

@@ -67,9 +67,11 @@ function lagOf({ partitions }: Pick<GroupView, 'partitions'>): number {
 }
 
 /**
- * A record written up to this long after a member's last heartbeat may still have been delivered to
- * that member's handler. So only an unread record that was written later shows that the member had
- * caught up.
+ * A safety margin for deciding whether a member had caught up when it went silent.
+ *
+ * Suppose that its last heartbeat was at 12:00:00. An unread record from 12:00:05 might still have
+ * reached the member, and its handler might be stuck on that record. But if the oldest unread
+ * record is from after 12:00:10, we conclude that the member had nothing left to process.
  */
 const IN_FLIGHT_MS = 10_000;
 
@@ -102,7 +104,10 @@ function expired({ events, view, nowMs }: GroupFacts): Finding[] {
   ];
 }
 
-/** Reports repeated member losses. Each loss alone looks harmless, because the client rejoins. */
+/**
+ * Reports a group whose members keep dropping out. A single dropout looks harmless, because the
+ * client rejoins.
+ */
 function repeatedLosses(losses: readonly Loss[], { nowMs, view }: GroupFacts): Finding[] {
   const recent = losses.filter(({ removed }) => {
     return removed.loss !== 'left' && nowMs - removed.atMs < RECENT_MS;
@@ -127,8 +132,9 @@ function frequentRebalances({ events, nowMs, view }: GroupFacts): Finding[] {
     ({ kind, atMs }) => kind === 'rebalance-began' && nowMs - atMs < RECENT_MS,
   );
   if (recent.length < REBALANCES_MAX) return [];
-  // Frequent rebalances are harmless with the new consumer protocol (KIP-848). A rolling restart of
-  // a large group causes many of them without stopping consumption.
+  // Frequent rebalances are harmless with the new consumer protocol (KIP-848), because consumption
+  // continues during a rebalance. They are normal during a rolling restart of a large group, for
+  // example.
   const isHarmless = view.group.type === 'consumer';
   const effect = isHarmless
     ? 'which pauses only the partitions that move'

@@ -13,8 +13,9 @@ interface PartitionTrend {
 export function withGroupTrend<Partition extends PartitionTrend>(
   partitions: readonly Partition[],
 ): readonly Partition[] {
-  // Leave partitions that are already known to be falling behind out of the total, because their
-  // lag says nothing about the other partitions.
+  // Add up the lag of only those partitions that seem to be fine. A partition that is already
+  // falling behind would make the total grow, and all the others would then wrongly be reported as
+  // growing.
   const others = partitions.filter(({ trend }) => trend !== 'growing' && trend !== 'unread');
   const measured = others.filter(({ samples }) => samples.length > 1);
   if (trendOf(totalOf(measured.map(({ samples }) => samples))) !== 'growing') return partitions;

@@ -12,8 +12,8 @@ import { showTopicPartition } from '../../../model/topic-partition.ts';
 import { showPartitions } from '../../../api/views/group-diagnostic-finding.ts';
 
 /**
- * Builds a command such as `npx flotilla txn abort pay`. The id needs escaping because it may look
- * like an option.
+ * Builds the command `npx flotilla txn VERB ID`. The transactional id is escaped, because it might
+ * look like a command-line option.
  */
 export function commandOn(verb: 'abort' | 'describe', transactionalId: string): string {
   return `npx flotilla txn ${verb} ${shellOperand(transactionalId)}`;

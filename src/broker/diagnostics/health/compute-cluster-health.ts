@@ -83,7 +83,8 @@ export async function clusterHealthOf(
   reasons.push(...absenceReasons(away, host.peers, questions));
   const outOfSync = new OutOfSync(away.map(({ nodeId }) => nodeId));
   if (host.leadership.get(partitionKey(METADATA_PARTITION))?.leader === undefined) {
-    // A broker that has no cluster metadata yet can only report why it has none.
+    // The metadata partition has no leader. If this broker has not received any metadata yet,
+    // report why it is not ready, instead of the general NO_METADATA message.
     const [text = NO_METADATA] = brokers.length === 0 ? questions.notReady() : [];
     const isCause = text === NO_METADATA && !isExplained;
     reasons.push({ text, ...(isCause && { command: SHOW_METADATA }) });
@@ -192,8 +193,8 @@ function includesAdvice(reason: string): boolean {
 }
 
 /**
- * Finds out why brokers have out-of-sync replicas. It queries each broker about only one such
- * replica, because a disk failure affects all replicas on the disk alike.
+ * Finds out why brokers have out-of-sync replicas. Each broker is asked about just one of its
+ * out-of-sync replicas. One is enough, because a disk failure affects every replica on that disk.
  */
 class OutOfSync {
   private readonly examples = new Map<NodeId, TopicPartition>();

@@ -102,8 +102,9 @@ interface Listed {
 const NONE_LISTED: Listed = { listed: [], coordinatorsProblem: undefined };
 
 /**
- * Readers are most likely to be blocked while a coordinator is down, so a coordinator error must
- * not hide what the partitions report.
+ * Asks the coordinators for their open transactions. A BrokerError is returned in the result and
+ * not thrown, so that the caller can still show what the partitions report. That matters because
+ * consumers are most likely to be blocked while a coordinator is down.
  */
 async function listOpen(broker: TransactionViewApi): Promise<Listed> {
   try {

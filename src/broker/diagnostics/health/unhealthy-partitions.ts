@@ -47,9 +47,9 @@ export function withoutLeader(
 }
 
 /**
- * Reports under-replicated partitions. Partitions whose missing replicas are on the same down or
- * failing brokers are reported together in one sentence. All other partitions are listed
- * individually.
+ * Reports under-replicated partitions. If the same brokers are down or failing for several
+ * partitions, those partitions share one sentence in the report. Each remaining partition gets its
+ * own sentence.
  */
 export async function underReplicated(
   unhealthy: readonly UnhealthyPartition[],

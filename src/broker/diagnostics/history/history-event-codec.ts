@@ -1,7 +1,8 @@
 /**
- * An event in a broker's history (docs/internals/formats/files.md#history). Which fields are set depends on
- * the kind. A newer broker may write additional kinds and fields: unknown kinds are shown, and
- * unknown fields are dropped.
+ * Encodes and decodes the events in a broker's history as JSON
+ * (docs/internals/formats/files.md#history). The fields of an event depend on its kind. For
+ * compatibility with newer brokers, the decoder keeps events of unknown kinds and drops unknown
+ * fields.
  */
 import type { HistoryEvent } from '../../../api/views/partition-and-group-history.ts';
 

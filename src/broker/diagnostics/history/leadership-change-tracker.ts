@@ -50,8 +50,8 @@ export class LeaderTerms {
       return;
     }
     this.leaderTerms.delete(key);
-    // The stored reason is reported only if this broker becomes the next leader. Discard it once
-    // another broker has become the leader instead.
+    // `reasons` records why the previous leader was lost, in case this broker wins the election. If
+    // another broker has won, that reason is no longer needed.
     if (leader !== undefined) this.reasons.delete(key);
     const reason = reasonOf(self, change);
     if (reason !== undefined) this.reasons.set(key, reason);

@@ -23,7 +23,10 @@ export function leadershipsOf(events: readonly BrokerEvent[]): Leadership[] {
   }));
 }
 
-/** Returns the leadership that was current at this time. */
+/**
+ * Returns the entry of `leaderships` that covers the time `atMs`, or undefined if no broker is
+ * known to have led at that time.
+ */
 export function leadershipAt(
   leaderships: readonly Leadership[],
   atMs: number,
@@ -94,7 +97,9 @@ function ownReason({ kind, nodeId, reason }: BrokerEvent): string | undefined {
 }
 
 /**
- * True if the last follower to stop following this leader reported that the connection had closed.
+ * True if the leader's connections were closed, as opposed to going silent. When a follower starts
+ * an election, it records the state of its connection to the old leader. This checks the most
+ * recent such event.
  */
 function hasHungUp({ nodeId, term }: LeadershipStart, events: readonly BrokerEvent[]): boolean {
   const missed = events.findLast(

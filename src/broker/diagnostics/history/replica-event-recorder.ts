@@ -100,8 +100,8 @@ export class ReplicaEvents implements ReplicaWatcher<Replica> {
       role,
       reason,
       ...(leader === undefined ? {} : { leader }),
-      // Omit the vote if it was cast in a later term than this event's, because it then belongs to
-      // the next event.
+      // `votedFor` is the vote in the replica's current term. Omit it if the replica has already
+      // moved on from this event's term.
       ...(votedFor === undefined || currentTerm !== term ? {} : { votedFor }),
       ...(former && { formerLeader: former.nodeId, connection: former.connection }),
     };

@@ -28,8 +28,8 @@ export interface CeilShape {
 }
 
 /**
- * The number of distinct frames that the client sends in rotation. The produce benchmark uses the
- * same number of payloads, so that both benchmarks benefit equally from caches.
+ * The client cycles through this many different frames. The produce benchmark cycles through the
+ * same number of payloads, so caching helps both benchmarks equally.
  */
 const FRAMES = 8;
 const OVER = 'the baseline pipeline exited before it responded';

@@ -7,7 +7,10 @@ export function encodeCount(count: number): Buffer {
   return bytes;
 }
 
-/** Reports only the latest count in each chunk, because it supersedes the earlier ones. */
+/**
+ * Reads acknowledgments from the socket and passes them to `newest`. If several arrive together,
+ * only the last one is passed on, because the counts are cumulative.
+ */
 export function onCounts(socket: Socket, newest: (count: number) => void): void {
   let rest: Buffer = Buffer.alloc(0);
   socket.on('data', (chunk: Buffer) => {

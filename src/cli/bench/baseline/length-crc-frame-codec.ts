@@ -15,8 +15,8 @@ export function makeFrame(payload: Uint8Array): Buffer {
 }
 
 /**
- * Complete, verified frames in arrival order. The same bytes are written to the file and forwarded
- * to the followers.
+ * One or more complete frames whose checksums have been verified. Their bytes are written to the
+ * file and forwarded to the followers unchanged.
  */
 export interface FrameRun {
   readonly frames: number;

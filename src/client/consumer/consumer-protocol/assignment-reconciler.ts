@@ -192,11 +192,11 @@ export class IncrementalOwnership extends GroupOwnership<Session> {
   }
 
   /**
-   * Prevents open transactions from sending offsets for the revoked partitions.
+   * Prevents open transactions from committing offsets for the revoked partitions.
    *
-   * If a revoked partition has records that were processed but not committed, open transactions may
-   * not send offsets for any partition at all. Any of those transactions could contain the results
-   * of the records, and the partition's new owner will process the same records again.
+   * Suppose that a revoked partition has records that were processed but not committed. Its new
+   * owner will process them again, and any open transaction could already contain their results. In
+   * that case, open transactions are prevented from committing offsets for every partition.
    */
   private fenceTransactions(session: Session, revoked: readonly Grant[], isIdle: boolean): void {
     const isPartialRevocation =
@@ -212,8 +212,9 @@ export class IncrementalOwnership extends GroupOwnership<Session> {
   }
 
   /**
-   * Drops all partitions after the member has lost them. Other members are already reading them, so
-   * the member rejoins as soon as possible.
+   * Called when the member has lost its partitions. Stops consuming without committing and without
+   * waiting for the handlers, so that the member can rejoin quickly. Other members are already
+   * reading those partitions.
    */
   private async drop(): Promise<void> {
     this.session?.committer.close();

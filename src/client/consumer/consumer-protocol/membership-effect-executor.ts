@@ -52,8 +52,9 @@ export class IncrementalMember {
   }
 
   /**
-   * Immediately sends a full heartbeat (one with all fields set), unless such a heartbeat is
-   * already pending. Resolves when the heartbeat succeeds or fails.
+   * Checks this member's state against the coordinator's by sending a heartbeat with all fields
+   * set, right away. If an earlier call is still waiting, this call shares its heartbeat. Resolves
+   * when the heartbeat succeeds or fails.
    */
   compare(): Promise<void> {
     if (this.identity === undefined) return Promise.resolve();

@@ -91,7 +91,10 @@ export class IncrementalMembership {
   private readonly options: IncrementalOptions;
   private state: 'outside' | 'joining' | 'member' | 'dropping' | 'failed' | 'ended' = 'outside';
   private epoch = JOIN;
-  /** The partitions that the member is reading, starting or releasing. */
+  /**
+   * The partitions that this member owns, including those that it is still starting to read or is
+   * giving up.
+   */
   private readonly owned = new Map<string, Grant>();
   private assigned = new Map<string, Grant>();
   private releasing: readonly Grant[] = [];
@@ -123,7 +126,8 @@ export class IncrementalMembership {
 
   step(input: MemberInput, nowMs: number): readonly MemberEffect[] {
     this.effects = [];
-    // A failed member may still be in the group. The only thing it can do is leave.
+    // Handle 'leave' even in the 'failed' state, because the coordinator might still count this
+    // member as part of the group.
     if (input.kind === 'leave') this.leave();
     else if (this.state !== 'failed' && this.state !== 'ended') this.take(input, nowMs);
     return this.effects;

@@ -16,7 +16,10 @@ export interface RetryFacts {
   readonly reason: string;
   /** The earliest time of the retry, in ms since the Unix epoch. */
   readonly dueMs?: number;
-  /** For a parked record: the retry topic to which it is written if an operator retries it. */
+  /**
+   * Set only on a record that has no retries left. If an operator retries the record manually, it
+   * is written to this retry topic.
+   */
   readonly retryIn?: string;
 }
 
@@ -32,15 +35,13 @@ const NAMES: { readonly [field in keyof Required<RetryFacts>]: string } = {
   retryIn: `${PREFIX}retry-in`,
 };
 /**
- * Holds the original key of a parked record (one that has no retries left). The key needs a header
- * because the topic that stores parked records is keyed by their original topic, partition and
- * offset.
+ * Holds the original key of a parked record (one that has no retries left). Parking replaces the
+ * record's key with its original topic, partition and offset.
  */
 export const KEY_HEADER = `${PREFIX}key`;
 /**
- * Set on a parked record (one that has no retries left) if its original value was null. The null
- * cannot be stored as the value, because that would be a tombstone, which deletes the entry from
- * the topic that stores parked records.
+ * Set on a parked record (one that has no retries left) if its original value was null. The record
+ * cannot be parked with a null value, because that would make it a tombstone.
  */
 export const NO_VALUE_HEADER = `${PREFIX}no-value`;
 /**
@@ -60,8 +61,8 @@ export function groupOfRetryTopic(topic: string): string {
 }
 
 /**
- * Returns the group whose failed records this topic holds. Only the default name, `GROUP.parked`,
- * identifies the group, so any other name returns undefined.
+ * Extracts the group id from a topic name of the form `GROUP.parked`, the default name of the topic
+ * for records that have no retries left. Returns undefined for any other name.
  */
 export function groupOfParkedTopic(topic: string): string | undefined {
   return /^(.+)\.parked$/.exec(topic)?.[1];

@@ -1,10 +1,12 @@
 /**
- * Moves records whose handler failed through the group's retry topics:
+ * Moves a record to the group's next retry topic each time its handler fails. For example, for the
+ * topic `orders` and the group `kitchen`:
  *
  *   orders -- fails --> kitchen.retry.1s -- fails --> kitchen.retry.5s -- fails --> kitchen.parked
  *
- * A record is finished in one topic only after a majority has synced it in the next one. A crash
- * between the two steps may duplicate the record, but cannot lose it.
+ * The record is first written to the next topic and synced by a majority of its replicas. Only then
+ * is it marked as processed in the current topic. A crash between the two steps can duplicate the
+ * record, but cannot lose it.
  */
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import { withTimeout } from '../../../platform/sleep-timeout-backoff.ts';
@@ -81,8 +83,9 @@ export class Retries {
   }
 
   /**
-   * Call this only when no handler is running. Any write that is still in flight has then been
-   * abandoned, and its record will be delivered again.
+   * Disconnects the producer that writes to the retry topics. Call this only when no handler is
+   * running. A write to a retry topic might still be in flight, but it is safe to abandon, because
+   * the original record will be delivered again.
    */
   async close(): Promise<void> {
     const { clock } = this.context.platform;

@@ -25,8 +25,9 @@ export class SentOffsets {
   private readonly link: CoordinatorLink;
   private readonly transaction: TransactionClaim & ProducerIdentity;
   /**
-   * The group sessions (one per generation) during which the transaction's input records may have
-   * been consumed.
+   * Every group generation that a local consumer has been in since this transaction began, with
+   * that consumer. It is used to detect that a rebalance has revoked a partition during the
+   * transaction.
    */
   private readonly history = new Map<MemberSession, LocalMember>();
   private readonly members: LocalMembers;
@@ -148,8 +149,8 @@ export class SentOffsets {
         const rejected = partitions.find(({ error }) => error !== undefined);
         if (rejected === undefined) return;
         const reason = `The group rejected the offset of ${showTopicPartition(rejected)}: ${rejected.error}.`;
-        // Mark the error as non-retriable. An unknown topic error is normally retriable, but a
-        // retry cannot succeed if the topic was deleted.
+        // Do not retry if the group rejects an offset. This matters for an unknown topic error,
+        // which is normally retriable but would keep recurring if the topic was deleted.
         throw Object.assign(protocolError(rejected.error!, reason), { retriable: false });
       });
     } catch (error) {

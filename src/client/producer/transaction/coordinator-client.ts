@@ -24,8 +24,9 @@ export class CoordinatorLink {
   /** The producer id and epoch. Undefined before the first transaction. */
   private identity: ProducerIdentity | undefined;
   /**
-   * True if the current producer id and epoch have written nothing and have no open transaction at
-   * the coordinator.
+   * True if the next transaction can use the current producer id and epoch without initializing
+   * again. That requires that nothing was written with them, and that the coordinator has no open
+   * transaction for them.
    */
   private isFresh = false;
   /**
@@ -61,8 +62,9 @@ export class CoordinatorLink {
   }
 
   /**
-   * Call this before the transaction writes anything. Until then, `commit` and `abort` send no
-   * request, because the coordinator has no transaction to end.
+   * Marks the transaction as started. Call this before the transaction's first write. If it has not
+   * been called, `commit` and `abort` send no request, because the coordinator has no transaction
+   * to end.
    */
   use(): void {
     this.isFresh = false;
@@ -81,9 +83,9 @@ export class CoordinatorLink {
     } catch (cause) {
       const error = cause as Error;
       if (tries === 0 || (tries === 1 && !wasTried && isRejection(error))) throw error;
-      // An earlier commit attempt may have succeeded, so try to abort the transaction to find out.
-      // The abort fails if the transaction was committed, and succeeds if the transaction timed
-      // out.
+      // The coordinator may have rejected this attempt even though an earlier attempt committed the
+      // transaction. To find out, try to abort. If the abort succeeds, the transaction was not
+      // committed, so throw the rejection. Otherwise the outcome is still unknown.
       if (isRejection(error) && (await this.abortsNow())) throw error;
       throw new FlotillaOutcomeUnknown(
         `The transaction may or may not have committed; call commit() again to find out, or resume from the committed offsets. ${error.message}`,
@@ -148,9 +150,9 @@ export class CoordinatorLink {
   }
 
   /**
-   * Aborts the transaction and returns whether that succeeded. The producer does not adopt the new
-   * epoch from the response, so the coordinator treats the application's own `abort` call as a
-   * retry of this request.
+   * Aborts the transaction and returns whether that succeeded. The producer deliberately keeps its
+   * old epoch. If the application later calls `abort`, that call sends the same request again, and
+   * the coordinator treats it as a retry.
    */
   private abortsNow(): Promise<boolean> {
     return this.end('abort').then(

@@ -35,8 +35,9 @@ export class Transactions {
         'There is already an ongoing transaction for this producer. Please end the transaction before beginning another.',
       );
     }
-    // Treat the previous transaction as ended. Beginning a new one bumps the epoch, after which the
-    // coordinator can no longer report the outcome of an in-doubt commit.
+    // Mark the previous transaction as ended, even if the outcome of its commit is still unknown.
+    // Beginning a new transaction bumps the producer epoch, and after that the coordinator can no
+    // longer report that outcome.
     if (last) last.state = 'ended';
     this.isBeginning = true;
     try {

@@ -54,7 +54,10 @@ export class OpenTransaction {
     };
   }
 
-  /** The application need not await a send, because `commit` reports its failure. */
+  /**
+   * Starts a send and remembers its error if it fails. `commit` then reports that error, so the
+   * application does not have to await each send.
+   */
   private track<T>(start: () => Promise<T>): Promise<T> {
     if (this.state !== 'open') return Promise.reject(this.notOpen());
     const work = this.failure ? Promise.reject(onlyAbort(this.failure)) : start();

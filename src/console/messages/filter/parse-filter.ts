@@ -24,8 +24,9 @@ const WORD = /\S+/y;
 const NAME = /[^\s:=<>!"'.]+/y;
 const OPERATOR = /!=|<=|>=|[:=<>]/y;
 /**
- * Matches a comparison operator, so that a comparison with an unknown field name can be detected.
- * It does not match `:`, which is common in plain text, or the `<` of a tag such as `<b>`.
+ * Matches a comparison operator, so that a term such as `customer.id = 42` is reported as an
+ * unknown field instead of being searched for as text. The pattern does not match `:`, which is
+ * common in plain text, or the `<` of a tag such as `<b>`.
  */
 const COMPARISON = /(?:!=|<=|>=|[=<>])(?=[\s\d]|$)/y;
 
@@ -131,7 +132,9 @@ class FilterReader {
     const wanted = this.take(WORD)!;
     const end = this.at;
     this.skip(SPACE);
-    // "customer.id = 42" is clearly a comparison, but "a=b" may be literal text.
+    // Report an error if an operator follows the word, as in "customer.id = 42", because the user
+    // meant the word as a field name. Without spaces, "a=b" is a single word and is searched for
+    // literally.
     const operator = this.take(COMPARISON);
     if (operator !== undefined) {
       const sentence = `"${wanted}" is not a field. For a field in JSON values, write value.${wanted}; others are key, header.NAME, partition, offset, time and size. To search for the text, put it in quotes.`;

@@ -36,12 +36,18 @@ export class MergedReader<Item extends Kept> {
     this.sign = direction === 'newer' ? 1 : -1;
   }
 
-  /** True if everything has been read, apart from records written since. */
+  /**
+   * True if the reader has reached the end of every partition and returned all records. Records
+   * that were produced after it reached the end are ignored.
+   */
   get isAtEnd(): boolean {
     return this.cursors.every((cursor) => cursor.isAtEnd && cursor.items.length === 0);
   }
 
-  /** The current position in each partition, when reading toward newer records. */
+  /**
+   * The position of the next record to return from each partition. Use this only on a reader that
+   * moves toward newer records.
+   */
   get positions(): PartitionPosition[] {
     return this.cursors.map((cursor) => cursor.position);
   }
@@ -86,7 +92,10 @@ export class MergedReader<Item extends Kept> {
     return taken;
   }
 
-  /** Allows reading records that were written after the end was reached. */
+  /**
+   * Clears the end-of-partition flag of the cursors that have been fully read, so that `next` looks
+   * for newly written records.
+   */
   continue(): void {
     for (const cursor of this.cursors) cursor.isAtEnd &&= cursor.items.length > 0;
   }

@@ -1,7 +1,7 @@
 /**
- * Reads one partition from a position, toward newer or older records. Brokers only read forward, so
- * to go backward the cursor steps back and reads up to its previous position. It buffers a bounded
- * number of the items that `take` returns.
+ * Reads one partition forward or backward from a given offset. Brokers can only fetch forward, so
+ * to go backward the cursor jumps to an earlier offset and reads up to where it was before. Each
+ * record is converted with the `take` option, and a limited number of the results are buffered.
  */
 import type { FetchResult } from '../../../api/broker-api.ts';
 import { BrokerError } from '../../../model/errors.ts';
@@ -160,17 +160,18 @@ export class PartitionCursor<Item extends Kept> {
   }
 
   /**
-   * Skips backward from `end` over a range of compacted or aborted offsets, using a binary search.
-   * The returned offset is at most `STEP_MAX` offsets past the record that precedes the range.
+   * Finds where to resume reading backward after a long gap with no records, which compaction or an
+   * aborted transaction can leave. `end` is an offset in the gap. A binary search returns an offset
+   * at most `STEP_MAX` past the start of the gap.
    */
   private async skipGap(end: number): Promise<number> {
     let [low, high] = [this.logStart, end];
     while (high - low > STEP_MAX) {
       const middle = low + Math.floor((high - low) / 2);
       const [batch] = (await this.fetch(middle, end, 1)).batches;
-      // An empty batch proves that there are no records between `middle` and `high` only if it
-      // extends to `high`. Within a large aborted transaction, the broker may return an empty batch
-      // that ends earlier.
+      // Treat the range from `middle` to `high` as empty only if the empty batch covers all of it.
+      // Inside a large aborted transaction, the broker can return an empty batch that ends before
+      // `high`, and records might follow that batch.
       const isEmpty = recordsCountAt(batch!) === 0 && endOf(batch!) >= high;
       if (baseOffsetAt(batch!) >= high || isEmpty) high = middle;
       else low = endOf(batch!);

@@ -32,8 +32,8 @@ export interface Content {
 }
 
 /**
- * The number of text columns that a hex dump line needs for the offset and the gaps. Each byte
- * takes four more.
+ * The width, in characters, of the offset and the spacing in one line of a hex dump. Each byte on
+ * the line adds four characters to that.
  */
 const HEX_OFFSET_COLUMNS = 14;
 

@@ -64,7 +64,7 @@ function indexed(text: string, columns: number): ShownLines {
 
 /** Checks that the tokens follow the JSON grammar. */
 class JsonOrder {
-  /** Whether each open container is an object. */
+  /** A stack with one element per unclosed bracket: true for an object, and false for an array. */
   private readonly open: boolean[] = [];
   private next: 'value' | 'value-or-close' | 'key' | 'key-or-close' | 'colon' | 'more' = 'value';
 
@@ -72,7 +72,10 @@ class JsonOrder {
     return this.open.length;
   }
 
-  /** Returns true if the token is a key. Throws NotJson. */
+  /**
+   * Checks the next token, and throws NotJson if the JSON grammar does not allow it here. Returns
+   * true if the token is an object key.
+   */
   take(kind: JsonToken, at: number): boolean {
     const { next } = this;
     if (kind === '}' || kind === ']') {
@@ -110,7 +113,10 @@ class JsonOrder {
   }
 }
 
-/** The displayed lines, called pieces. A long line is wrapped into several pieces. */
+/**
+ * The lines of the JSON text as they appear on the screen. A line that is too wide is wrapped, and
+ * each part counts as a separate line.
+ */
 class Pieces implements ShownLines {
   private readonly text: string;
   private readonly columns: number;

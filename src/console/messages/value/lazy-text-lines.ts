@@ -17,7 +17,10 @@ export interface ShownLines {
   line(index: number): readonly Span[];
 }
 
-/** A growable typed array, which keeps the index small for hundreds of thousands of lines. */
+/**
+ * A growable list of integers, such as the start position of each line. It uses a typed array to
+ * save memory, because a text can have hundreds of thousands of lines.
+ */
 export class NumberList {
   length = 0;
   private numbers = new Uint32Array(256);

@@ -25,8 +25,8 @@ export function termsOf(world: World, id: number): readonly number[] {
 }
 
 /**
- * Expires a server's election timer as early as allowed, and repeats that until it is the leader,
- * because it may first have to learn of a later term.
+ * Makes a server run for leader by expiring its election timer as early as possible. This repeats
+ * until the server wins, because its first attempt can fail if its term is outdated.
  */
 export function campaign(world: World, id: number): readonly Decision[] {
   const { raft } = world.server(id);

@@ -75,8 +75,8 @@ export class DataCall {
   private keepAlive: Timer | undefined;
   private bodyBytes = 0;
   /**
-   * The time that this request has blocked the broker's thread and that has not been charged to the
-   * client's quota yet.
+   * The time that the broker's event loop has spent on this request since the client's quota was
+   * last charged.
    */
   private threadMs = 0;
 
@@ -181,8 +181,9 @@ export class DataCall {
   }
 
   /**
-   * Caps the size of a read according to the client's quota. The throttle time has an upper limit,
-   * so a larger read could not be throttled for long enough to enforce the quota.
+   * Limits the size of one read so that the client's quota can be enforced. The broker delays a
+   * client in proportion to the bytes read, but that delay is capped. Without this limit, very
+   * large reads would let the client exceed its quota.
    */
   readBytesWithinQuota(bytesMax: number): number {
     const { name: user, grants } = this.principal;

@@ -113,8 +113,11 @@ export class DataServer {
   }
 
   /**
-   * Runs the requests of a connection one at a time, so that the connection limits also bound the
-   * requests in flight. Node gives a response its socket when the previous response has ended.
+   * Runs the pipelined requests of a connection one at a time. The limit on connections then also
+   * limits the requests in flight.
+   *
+   * Node assigns `response.socket` only after the previous response on the connection has ended, so
+   * a request waits for that assignment.
    */
   private inTurn({ request: { socket }, response }: HttpExchange, run: () => void): void {
     if (response.socket !== null) return run();
@@ -127,7 +130,10 @@ export class DataServer {
     });
   }
 
-  /** Never rejects. */
+  /**
+   * Checks and authenticates one request, runs its handler, and sends the response. Errors are
+   * reported to the client, so this never rejects.
+   */
   private async serve(route: DataRoute, exchange: HttpExchange): Promise<void> {
     const { request, response, listener } = exchange;
     const { rejections, logger } = this.modules;

@@ -13,7 +13,10 @@ import { invalidRequest } from '../response-builders.ts';
 const RFC_3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/i;
 const FORK_HEADERS = ['stream-forked-from', 'stream-fork-offset', 'stream-fork-sub-offset'];
 
-/** `%2F` decodes to a slash, because some clients encode the whole name as one segment. */
+/**
+ * Decodes a stream name from the URL path. The name can contain slashes, which some clients send as
+ * `%2F`, so both forms are accepted.
+ */
 export function parseStreamName(encoded: string): string {
   let name: string;
   try {

@@ -49,8 +49,8 @@ export async function readStream(
   // An EventSource reconnects with its original URL, so its last event id takes precedence.
   const lastEventId = live === 'sse' ? call.headers['last-event-id']?.toString() : undefined;
   const reader = await streams.openReader({ name, from: lastEventId || from, bytesMax });
-  // The signal aborts whenever the request ends, so the reader is always closed. At shutdown,
-  // closing the reader makes a waiting long poll respond with 204.
+  // Close the reader when the request ends for any reason. If the broker shuts down during a long
+  // poll, closing the reader ends the poll with a 204 response.
   onAbort(call.signal, () => reader.close());
   if (live === 'sse') return sendEvents(call, reader, cursor, authorize);
   const page = await reader.next(WAIT_MS);
@@ -73,9 +73,8 @@ async function pageResponse(
   pageHeaders: HttpHeaders,
   isCacheable: boolean,
 ): Promise<HttpResponse> {
-  // The ETag also includes whether the stream is closed and whether the reader is up to date.
-  // Response headers report both. If the ETag stayed the same when such a header disappeared, a
-  // cache would get a 304 and keep the old header.
+  // The ETag must change whenever the Stream-Closed or Stream-Up-To-Date header changes. Otherwise,
+  // a cache would get a 304 and could keep serving a header that is no longer true.
   const tag = `"${start}:${next}${isClosed ? ':closed' : isUpToDate ? ':end' : ''}"`;
   const caching = isCacheable ? { ETag: tag, 'Cache-Control': 'private, no-cache' } : {};
   const headers = { ...pageHeaders, ...caching };

@@ -1,6 +1,8 @@
 /**
- * The routes of the Durable Streams Protocol, and the list of streams. A stream's name is the key
- * of its records, so permissions are those for that key in the streams topic.
+ * The HTTP routes of the Durable Streams Protocol, and a route that lists the streams.
+ *
+ * Each stream is stored in the streams topic, with its name as the record key. So a client needs
+ * permission for that topic and that key to use the stream.
  */
 import { topicOf } from '../../../broker/access-control/authorizer-types.ts';
 import { keyFilter, keyNotAllowed } from '../../../broker/access-control/authorize-record-keys.ts';
@@ -94,7 +96,8 @@ function createStream(call: DataCall, target: StreamTarget): Promise<HttpRespons
  * URL in that header.
  */
 function urlOf({ headers, listener }: DataCall, path: string): string {
-  // X-Forwarded-Proto need not come from a trusted proxy, because it affects only this response.
+  // It is safe to accept X-Forwarded-Proto from anyone, because a forged value affects only the
+  // response to that sender.
   const isHttps = listener.isEncrypted || /^https\b/i.test(String(headers['x-forwarded-proto']));
   const { host } = headers;
   const origin = host === undefined ? '' : `${isHttps ? 'https' : 'http'}://${host}`;

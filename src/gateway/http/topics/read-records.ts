@@ -1,9 +1,12 @@
 /**
  * Handles GET: streams the records of a topic as JSON lines or as Server-Sent Events.
  *
- * Each partition has its own loop, and long polls are shared with WebSocket subscribers. Only one
- * partition at a time may fetch a backlog or write. The others wait without holding any records, so
- * a slow client costs one chunk of memory however many partitions it reads.
+ * Each partition is read in its own loop. A partition that is caught up waits in a long poll, which
+ * it shares with WebSocket subscribers.
+ *
+ * The partitions take turns to fetch older records and to write to the HTTP response. A partition
+ * holds no records while it waits for its turn. So a slow client ties up only one chunk of memory,
+ * regardless of the number of partitions.
  */
 import { setImmediate as nextEventLoopTurn } from 'node:timers/promises';
 import { MalformedBytes } from '../../../base/byte-reader.ts';
@@ -198,8 +201,8 @@ class TopicReader {
     const reads = new SubscriptionReads(modules.fanOut, call.access, topic, options.keyPrefix);
     const position = new ReadPosition({ topic, partition }, call.broker, reads);
     await position.find(description);
-    // Look up the end offset first, so that a record written during the timestamp lookup is not
-    // skipped.
+    // If the timestamp lookup below finds no record, reading starts at `end`. Get `end` before that
+    // lookup, so that a record written between the two requests is not skipped.
     const end = (await list({ kind: 'latest' }))!;
     if (since.kind === 'now') position.next = end;
     else if (since.kind === 'time') {
@@ -241,7 +244,10 @@ class TopicReader {
     }
   }
 
-  /** Resolves with true if the partition has more records. */
+  /**
+   * Fetches one chunk of records and writes it to the HTTP response. Resolves with true if the
+   * partition has more records to read.
+   */
   private catchUp(cursor: PartitionCursor): Promise<boolean> {
     return this.exclusively(async () => {
       this.call.signal.throwIfAborted();
@@ -269,8 +275,11 @@ class TopicReader {
   }
 
   /**
-   * This method is not async, so that the batches can be garbage collected while the client is
-   * still reading the response.
+   * Writes the fetched records to the HTTP response, and resolves with true if the partition has
+   * more records.
+   *
+   * Do not make this method async. An async method would keep the fetched batches in memory while
+   * it waits for the client to read the response.
    */
   private write(cursor: PartitionCursor, result: FetchResult): Promise<boolean> {
     const { call } = this;
@@ -297,9 +306,9 @@ class TopicReader {
     let text = '';
     for (const batch of batches) {
       const from = position.next;
-      // Advance the position past the whole batch and then move it back. This stores the batch's
-      // leader epoch, which the next fetch sends as `lastFetchedEpoch`. The epoch must be stored
-      // even if only part of the batch is sent to the client.
+      // `pass` stores the batch's leader epoch, which the next fetch needs as `lastFetchedEpoch`.
+      // It also advances the offset to the end of the batch. Restore the offset afterward, because
+      // the loop below might send only part of the batch.
       position.pass(batch);
       const batchEnd = position.next;
       position.next = from;
@@ -336,7 +345,11 @@ class TopicReader {
     return !this.options.isExactKey || key?.length === this.options.keyPrefix?.length;
   }
 
-  /** The next offset of each partition, in the format of `since`. */
+  /**
+   * Returns the id for a Server-Sent Event, which lists the next offset of each partition, as in
+   * `0:17,1:4`. A client resumes from that point by sending the id as Last-Event-ID or as the
+   * `since` parameter.
+   */
   private eventId(): string {
     return this.cursors.map(({ partition, position }) => `${partition}:${position.next}`).join(',');
   }

@@ -1,7 +1,8 @@
 /**
- * AlterPartitionReassignments v0-1: sets the brokers that hold a partition's replicas. Null cancels
- * a move and restores the previous replicas. Each partition is accepted or rejected individually.
- * Copying continues after the response.
+ * AlterPartitionReassignments v0-1: sets the brokers that hold a partition's replicas. A null
+ * replica list cancels the reassignment in progress and restores the previous replicas. Each
+ * partition is accepted or rejected individually. The response does not wait for the data to be
+ * copied.
  */
 import type { BrokerApi } from '../../../api/broker-api.ts';
 import { listMoves, movePartitions } from '../../../broker/admin-operation-registry.ts';
@@ -128,8 +129,8 @@ async function rejectionOf(
 }
 
 /**
- * Rejects negative numbers, which Kafka's protocol allows but the broker's own encoding would turn
- * into other values.
+ * Returns an error if the partition number or a broker id is negative. Kafka's protocol can carry
+ * negative values, but the broker's internal encoding would turn them into different numbers.
  */
 function faultOfNumbers(wanted: WantedMove): { readonly error?: BrokerError } {
   const name = showTopicPartition(wanted);

@@ -12,8 +12,9 @@ import { NO_ERROR } from '../error-codes.ts';
 const SOFTWARE = /^[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?$/;
 
 /**
- * The first ApiVersions version whose response includes the feature flags. Older clients fail on a
- * feature whose range starts at 0 (KAFKA-17011), and they know none of these features anyway.
+ * The response includes the feature flags only from this ApiVersions version on. Older clients
+ * would fail on a feature whose minimum version is 0 (KAFKA-17011), and they do not use these
+ * features anyway.
  */
 const FEATURES_FROM = 4;
 /**

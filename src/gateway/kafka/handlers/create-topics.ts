@@ -69,7 +69,10 @@ function placedBy(assignments: Wanted['assignments']): PlacedByHand[] {
     });
 }
 
-/** The settings of the new topic; none if the client may create the topic but not read its settings. */
+/**
+ * Returns the configs of the new topic. The list is empty if the client lacks permission to read
+ * them.
+ */
 function configsOf(
   { name, configs = {} }: CreateTopicRequest,
   at: CallContext,

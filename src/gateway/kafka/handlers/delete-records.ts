@@ -1,6 +1,9 @@
 /**
- * DeleteRecords v0-2: deletes the records before an offset, or all records for -1. This broker must
- * lead the partition, except for kafkajs, whose requests are forwarded.
+ * DeleteRecords v0-2: deletes the records before the given offset. An offset of -1 deletes all
+ * records.
+ *
+ * Clients must send this request to the partition leader. As a workaround for kafkajs, its requests
+ * are forwarded to the leader.
  */
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { ResponseDraft } from '../../../protocol/kafka/api-registry.ts';

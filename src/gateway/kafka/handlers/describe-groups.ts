@@ -1,11 +1,11 @@
 /**
  * DescribeGroups v0-6. Any broker can handle it, because kafkajs keeps retrying the same broker
- * even if the coordinator changes. From v4 the response includes group instance ids. An unknown
+ * even if the coordinator changes. From v4, the response includes group instance ids. An unknown
  * group is reported as Dead, and from v6 also with an error.
  *
- * A group that is not a classic group is described as a classic one to clients that use v0-5. Kafka
- * would report it as Dead even though it is running. Clients that use v6 know the other group
- * types, and describe those with other requests.
+ * In v0-5, groups of every type are described as if they were classic groups. Kafka differs here:
+ * it reports a running non-classic group as Dead. In v6, a non-classic group gets an error, because
+ * those clients have other requests for describing it.
  */
 import type { GroupDescription, GroupState } from '../../../api/group/requests.ts';
 import { ERRORS } from '../../../model/errors.ts';

@@ -66,7 +66,10 @@ async function find(
   }
 }
 
-/** In Kafka only brokers send share keys, so they require the CLUSTER_ACTION permission. */
+/**
+ * Extracts the group id from a share partition key (`group:topicId:partition`). In Kafka, only
+ * brokers look up such keys, so the caller needs the CLUSTER_ACTION permission.
+ */
 function groupIn(key: string, { access }: CallContext): string {
   access.check('cluster-action', { kind: 'cluster' });
   const end = key.search(SHARE_KEY_END);

@@ -9,7 +9,7 @@ import { groupError, NO_ERROR } from '../error-codes.ts';
 import { instanceIdOf } from '../group-request-conversion.ts';
 
 export const joinGroup: Handler<'JoinGroup'> = async ({ version, clientId, body }, at) => {
-  // The field is not nullable before v7.
+  // The response's `protocolName` cannot be null before v7.
   const noProtocol = version >= 7 ? null : '';
   const nothing = { leader: '', protocolName: noProtocol, memberId: body.memberId, members: [] };
   try {

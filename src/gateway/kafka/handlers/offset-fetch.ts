@@ -50,8 +50,9 @@ async function fetchGroup(
 ): Promise<GroupDraft> {
   const { groupId, topics } = requested;
   try {
-    // Resolve the topic ids to names once, before fetching the offsets. Otherwise this broker could
-    // learn an id during the request, and report on a topic whose offsets it never fetched.
+    // Resolve the topic ids only once, and use the same names for the fetch and for the response.
+    // Suppose that an id is unknown at first, so its offsets are not fetched. If a second lookup
+    // then found the topic, the response would wrongly report that it has no committed offsets.
     const names = topics && (await namesOf(topics, version, context.broker));
     return await fetchNamed(requested, names, version, context);
   } catch (error) {
@@ -62,8 +63,9 @@ async function fetchGroup(
 }
 
 /**
- * An unknown topic is fatal to the Java consumer. The topic may just be too new for this broker, so
- * catch up on metadata before reporting it.
+ * Returns the names of the requested topics. From v10, the request identifies topics by id. An
+ * unknown id might belong to a topic that was just created, so this broker catches up on metadata
+ * and looks again. That matters because the Java consumer treats an unknown topic as a fatal error.
  */
 async function namesOf(
   topics: NonNullable<RequestedGroup['topics']>,

@@ -10,8 +10,8 @@ import { identityOf, offsetsOf } from '../group-request-conversion.ts';
 import { atCoordinator, transactionError } from '../transaction-routing-and-errors.ts';
 
 /**
- * The first version that may get COORDINATOR_LOAD_IN_PROGRESS. Older clients fail on that error
- * (KAFKA-7296).
+ * The first API version for which the broker returns COORDINATOR_LOAD_IN_PROGRESS. Clients that use
+ * older versions treat that error as fatal (KAFKA-7296).
  */
 const LOADING_FROM = 2;
 const ABORTABLE_FROM = 4;
@@ -52,8 +52,8 @@ export const txnOffsetCommit: Handler<'TxnOffsetCommit'> = async ({ version, bod
 };
 
 /**
- * Converts a transient error to one that the client retries in this API version. In particular,
- * clients do not expect CONCURRENT_TRANSACTIONS from a group coordinator.
+ * Maps CONCURRENT_TRANSACTIONS and COORDINATOR_LOAD_IN_PROGRESS to an error that clients retry in
+ * this API version. Clients do not expect CONCURRENT_TRANSACTIONS from a group coordinator at all.
  */
 function asRetriable(error: unknown, version: number): unknown {
   const name = error instanceof BrokerError ? error.errorName : undefined;

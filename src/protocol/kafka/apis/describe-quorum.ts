@@ -10,8 +10,8 @@ const replicaState = {
 };
 
 /**
- * Describes the metadata partition. Version 1 adds each replica's last contact time, and version 2
- * directory ids and endpoints.
+ * Describes the Raft quorum of the metadata partition. Version 1 adds the times at which each
+ * replica last fetched and was last caught up. Version 2 adds directory ids and endpoints.
  */
 export const describeQuorum = defineApi({
   key: 55,

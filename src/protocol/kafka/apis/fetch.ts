@@ -13,12 +13,19 @@ import {
 } from '../message-schema-dsl.ts';
 
 /**
- * Version 7 adds fetch sessions (KIP-227), v9 adds the consumer's current leader epoch, v11 adds
- * the consumer's rack, and v12 adds the diverging epoch and the current leader. Version 13 replaces
- * topic names with ids, v15 moves the follower's state into a tagged field, and v16 adds the
- * endpoints of new leaders (KIP-951). Versions 17 and 18 affect only followers. The follower's high
- * watermark field (tag 1 of a partition) is skipped, because its default is an int64 that is not a
- * safe integer.
+ * Changes by version:
+ *
+ * - v7 adds fetch sessions (KIP-227).
+ * - v9 adds the consumer's current leader epoch.
+ * - v11 adds the consumer's rack.
+ * - v12 adds the diverging epoch and the current leader.
+ * - v13 replaces topic names with ids.
+ * - v15 moves the follower's state into a tagged field.
+ * - v16 adds the endpoints of new leaders (KIP-951).
+ * - v17 and v18 affect only followers.
+ *
+ * This schema omits the follower's high watermark (tag 1 of a partition), because its default value
+ * is not a safe integer in JavaScript.
  */
 export const fetch = defineApi({
   key: 1,

@@ -2,9 +2,14 @@ import { defineApi } from '../api-definition.ts';
 import { int16, int32, int64, int8, string, structs } from '../message-schema-dsl.ts';
 
 /**
- * Timestamp -1 means latest, -2 earliest, and -3 (from version 7) the max timestamp. -4, -5 and -6
- * (from versions 8, 9 and 11) are for tiered storage. Version 2 adds isolation levels, 4 leader
- * epochs, and 10 a timeout.
+ * Negative timestamps have special meanings:
+ *
+ *   -1          the latest offset
+ *   -2          the earliest offset
+ *   -3          the offset with the highest timestamp (from v7)
+ *   -4, -5, -6  tiered storage offsets (from v8, v9 and v11)
+ *
+ * v2 adds isolation levels, v4 adds leader epochs, and v10 adds a timeout.
  */
 export const listOffsets = defineApi({
   key: 2,

@@ -3,10 +3,11 @@ import { Checker } from '../checker-base-class.ts';
 import type { Tallies } from '../checker-coverage-counts.ts';
 
 /**
- * The time of a request or response, and the partition's term at that time. The checkers need the
- * term because a deposed leader may deliver a record that was already acknowledged at the new
- * leader. They compare a fetch with an earlier response only if no deposed leader could have served
- * the fetch.
+ * The time of a request or response, and the partition's Raft term at that time.
+ *
+ * Time alone is not enough. Suppose that a record is acknowledged at a new leader. A deposed leader
+ * can still deliver that record later, and this is not a bug. The checkers use the term to exclude
+ * such deliveries.
  */
 export interface TimeAndTerm {
   readonly atMs: number;
@@ -30,13 +31,12 @@ export interface Delivered {
 export class JobHistory {
   value: string | undefined;
   /**
-   * Lower bounds for the attempt number: a delivery requested after `since` must have at least this
-   * `attempt`.
+   * The minimum attempt numbers that later deliveries of this record must have. For example, once a
+   * member has received attempt 2, any later fetch must return attempt 2 or higher.
    */
   readonly floors: { readonly since: TimeAndTerm; readonly attempt: number }[] = [];
   /**
-   * The time and term of the first response that confirmed an acknowledgement that accepted or
-   * rejected this record. Undefined until then.
+   * When a broker first confirmed that this record was accepted or rejected. Undefined until then.
    */
   finished: TimeAndTerm | undefined;
   mayBeAccepted = false;
@@ -59,8 +59,8 @@ class FinishedStaysFinished extends Checker {
 }
 
 /**
- * A record's attempt number never decreases, increases after a confirmed release, and stays within
- * the limit.
+ * Checks a record's delivery attempt number. It must never decrease or exceed the limit. After the
+ * broker confirms that the record was released, the next delivery must have a higher number.
  */
 class AttemptsNeverFall extends Checker {
   delivered(
@@ -108,9 +108,10 @@ export interface Letter {
 }
 
 /**
- * How long a share group may take to finish all records after the last fault. The simulated members
- * use short record locks, which they may deliberately let expire, and long ones, which the brokers
- * must release. This limit covers a short lock plus several elections, but not a long lock.
+ * How long a share group may take to finish all records after the last fault. This is enough for
+ * several elections and for a short record lock (up to a second) to expire. Some simulated members
+ * use one-hour locks, so the check fails if the brokers wait for such a lock to expire rather than
+ * releasing it.
  */
 const DRAINED_MS_MAX = 15_000;
 

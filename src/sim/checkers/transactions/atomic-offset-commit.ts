@@ -1,7 +1,9 @@
 /**
  * Checks that a group's offset is committed atomically with the records of the same transaction.
- * Each transaction commits its own serial number as the offset, so a fetched offset must identify
- * the group's latest committed transaction. A response that is marked unstable may lag behind.
+ *
+ * In this workload, transaction number N commits the offset N. So an offset fetch must return the
+ * number of the group's latest committed transaction. An older number is allowed only if the
+ * response is marked as unstable.
  */
 import { Checker, type Tally } from '../checker-base-class.ts';
 import { isCommitted, mayBeCommitted, type TransactionLedger } from './transaction-history.ts';

@@ -10,8 +10,9 @@ export interface LedgerEntry {
    */
   readonly serial: number;
   /**
-   * The state as the producer knows it. The producer requests a commit only after all writes are
-   * acknowledged, and may never get a response.
+   * What the producer knows about the transaction's outcome. The producer requests a commit only
+   * after all its writes are acknowledged. If the response never arrives, the value stays 'asked to
+   * commit'.
    */
   told: 'open' | 'asked to commit' | 'committed' | 'aborted';
   /** Describes where a reader first received a record of this transaction. */
@@ -28,8 +29,8 @@ export interface LedgerRecord {
 }
 
 /**
- * Transaction serial numbers start at 1 because they are also committed as group offsets. An offset
- * of 0 might not be read back unchanged, because the coordinator replaces it with the log start
+ * Each transaction commits its serial number as a consumer group offset, and the run reads that
+ * offset back. The numbers start at 1, because the coordinator replaces offset 0 with the log start
  * offset.
  */
 const FIRST_SERIAL = 1;
@@ -56,7 +57,7 @@ export class TransactionLedger {
     return Math.max(-1, ...this.recordsIn(partition).keys()) + 1;
   }
 
-  /** The transactions that have sent an offset to this group. */
+  /** Returns the transactions that have tried to commit an offset for this consumer group. */
   sendersTo(groupId: string): LedgerEntry[] {
     if (!this.groups.has(groupId)) this.groups.set(groupId, []);
     return this.groups.get(groupId)!;

@@ -67,9 +67,10 @@ export class ClassicMember extends SwarmMember {
     if (joined.isMemberIdRequired) return;
     const { generationId } = joined;
     this.epoch = generationId;
-    // A group leader that rejoins as a static member skips the assignment, so it does not know
-    // which partition counts the current assignment was based on. The empty string differs from the
-    // actual counts, so the leader rejoins after its next heartbeat.
+    // The group leader remembers the topics' partition counts, and rejoins if they change. A
+    // returning static leader is told to skip the assignment, so it does not know which counts were
+    // used. It stores an empty string, which looks like a change and makes it rejoin after its next
+    // heartbeat.
     this.assignedBy =
       joined.leader === this.memberId ? (joined.skipAssignment ? '' : this.counts) : undefined;
     const synced = await this.ask({

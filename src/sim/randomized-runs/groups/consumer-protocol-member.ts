@@ -1,6 +1,7 @@
 /**
- * A member that uses the new consumer protocol. It sends only what has changed, drops some
- * responses, and is slow to revoke partitions.
+ * A simulated group member that uses the new consumer protocol (KIP-848). To exercise the
+ * coordinator, it omits unchanged fields from some heartbeats, ignores some responses as if they
+ * were lost, and delays revoking its partitions.
  */
 import type { AssignedTopic, ConsumerHeartbeatRequest } from '../../../api/group/requests.ts';
 import { GuaranteeViolation } from '../../checkers/checker-base-class.ts';
@@ -14,9 +15,12 @@ import {
 } from './group-member-base-class.ts';
 
 /**
- * The chance of dropping a response that carries a new assignment. Dropping continues after fault
- * injection has ended, so that it can hit the last assignment of the run. The loss of an earlier
- * assignment goes unnoticed, because the next rebalance replaces it.
+ * The chance that the member ignores a response that carries a new assignment, as if the response
+ * had been lost.
+ *
+ * This continues after fault injection has ended, so that even the final assignment of the run can
+ * be lost. Only that case reveals a coordinator that fails to resend an assignment, because every
+ * earlier assignment is replaced by the next rebalance anyway.
  */
 const LOST_ASSIGNMENT_CHANCE = 0.3;
 const LOST_RESPONSE_CHANCE = 0.1;

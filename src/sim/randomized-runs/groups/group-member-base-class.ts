@@ -48,7 +48,7 @@ export interface MemberSetting {
 }
 
 export abstract class SwarmMember {
-  /** The partitions that the member reads or has not revoked yet. */
+  /** The partitions that the member currently considers its own. */
   held: readonly TopicPartition[] = [];
   /** True once another member has taken this member's instance id. */
   isFenced = false;
@@ -127,9 +127,8 @@ export abstract class SwarmMember {
     const answer = sent && (await within(world, sent, ANSWER_MS_MAX));
     if (isDirect) this.coordinator = typeof answer === 'object' ? broker : undefined;
     if (isDirect && answer === 'NOT_COORDINATOR') {
-      // NOT_COORDINATOR may mean that __consumer_offsets does not exist yet. Send FindCoordinator,
-      // which is the only request from a Kafka client that creates that topic. The response is
-      // ignored, so the member's next request still goes to a random broker.
+      // The cause might be that __consumer_offsets does not exist yet. For Kafka clients, only
+      // FindCoordinator creates that topic, so send one and ignore its response.
       broker?.findCoordinator(GROUP).catch(() => undefined);
     }
     const mayComeLate =

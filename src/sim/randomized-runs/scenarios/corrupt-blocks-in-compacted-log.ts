@@ -17,9 +17,9 @@ import type { Scenario } from './fault-scenario-interface.ts';
 
 const BLOCK_BYTES = 4096;
 /**
- * The maximum number of blocks to destroy in a run. Each one can delay the damaged broker's
- * compaction by two cleaner backoffs, and the cluster must become healthy again before the run's
- * time limit.
+ * The maximum number of blocks to destroy in a run. Each destroyed block can delay compaction on
+ * that broker by twice `log.cleaner.backoff.ms`. With too many, the cluster would not recover
+ * within the run's time limit.
  */
 const BLOCKS_MAX = 4;
 const REPAIRED_MS_MAX = 30_000;

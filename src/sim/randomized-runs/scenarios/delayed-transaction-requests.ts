@@ -8,7 +8,8 @@ import type { Scenario } from './fault-scenario-interface.ts';
 
 export function createDelayedRequests(world: SwarmWorld): Scenario {
   return {
-    // One reader is enough, because the final checks read every replica of both partitions.
+    // Only one of the two output partitions needs a consumer, because the checks at the end of the
+    // run read every replica of both.
     start: () => [produce(world), readForEver(world, OUTPUT_PARTITIONS[0]!), moveLeaders(world)],
   };
 }

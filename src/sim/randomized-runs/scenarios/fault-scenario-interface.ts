@@ -1,6 +1,7 @@
 /**
- * A scenario adds a fault that takes several steps, along with the load and the checks that expose it. It runs on its own
- * schedule, so the ordinary faults can strike at any of its steps.
+ * A scenario injects a multi-step fault into a simulation run. It also supplies the client load and
+ * the checks that reveal the fault's effects. The run's usual random faults continue independently,
+ * so they can occur during any step of the scenario.
  */
 export const SCENARIOS = ['stale-config', 'racks', 'bad-blocks', 'delayed-requests'] as const;
 export type ScenarioName = (typeof SCENARIOS)[number];

@@ -70,7 +70,10 @@ export class KafkaProducer {
   private readonly connections: DelayingConnections;
   private readonly delayChances: DelayChances;
   private readonly sequences = new Map<TopicPartition, number>();
-  /** The connections that have added a partition to the current transaction. */
+  /**
+   * The connections on which an AddPartitionsToTxn request has succeeded in the current
+   * transaction.
+   */
   private readonly addedOn = new Set<RawKafkaClient>();
   /**
    * True if an EndTxn may still be in flight on a connection that added no partition to the
@@ -209,9 +212,9 @@ export class KafkaProducer {
     const isUnguardedEnd = name === 'EndTxn' && !addedOn.has(connection);
     if (!isUnguardedEnd && random.chance(this.delayChances[name] ?? 0)) {
       connections.delay(connection, name, draft);
-      // After delaying an EndTxn, often move the transaction coordinator as well. A failover is the
-      // usual reason for a retry, and the new coordinator knows nothing about the connection that
-      // carries the delayed request.
+      // Often trigger a coordinator failover while the EndTxn is delayed, because in practice a
+      // failover is the usual reason for a retry. This is also the harder case to handle, since the
+      // new coordinator knows nothing about the old connection.
       if (name === 'EndTxn' && random.chance(0.6)) await this.moveCoordinator(broker!);
       return undefined;
     }

@@ -96,8 +96,8 @@ class StaleConfig implements Scenario {
       simulation.network.partition(hostOf(controller), hostOf(stale));
       simulation.trace(`swarm: broker ${stale} is cut off from controller ${controller}`);
       world.scenarioFaults['controller-cut-off'] += 1;
-      // Move the partition's leadership to the remaining broker, because it is the only one that
-      // can reach both the controller and the broker that is cut off from the controller.
+      // Make the third broker the partition's leader. Only that broker can still reach both the
+      // controller and the `stale` broker.
       const broker = fleet.broker(leader);
       await moveLeader(world, broker, { topic: RECONFIGURED, partition: 0 }, leader);
       await pause(world, random.integer(0, 300));

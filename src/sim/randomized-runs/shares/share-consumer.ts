@@ -73,14 +73,14 @@ export class SwarmWorker {
     });
     let shouldContinue = joined !== undefined;
     while (shouldContinue && !isOver()) shouldContinue = await this.work();
-    // Close the connection only if the broker has not been killed or restarted in the meantime,
-    // because a killed broker cannot notice the close.
+    // Disconnect only if the broker process that this member connected to is still running.
+    // Otherwise, the abort would run disconnect handlers in a broker that is supposed to be dead.
     if (world.fleet.runs(this.entryBroker, this.broker)) this.connection.abort();
   }
 
   /**
-   * Returns false if the worker may hold records that it will not acknowledge, in which case its
-   * connection must end.
+   * Fetches and processes one set of records. Returns false if the worker must close its
+   * connection, because it might be holding records that it will never acknowledge.
    */
   private async work(): Promise<boolean> {
     const { world, terms, random, memberId, isKind } = this.shift;

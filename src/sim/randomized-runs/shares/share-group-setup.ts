@@ -52,9 +52,11 @@ export class Terms {
   }
 
   /**
-   * Call this when sending a request, to get a lower bound on the term of the leader that will
-   * handle it. Returns, for each partition, the current time and the lowest term of any replica
-   * that considers itself the leader.
+   * Returns the current time and the leader's term for each partition. If several replicas consider
+   * themselves the leader, the lowest of their terms is used.
+   *
+   * Call this when sending a request. The leader that handles the request will have at least this
+   * term.
    */
   asking(): TimeAndTerm[] {
     return this.keys.map((_, partition) => {

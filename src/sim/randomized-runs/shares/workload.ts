@@ -39,8 +39,8 @@ async function workOn(
   while (!isOver()) {
     const { up } = world.fleet;
     const entryBroker = up[random.integer(0, Math.max(up.length - 1, 0))];
-    // Reuse the member id, so that a member may return on a new connection while its old connection
-    // still holds record locks.
+    // Use the same member id for every connection. That tests the case in which a member reconnects
+    // while its old connection still holds record locks.
     if (entryBroker !== undefined)
       await new SwarmWorker({ ...shift, random, memberId: name }, entryBroker).run();
     await pause(world, random.integer(10, 200));

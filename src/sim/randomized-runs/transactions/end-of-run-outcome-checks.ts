@@ -26,8 +26,9 @@ export async function checkTransactions(world: SwarmWorld): Promise<void> {
       checks.transactions.lastValues.compare(showTopicPartition(tp), id, records);
     }
   }
-  // Check again that no transaction is open. The outcome of a commit that got no response was
-  // unknown during the first check, and the reads above have now revealed it.
+  // Check for open transactions a second time. If a producer got no response to its commit, the
+  // first check could not know whether that transaction had committed. The reads above have
+  // revealed the outcome.
   await untilStable(world);
 }
 

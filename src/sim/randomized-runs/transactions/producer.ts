@@ -180,8 +180,9 @@ export class SwarmProducer {
     let hasReceipt = false;
     const send: Call<number>['send'] = async (broker) => {
       const { baseOffset } = await broker.produce({ ...request, records: batch.slice() });
-      // Record only the first acknowledgment. If a broker wrongly appends a retry a second time,
-      // readers get records that were never recorded as written, and a checker reports that.
+      // Record only the first acknowledgment of this batch, so that duplicates are detected. If a
+      // broker wrongly appends a retry too, consumers read records at offsets that were not
+      // recorded here, and a checker reports them.
       if (hasReceipt) return baseOffset;
       hasReceipt = true;
       const acknowledged = world.checks.transactions.ledger.recordsIn(name);

@@ -8,7 +8,10 @@ import { compactedConfigs } from '../compacted-topic-workload.ts';
 import { BALANCES, OUTPUTS, type SwarmPlan } from '../run-plan-from-seed.ts';
 import type { SwarmWorld } from '../shared-simulation-state.ts';
 
-/** Each transactional id has a consumer group of the same name. */
+/**
+ * The transactional ids that the simulated producers use. Each one is also the id of a consumer
+ * group.
+ */
 export const TRANSACTIONAL_IDS = ['pay', 'ship'];
 /** The partition for which the transactions commit consumer group offsets. */
 export const INPUT = { topic: OUTPUTS, partition: 0 };

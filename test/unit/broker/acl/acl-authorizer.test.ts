@@ -122,7 +122,7 @@ describe('without an ACL', () => {
     expect(strict.allows(nobody, 'read', orders)).toBe(true);
   });
 
-  it('a user who logs in with the name ANONYMOUS is denied access', () => {
+  it('a logged-in user whose name happens to be ANONYMOUS is denied access', () => {
     expect(authorizer([]).allows({ ...alice, name: 'ANONYMOUS' }, 'read', orders)).toBe(false);
   });
 });
@@ -140,7 +140,7 @@ describe('an authorization failure', () => {
     expect(told).toEqual([['access-refused', alice, details]]);
   });
 
-  it('is not audited if a user with write permission is denied describe-configs on the topic, because producers routinely make that request', () => {
+  it('is left out of the audit log if a user who can write to a topic is denied describe-configs on it', () => {
     const told: unknown[] = [];
     const audit = { tell: (_: unknown, { name }: { name?: string }) => void told.push(name) };
     const source = entriesOf([acl('allow User:alice write topic orders')]);
@@ -242,7 +242,7 @@ function allowedByKafka(acls: readonly Acl[], operation: Operation, name: string
 describe('random ACLs', () => {
   const operations = ['read', 'write', 'describe', 'describe-configs'] as const;
 
-  it('give the same decisions as Kafka, regardless of earlier checks', () => {
+  it("produce the same authorization decisions as a model of Kafka's authorizer", () => {
     fc.assert(
       fc.property(fc.array(anAcl, { maxLength: 8 }), (acls) => {
         const source = entriesOf(acls);
@@ -263,7 +263,7 @@ describe('random ACLs', () => {
     );
   });
 
-  it('pass the check for write access to at least one topic ("any-topic") if and only if Kafka would allow writing to some topic name', () => {
+  it('pass the "any-topic" write check exactly when Kafka would allow a write to at least one topic', () => {
     fc.assert(
       fc.property(fc.array(anAcl, { maxLength: 6 }), (acls) => {
         const source = entriesOf(acls);

@@ -50,7 +50,7 @@ it.each([
   ['at the same offset', batchAt(0, TERM + 1)],
   ['beyond the write', batchAt(1)],
 ])(
-  'a pending coordinator write fails if the replica applies a batch from a different leader instead (that batch is %s)',
+  "a pending coordinator write fails if another leader's batch is committed %s",
   (_, batch) => {
     const { writes, committed, failures } = setUp();
     writes.append([batchAt(0)], 'lost');

@@ -45,7 +45,7 @@ describe('fetching a committed offset of 0', () => {
     expect(await rig.offset(0)).toBe(5);
   });
 
-  it('returns 0 once the partition has been leaderless for a minute, so that the other partitions of the group are not blocked', async () => {
+  it('stops waiting for the log start offset and returns 0 once the partition has been leaderless for a minute', async () => {
     const rig = new Rig();
     rig.answer = 'LEADER_NOT_AVAILABLE';
     const answers = [];
@@ -54,7 +54,7 @@ describe('fetching a committed offset of 0', () => {
     expect(answers.slice(6)).toEqual([0, 0]);
   });
 
-  it('still fails with COORDINATOR_LOAD_IN_PROGRESS if the partition was also leaderless at a fetch an hour earlier, because the two fetches do not count as one long outage', async () => {
+  it('does not treat two leaderless moments an hour apart as one long outage', async () => {
     const rig = new Rig();
     rig.answer = 'LEADER_NOT_AVAILABLE';
     await rig.offset(0);

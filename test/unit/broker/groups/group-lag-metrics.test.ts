@@ -56,7 +56,7 @@ test.each([12_000, 70_000])(
   },
 );
 
-test('when the lag metrics reach their size limit, partitions with a committed offset take priority over those without, and a scrape does a bounded number of lookups', () => {
+test('when there are too many partitions to report lag for, those with a committed offset are reported first', () => {
   const shardOf = (groupIds: readonly string[], topic: string) => {
     const image = new GroupImage();
     const value = encodeOffsetValue({ offset: 0, metadata: '', committedAtMs: 0 });

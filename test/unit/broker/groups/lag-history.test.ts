@@ -72,7 +72,7 @@ it('samples the lag of a group at most every 10 s, however often the group commi
   ]);
 });
 
-it('returns the current lag on request without adding a sample to the history', () => {
+it("describing a group's lag returns the current value without storing it in the lag history", () => {
   const world = new World();
   world.commit('g', 4);
   for (let at = 1; at <= 5; at += 1) {

@@ -48,7 +48,7 @@ describe('a client', () => {
     expect(quotas.use(alice, RATE, 1e12)).toBe(0);
   });
 
-  it('has its response size capped, so that throttling can keep it within its byte rate quota', () => {
+  it('with a byte rate quota stays within that quota if each response has the maximum size allowed for it', () => {
     expect(quotas.atOnce(alice, RATE)).toBe(Infinity);
     set({ user: 'alice', limits: { [RATE]: 1000 } });
     const amount = quotas.atOnce(alice, RATE);
@@ -100,7 +100,7 @@ describe('a client', () => {
     expect(quotas.use(alice, RATE, 1e9)).toBe(10_000);
   });
 
-  it("shares a user quota with the same user's other clients, and a default client id quota only with clients that have the same client id", () => {
+  it("shares a quota with the clients of the same user, or of the same client id, depending on the quota's type", () => {
     set({ user: 'alice', limits: { [RATE]: 1000 } }, { clientId: null, limits: { [RATE]: 1000 } });
     quotas.use(alice, RATE, 1000);
     expect(quotas.use({ ...alice, clientId: 'other' }, RATE, 1000)).toBe(1000);
@@ -110,7 +110,7 @@ describe('a client', () => {
     expect(quotas.use({ user: 'carol', clientId: 'a' }, RATE, 1000)).toBe(1000);
   });
 
-  it('can be limited to a percentage of thread time', () => {
+  it('is throttled when it exceeds its request_percentage quota', () => {
     set({ user: 'alice', limits: { request_percentage: 10 } });
     expect(quotas.use(alice, 'request_percentage', 100)).toBe(0);
     expect(quotas.use(alice, 'request_percentage', 10)).toBe(100);

@@ -18,7 +18,7 @@ class CountedMap extends Map<string, Uint8Array> {
   }
 }
 
-it('the user store caches the real SCRAM credential that fake credentials for unknown users imitate, until the users change', () => {
+it('the user store looks up a sample SCRAM credential once, and caches it until the users change', () => {
   const entries = new CountedMap();
   let image = { entriesVersion: newVersion(), entries: () => entries };
   const users = new MetadataUsers({

@@ -61,14 +61,14 @@ describe('users', () => {
     expect(await ask(listUsers, {})).toHaveLength(2);
   });
 
-  it('share one secret for deriving the fake salts of unknown users, which is generated with the first user and does not change when more users are added', async () => {
+  it('can be added without changing the secret from which fake salts for unknown users are derived', async () => {
     await add(credentialOf('ada'));
     const [secret] = entries.get('secret')!.values();
     await add(credentialOf('eve'));
     expect([...entries.get('secret')!.values()]).toEqual([secret]);
   });
 
-  it('can be changed in one metadata write in which each change succeeds or fails independently', async () => {
+  it('can be changed in bulk with one metadata write, and an invalid change does not block the valid ones', async () => {
     await add(credentialOf('old'));
     changes = 0;
     const many = Array.from({ length: 400 }, (_, at) => credentialOf(`user-${at}`));

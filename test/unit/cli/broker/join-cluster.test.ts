@@ -83,7 +83,7 @@ it('joining does not fall back to another node id if a specific id was requested
   await expect(joined('named', taken)).rejects.toThrow(`Node id ${taken} is taken`);
 });
 
-it("repeating the join command registers the default rack that has since been stored in the broker's data directory", async () => {
+it('running the join command again registers a rack that was stored after the first run', async () => {
   const id = await joined('racked');
   mkdirSync(join(root, 'racked', 'brokers'));
   await defaultRack(join(root, 'racked'), 'host-a');

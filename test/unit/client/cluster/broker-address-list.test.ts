@@ -43,7 +43,7 @@ it('a broker that the client switched away from is tried last for one minute, an
   expect(await brokers.urls(61_000)).toEqual(['ws://b', 'ws://c', 'ws://a']);
 });
 
-it('a broker that the client switched away from is not tried at all once the `brokers` function no longer returns its address', async () => {
+it('the client does not try its previous broker again once the `brokers` function stops listing it', async () => {
   const brokers = new BrokerList(async () => ['ws://b'], { isSecure: false });
   brokers.left('ws://a', 0);
   expect(await brokers.urls(1)).toEqual(['ws://b']);

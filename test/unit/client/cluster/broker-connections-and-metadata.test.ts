@@ -170,7 +170,7 @@ describe('connecting', () => {
     await expect(world.sim.run(producer.connect())).rejects.toThrow('9092 is for Kafka clients');
   });
 
-  it('to the port for Kafka clients fails without an extra hint if the error message already says which port to use', async () => {
+  it('to port 9092 fails without the wrong-port hint if the underlying error already mentions http.port', async () => {
     const createSocket = (): Promise<never> => Promise.reject(new Error('Use http.port.'));
     const config = { brokers: ['b1:9092'], createSocket, retry: { retries: 0 } };
     const connecting = world.sim.run(world.kafka(config).producer().connect());
@@ -191,7 +191,7 @@ describe('connecting', () => {
 });
 
 describe('a lost connection', () => {
-  it('is reopened after the client calls disconnect() and connect(), even if the connection attempt that disconnect() aborted is still pending', async () => {
+  it('is reopened even if a connection attempt from before disconnect() and connect() is still pending', async () => {
     const { clock, createSocket: direct } = world.platform();
     let isSlow = false;
     const createSocket: CreateSocket = async (url, signal) => {
@@ -267,7 +267,7 @@ describe('a lost connection', () => {
     expect(world.connectedTo.length).toBe(before + 1);
   });
 
-  it('is re-established immediately, without the backoff from an earlier long outage, even if it lasted only briefly', async () => {
+  it('is re-established immediately, without the backoff that built up during an earlier outage', async () => {
     const producer = await world.producer();
     await world.sim.run(world.pause(2000));
     world.down.add('b1').add('b2');

@@ -17,13 +17,13 @@ it('the client considers a broker unhealthy if it reports no leader for longer t
   expect(brokerHealth.isLost(2100)).toBe(true);
 });
 
-it('when a write times out, the client counts the broker as failing since the write was sent, not since the timeout', () => {
+it('the failure period of a broker starts when a timed-out write was sent, not when it timed out', () => {
   const brokerHealth = new BrokerHealth();
   failed(brokerHealth, 'REQUEST_TIMED_OUT', 0);
   expect(brokerHealth.isLost(30_000)).toBe(true);
 });
 
-it('a broker stops counting as failing after a successful Produce request, but not after a Metadata request, which even an isolated broker can serve', () => {
+it("a broker's failure state is cleared by a successful Produce request, but not by a successful Metadata request", () => {
   const brokerHealth = new BrokerHealth();
   failed(brokerHealth, 'LEADER_NOT_AVAILABLE', 0);
   brokerHealth.succeeded('Metadata');
@@ -68,7 +68,7 @@ it('the delay before the client switches brokers doubles with each broker tried,
   expect([brokerHealth.isLost(11_999), brokerHealth.isLost(12_000)]).toEqual([false, true]);
 });
 
-it('failures of the previous broker do not count against the next one', () => {
+it('after the client switches brokers, failed requests to the old broker do not count against the new one', () => {
   const brokerHealth = new BrokerHealth();
   let timesLeft = 0;
   for (let partition = 0; partition < 5; partition += 1) {

@@ -63,7 +63,7 @@ function beCutOff(): void {
   });
 }
 
-it('switches brokers once when several requests time out together, and allows the next broker twice as long to respond', async () => {
+it('the client switches brokers only once when several requests time out together', async () => {
   for (let partition = 0; partition < 5; partition += 1) void timesOut(partition, 10_000);
   await pause(10_500);
   expect(world.lines.filter((line) => line.includes(LEAVES))).toHaveLength(1);
@@ -80,7 +80,7 @@ describe('after the client switches brokers, the old connection', () => {
     ['at the latest when that should have come', 'JoinGroup', 90_000, REQUEST_TIMEOUT_MS],
     ['soon with a write in flight, for which others wait', 'Produce', 5000, 1000],
   ])(
-    'closes after a delay that depends on the requests in flight (%s)',
+    'is closed %s',
     async (_, api, answerMs, closedMs) => {
       const left = cluster.currentConnection()!;
       const startedMs = world.sim.now;

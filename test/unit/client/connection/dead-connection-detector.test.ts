@@ -117,7 +117,7 @@ describe('a silent broker', () => {
     expect(broker.closeReason).toBe('no response for 30000 ms');
   });
 
-  it('that has announced a large message is given enough time to send it over the slowest supported link', async () => {
+  it('is given extra time to respond if it has announced that a large message is on its way', async () => {
     broker.isAlive = false;
     broker.say(encodeResponse(0, { onTheWay: { bytes: 1_000_000 } }));
     await pass(125_000 + 29_000);
@@ -126,7 +126,7 @@ describe('a silent broker', () => {
     expect(broker.closeReason).toBe('no response for 30000 ms');
   });
 
-  it('is asked to announce the size of large messages in advance if the client cannot observe partially received messages', () => {
+  it("is asked to announce large messages in advance if the client's socket reports no download progress", () => {
     void client.sendHello('0').catch(() => undefined);
     expect(broker.lastRequest?.hello).toMatchObject({ tellOnTheWay: true });
   });
@@ -141,7 +141,7 @@ describe('a silent broker', () => {
 });
 
 describe('a notice that the broker is draining', () => {
-  it('is delivered once to each onDraining callback, even one that is registered afterward, but not to a callback that was removed', () => {
+  it('is delivered exactly once to each registered onDraining callback, including one that is added after the notice', () => {
     const markAlive: string[] = [];
     client.onDraining((ms) => markAlive.push(`first ${ms}`));
     const forget = client.onDraining(() => markAlive.push('second'));

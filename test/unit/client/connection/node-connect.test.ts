@@ -223,7 +223,7 @@ describe('a connection', () => {
     ]);
   });
 
-  it('transmits every BrokerApi write operation unchanged', async () => {
+  it('passes the arguments of admin operations, such as createTopic, to the broker unchanged', async () => {
     const asked: unknown[][] = [];
     const note = (...args: unknown[]): Promise<void> => {
       asked.push(args);

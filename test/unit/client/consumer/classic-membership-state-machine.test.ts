@@ -181,7 +181,7 @@ describe('a member of a group', () => {
     expect(rig.machine.nextTickMs()).toBeUndefined();
   });
 
-  it('revokes its partitions after a commit fails with ILLEGAL_GENERATION only if the commit was for its current generation', () => {
+  it('revokes its partitions on ILLEGAL_GENERATION, unless the failed commit belongs to an earlier generation', () => {
     const rig = new Rig();
     rig.becomeStable();
     const error = protocolError('ILLEGAL_GENERATION');
@@ -278,7 +278,7 @@ describe('a member of a group', () => {
     expect(kinds(rig.step({ kind: 'leave' }))).toEqual([]);
   });
 
-  it('rejoins when partitions are added only if it is the group leader, but always rejoins when the set of subscribed topics changes', () => {
+  it('rejoins if the subscribed topics change, but rejoins for new partitions only if it is the group leader', () => {
     const follower = new Rig();
     follower.becomeStable();
     const partitions = { kind: 'subscription-changed', topicsDiffer: false } as const;

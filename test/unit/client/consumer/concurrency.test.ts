@@ -276,7 +276,7 @@ describeInBoth('concurrent record processing', (classicOnly) => {
     expect(new Set(seen.slice(3, 9)).size).toBe(3);
   });
 
-  it('concurrent processing also works for a consumer without a group', async () => {
+  it('works for a consumer without a group', async () => {
     await worldWith(['a', 'b', 'a']);
     const { seen, eachMessage } = slowly();
     await world.running({ eachMessage, concurrency: 10 }, {});

@@ -421,7 +421,7 @@ describeInBoth('the handler of a consumer', () => {
     ]);
   });
 
-  it('has only its resolved offsets committed if the consumer is stopped in the middle of a batch', async () => {
+  it('can stop in the middle of a batch, and only the offsets that it resolved are committed', async () => {
     await worldWith(3);
     const gate = deferred<void>();
     let begun = 0;
@@ -468,7 +468,7 @@ describeInBoth('the handler of a consumer', () => {
     }
   });
 
-  it('has its offsets committed after every autoCommitThreshold records, and the final offset is committed even below that threshold', async () => {
+  it('has its offsets committed every autoCommitThreshold records, and again after the last record', async () => {
     await worldWith(0);
     const commits: number[] = [];
     world.broker.intercept = (request) => {

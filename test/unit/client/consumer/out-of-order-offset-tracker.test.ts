@@ -16,7 +16,7 @@ function read(records: FinishedRecords, count: number, { from = START, epoch = 7
   return open;
 }
 
-it('a consumer that resumes from a commit processes exactly the records that the commit metadata does not list as finished', () => {
+it('a consumer that resumes from a commit skips the records that the commit metadata lists as finished, and processes all others', () => {
   const finished = fc.array(fc.boolean(), { minLength: 1, maxLength: 60 });
   // A reader may stop at any point, even before it has reached the end of the note.
   const readers = fc.array(fc.tuple(finished, fc.nat(80)), { minLength: 1, maxLength: 4 });
@@ -44,7 +44,7 @@ it('a consumer that resumes from a commit processes exactly the records that the
   );
 });
 
-it('the list of finished records in the commit metadata is ignored if it was written for another offset, or if the records have a later leader epoch', () => {
+it('the list of finished records in the commit metadata is ignored if the start offset differs, or the fetched records have a later leader epoch', () => {
   const records = new FinishedRecords({ offset: START });
   read(records, 3);
   records.finish(101);

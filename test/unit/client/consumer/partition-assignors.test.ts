@@ -56,7 +56,7 @@ describe('the consumer protocol', () => {
     expect(MemberAssignment.decode(bytes)).toEqual(assignment);
   });
 
-  it('reads empty input as no assignment, and ignores fields of later versions', () => {
+  it('decodes an empty assignment as null, and ignores extra fields in member metadata of a newer version', () => {
     expect(MemberAssignment.decode(Buffer.alloc(0))).toBeNull();
     const metadata = { version: 3, topics: ['a'], userData: Buffer.alloc(0) };
     const later = Buffer.concat([MemberMetadata.encode(metadata), Buffer.from([0, 0, 0, 0])]);

@@ -276,7 +276,7 @@ describe("a consumer's fetcher for one partition", () => {
     expect(rig.read()).toEqual([0, 1, 2, 3]);
   });
 
-  it('resumes fetching after a reconnect if a log truncation has removed all the records in its full buffer', async () => {
+  it('resumes fetching after a reconnect if its buffer is full of records that were truncated from the log', async () => {
     const rig = new Rig();
     for (let i = 0; i < 40; i += 1) rig.partition.append(1);
     await rig.attach();
@@ -470,7 +470,7 @@ class Story {
 }
 
 describe("a consumer's fetcher for one partition, under random faults", () => {
-  it('delivers every record once and in order or reports a gap, in bounded memory', async () => {
+  it('delivers every record exactly once and in order, unless it reports the record as missing', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(step, { maxLength: 80 }),

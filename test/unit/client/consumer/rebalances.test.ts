@@ -166,7 +166,7 @@ describeInBoth('a consumer', (classicOnly) => {
     },
   );
 
-  it('that seeks to the end commits that position, so that the next consumer starts there even if no record was consumed after the seek', async () => {
+  it('that seeks to the end commits that position, even if it consumes no record afterward', async () => {
     await worldWith(4);
     const seen: string[] = [];
     const first = world.consumer();

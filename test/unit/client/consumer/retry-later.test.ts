@@ -229,7 +229,7 @@ describeInBoth('a record that fails', () => {
     expect(world.broker.committed(GROUP, 't') ?? 0).toBe(0);
   });
 
-  it('is not retried while its partition is paused, and is still retried after the consumer restarts with different delays', async () => {
+  it('is not retried while its partition is paused, and its retries continue after a consumer restart', async () => {
     await worldWith(['a']);
     const tries: number[] = [];
     const fail = async ({ attempt }: AttemptPayload): Promise<void> => {
@@ -275,7 +275,7 @@ describeInBoth('a record that fails', () => {
     expect(topics).toEqual(['t', 't']);
   });
 
-  it('is retried even while an earlier failed record from another partition is waiting because that partition is paused', async () => {
+  it('is retried without waiting for an earlier failed record whose partition is paused', async () => {
     await worldWith([]);
     world.broker.addTopic('t', 2);
     const seen: string[] = [];

@@ -151,7 +151,7 @@ describeInBoth('the stream of a consumer', (classicOnly) => {
     expect(texts(await take(consumer.stream()))).toEqual(['0']);
   });
 
-  it('ends if the application opens another stream between a consumer crash and the automatic restart', async () => {
+  it('ends if the consumer crashes and the application opens a second stream before the consumer has restarted', async () => {
     const consumer = await subscribed(1);
     const crashes = eventsOf(consumer, 'consumer.crash');
     world.broker.intercept = ({ kind }) => {

@@ -98,7 +98,7 @@ test('many large parked (dead-lettered) records can be retried in one call', asy
   await retryParked(broker, [...records, longest], 'orders');
 });
 
-test('a forged parked (dead-lettered) record is ignored if its key does not match its headers, and is not retried if its headers name a topic that is not a retry topic', async () => {
+test('a forged dead letter is not listed if its key contradicts its headers, and cannot be retried into an ordinary topic', async () => {
   const place = { topic: 'orders', partition: '0', offset: '99', timestamp: '1' };
   const told = { ...place, 'retry-in': 'orders' };
   const headers = Object.fromEntries(

@@ -96,7 +96,7 @@ describe('a send', () => {
     expect(world.inFlightMax).toBe(5);
   });
 
-  it('with acks 1 or 0 has no sequence number and is not pipelined, and with acks 0 returns no offset', async () => {
+  it('with acks=1 is neither idempotent nor pipelined, and a send with acks=0 returns no offset', async () => {
     const producer = await world.producer({ batchBytes: 200 });
     const messages = upTo(20).map((n) => message(n.padEnd(50)));
     const sent = await world.sim.run(producer.send({ topic: 't', messages, acks: 1 }));
@@ -149,7 +149,7 @@ describe('input validation', () => {
     },
   );
 
-  it('accepts an empty `headers` value in any form, such as null, an empty object or an empty array', async () => {
+  it('accepts a message whose `headers` field is empty, such as null, {} or []', async () => {
     const producer = await world.producer();
     const messages = [undefined, null, '', false, {}, []].map(withHeaders);
     await world.sim.run(producer.send({ topic: 't', messages }));
@@ -268,7 +268,7 @@ describe('a produce failure', () => {
     expect([...world.log().epochs]).toEqual([0, 1]);
   });
 
-  it("that leaves a batch's outcome unknown also fails the next in-flight batch with FlotillaOutcomeUnknown, so that no record is written twice", async () => {
+  it('with an unknown outcome makes the next in-flight batch fail with FlotillaOutcomeUnknown', async () => {
     const producer = await world.producer({ batchBytes: 60, retry: { retries: 2 } });
     await world.sim.run(send(producer, 'first'));
     const from = world.requests.length;
@@ -283,7 +283,7 @@ describe('a produce failure', () => {
     expect(world.log().values.map((value) => value.trim())).toEqual(['first', 'a', 'b', 'after']);
   });
 
-  it('with MESSAGE_TOO_LARGE makes the producer split the batch and retry each send() separately, so that only the oversized one fails', async () => {
+  it('with MESSAGE_TOO_LARGE splits the batch, so that only the oversized send() fails', async () => {
     const producer = await world.producer();
     await world.sim.run(send(producer, 'first'));
     world.fault = ({ records }) =>
@@ -325,7 +325,7 @@ describe('a produce failure', () => {
     expect(world.requests).toHaveLength(3);
   });
 
-  it("that lasts a minute does not cause a long backoff: the send succeeds within two seconds of the broker's recovery", async () => {
+  it('that lasts a minute delays the send by less than two seconds after the broker recovers', async () => {
     const producer = await world.producer();
     let isOut = true;
     world.fault = () => (isOut ? { before: 'LEADER_NOT_AVAILABLE' } : undefined);
@@ -446,7 +446,7 @@ it('a null timestamp, key or partition is treated as unset, also with a custom p
   expect(world.log().values).toEqual(['a', 'a', 'a', 'a']);
 });
 
-it('typed arrays of any element type and from any realm are written as their bytes', async () => {
+it('the producer sends the raw bytes of any typed array, including one created in another `vm` context', async () => {
   const producer = await world.producer();
   const floats = new Float32Array([1.5, 2]);
   const foreign = runInNewContext('new Uint8Array([1, 2, 3])') as Uint8Array;

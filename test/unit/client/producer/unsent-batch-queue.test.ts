@@ -39,7 +39,7 @@ test('a small batch is held back until the previous batch gets its response, but
   expect(queue.waitMs(false)).toBe(0);
 });
 
-test('batches are closed at a small size while few batches are in flight, and at a larger size otherwise', () => {
+test('the producer builds small batches while few batches are in flight, and larger batches when more are in flight', () => {
   const sizes = (inFlight: number): number[] => {
     const { queue, add } = makeQueue(() => inFlight);
     add(1000);

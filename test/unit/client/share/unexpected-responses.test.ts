@@ -64,7 +64,7 @@ beforeEach(async () => {
   Object.assign(world.broker.api, { share });
 });
 
-it('a share consumer skips the records of a batch that are outside its acquired range, and sends a gap acknowledgement for each acquired offset that has no record', async () => {
+it('a share consumer handles only the records that it acquired, and acknowledges acquired offsets without a record as gaps', async () => {
   acquire(6, 9);
   const worker = await running(() => undefined);
   await world.until(() => stored.length === 4);
@@ -106,7 +106,7 @@ it('a share consumer retries acknowledgements while the coordinator is unavailab
   await world.until(() => stored.length === 200);
 });
 
-it('a share consumer does not start a second handler for a record that a new leader delivers again', async () => {
+it('a share consumer does not start a second handler when a new leader redelivers a record that is still being processed', async () => {
   acquire(0, 0);
   acquire(0, 0, batchOf(1), 2);
   let handled = 0;
@@ -115,7 +115,7 @@ it('a share consumer does not start a second handler for a record that a new lea
   expect([handled, stored]).toEqual([1, ['0 accept']]);
 });
 
-it("if two fetches deliver the same record, a share consumer's release of that record refers to the second fetch, so that it applies to the latest delivery", async () => {
+it('if two fetches deliver the same record, a share consumer that retries it names the second fetch in its acknowledgement', async () => {
   acquire(0, 0);
   acquire(0, 0, batchOf(1), 2);
   const named: (number | undefined)[] = [];

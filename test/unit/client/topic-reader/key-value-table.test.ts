@@ -49,7 +49,7 @@ it('a key-value table loads the latest value of each key, and then applies later
   });
 });
 
-it('a key-value table becomes ready on an empty topic, and keeps updating after a broker dies', async () => {
+it('a key-value table that was opened on an empty topic still receives updates after the partition leader is killed', async () => {
   await simulate({ topics: { settings: 1 } }, async (cluster) => {
     const kafka = cluster.kafka();
     await using settings = kafka.table('settings');

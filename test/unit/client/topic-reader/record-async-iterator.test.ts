@@ -230,7 +230,7 @@ it.each([
   expect(() => kafka.read('orders', options as ReadOptions)).toThrow(message);
 });
 
-it('read() accepts an ISO date for `since`, and within seconds starts reading a partition that is added to the topic', async () => {
+it('read() with an ISO date as `since` skips older records and picks up a newly added partition', async () => {
   await simulate({ brokers: 1, topics: { orders: 1 } }, async (cluster) => {
     const kafka = cluster.kafka();
     await using producer = kafka.producer();

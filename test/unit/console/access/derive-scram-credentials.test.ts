@@ -7,7 +7,7 @@ import {
 } from '../../../../src/console/access/derive-scram-credentials.ts';
 import { credentialOf } from '../../../../src/security/scram-password-hashing.ts';
 
-it('derives the same credentials from a password as flotilla user add', async () => {
+it('the console and `flotilla user add` derive the same SCRAM credentials from a password', async () => {
   const password = `${suggestedPassword()}é`;
   const made = await credentialsOf('ada', password);
   expect(made.map(({ id }) => id.mechanism)).toEqual(['SCRAM-SHA-256', 'SCRAM-SHA-512']);

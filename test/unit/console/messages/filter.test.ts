@@ -186,7 +186,7 @@ describe('a filter', () => {
 });
 
 describe('a JSON path lookup', () => {
-  it('finds the same values as JSON.parse, without converting numbers', () => {
+  it('returns JSON text that parses to the same value as the field in the original object', () => {
     fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.jsonValue()), (object) => {
         const text = JSON.stringify(object, null, 1);

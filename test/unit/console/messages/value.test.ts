@@ -103,7 +103,7 @@ describe('a JSON value in the message viewer', () => {
     `);
   });
 
-  it('of several megabytes is wrapped without losing anything', () => {
+  it('is split into display lines even if it is megabytes long and deeply nested', () => {
     const text = `["${'\\\\'.repeat(1_000_000)}",${'['.repeat(5000)}${']'.repeat(5000)}]`;
     const lines = jsonLines(text, 100)!;
     const [first, last] = [lines.line(1), lines.line(lines.count - 1)].map((spans) =>

@@ -36,7 +36,7 @@ describe('the horizontal axis of a diagram that draws each log entry separately'
     expect(axis.x(2) - axis.x(1)).toBe(axis.x(1) - axis.x(0));
   });
 
-  it('leaves out the oldest entries when they do not fit', () => {
+  it('omits the oldest log entries when the diagram is too narrow to show them all', () => {
     const axis = axisFor(pictureOf(server(1, shortLog(Array<number>(40).fill(1), 1))), 300);
     expect(axis.first).toBe(26);
     expect(axis.x(40)).toBeLessThanOrEqual(300);
@@ -52,7 +52,7 @@ describe('the horizontal axis of a diagram of long logs', () => {
   const ahead = { start: 0, end: 40_000_007, commit: 40_000_005, epochs };
   const behind = { start: 0, end: 40_000_002, commit: 40_000_002, epochs: epochs.slice(0, 2) };
 
-  it('keeps a range of three records visible next to a range of forty million', () => {
+  it('gives three records a visible width even when the log has forty million other records', () => {
     const axis = axisFor(pictureOf(server(1, ahead), server(2, behind)), 300);
     const marks = [0, 40_000_000, 40_000_002, 40_000_003, 40_000_005, 40_000_007];
     const xs = marks.map((mark) => axis.x(mark));
@@ -76,7 +76,7 @@ describe('the horizontal axis of a diagram of long logs', () => {
     expect(stretches[1]).toEqual({ term: 31, from: 300, to: 310 });
   });
 
-  it('can draw an empty log', () => {
+  it('places offset 0 at the left edge if the log is empty', () => {
     const axis = axisFor(pictureOf(server(1, { start: 0, end: 0, epochs: [] })), 300);
     expect(axis.x(0)).toBe(0);
   });

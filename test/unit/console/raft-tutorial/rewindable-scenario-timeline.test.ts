@@ -35,7 +35,7 @@ describe('a run of a Raft scenario', () => {
     expect([run.changedAt, run.at(80).chapter]).toEqual([80, undefined]);
   });
 
-  it('reaches the same state after a user action whether it was played forward or rewound to the time of that action', () => {
+  it('gives the same result for a user action whether or not the run was rewound before the action', () => {
     const decisions: [number, Decision][] = [
       [60, { kind: 'time-out', server: 2 }],
       [140, { kind: 'cut', between: [2, 3] }],

@@ -96,7 +96,7 @@ describe('the outcome of each Raft teaching scenario', () => {
     for (const log of logs) expect(log).toEqual(logs[0]);
   });
 
-  it("log repair: the leader first lowers a follower's nextIndex, and then advances it to the end of the log", () => {
+  it("in the log repair scenario, the leader lowers a follower's nextIndex and then advances it to the log end", () => {
     const run = runOf('log-repair');
     const nexts = between(run, run.chapterStarts[2]!, run.end).flatMap(({ servers }) => {
       const follower = serverOf({ servers, messages: [] }, 1).followers?.find(({ id }) => id === 5);

@@ -83,7 +83,7 @@ describe('the HTTP streams API', () => {
     expect(await (await fetch(url)).text()).toBe('a');
   });
 
-  it('accepts a URL-encoded stream name, and responds to a duplicate append with the offset of the original append', async () => {
+  it('responds to a duplicate append with the original offset, for a stream with a URL-encoded name', async () => {
     const url = `${httpUrlOf(cluster)}/streams/runs%2F7`;
     expect((await fetch(url, { method: 'PUT', headers: TEXT })).status).toBe(201);
     const first = await append(url, 'a', producer(0));
@@ -118,7 +118,7 @@ describe('the HTTP streams API', () => {
     expect([names, text]).toEqual([expect.stringMatching(/^(data control )+$/), ' one\ntwo€']);
   });
 
-  it('skips no data if a client adds 1 to an offset, as the Yjs server does', async () => {
+  it("returns the next append to a client that reads from the stream's end offset plus 1", async () => {
     const offset = offsetOf(await create('document', 'snapshot'));
     const url = `${streamUrl('document')}?offset=${offset.slice(0, -1)}${Number(offset.at(-1)) + 1}`;
     expect((await fetch(url)).status).toBe(200);
@@ -262,7 +262,7 @@ describe('the limits of the HTTP streams API', () => {
     expect(await failureOf(request)).toBe('413 MESSAGE_TOO_LARGE');
   });
 
-  it('disconnect an SSE client that does not read', async () => {
+  it('cause an SSE client that has stopped reading to be disconnected', async () => {
     // Each line break takes six bytes in an event, so the response exceeds the socket buffers.
     await create('backlog');
     for (let i = 0; i < 8; i += 1) await append(streamUrl('backlog'), '\n'.repeat(500_000));

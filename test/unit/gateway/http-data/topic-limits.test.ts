@@ -60,7 +60,7 @@ function producerQuota(freeBytes: number): { quotas: ClientQuotas; chargedBytes:
   return { quotas: quotas as ClientQuotas, chargedBytes: () => chargedBytes };
 }
 
-it('rejects and audits clients without a login or without permissions', async () => {
+it('a client without a login gets 401, and a client without permissions gets 403 and appears in the audit log', async () => {
   await using listener = await startListener(cluster, { tokens: { guest: { user: 'guest' } } });
   for (const method of ['GET', 'POST']) {
     const anonymous = await fetch(listener.url + PATH, { method });
@@ -276,7 +276,7 @@ it('stops fetching for a client that does not read, and then disconnects it', as
   expect(slow.received()).not.toContain('"offset":7');
 });
 
-it('responds to pipelined requests in order', async () => {
+it('the HTTP API responds to pipelined requests in order', async () => {
   await using listener = await startListener(cluster, {});
   const read = `GET ${PATH}?until=now&key=piped HTTP/1.1\r\nHost: localhost\r\n\r\n`;
   const write = `${uploadHead(3).replace(PATH, `${PATH}?key=piped`)}tea`;

@@ -109,7 +109,7 @@ test.each([
   ['apache-kafka-java', 13, {}],
   ['apache-kafka-java', 6, {}],
 ])(
-  'a client is recognized by the software name that it reports (here, %s with Metadata version %d)',
+  "a client's workarounds are chosen from its software name (%s) and its Metadata request version (%d)",
   (name, version, expected) => {
     const metadata = request('Metadata', version, ONE_TOPIC);
     expect(new ClientRecognizer().workaroundsFor(metadata, name)).toEqual(expected);
@@ -137,7 +137,7 @@ test('sarama is recognized after a SASL login too', () => {
   });
 });
 
-test('a client that sends Fetch v10 gets the empty-batch workaround for kafka-go only if it sent ApiVersions v0 first', () => {
+test('a client that sends Fetch v10 is recognized as kafka-go only if it sent ApiVersions v0 first', () => {
   const fetch = request('Fetch', 10, fetchOf());
   expect(workaroundsAfter(handshake(0), fetch)).toEqual({
     forwardsReads: 'if-misdirected',
@@ -165,7 +165,7 @@ test.each([
   ['DeleteRecords 1', request('DeleteRecords', 1, { topics: [], timeoutMs: 1 }), 'if-misdirected'],
   ['DeleteRecords 2', request('DeleteRecords', 2, { topics: [], timeoutMs: 1 }), undefined],
 ])(
-  'a %s request from an unidentified client can be forwarded to the leader only if its version is old enough that the client may have been mistaken for kafkajs and given the wrong leader',
+  'a request from an unidentified client can be forwarded to the leader only if it is old enough to be mistaken for kafkajs (%s)',
   (_what, read, expected) => {
     expect(workaroundsAfter(handshake(1), read).forwardsReads).toBe(expected);
   },

@@ -113,7 +113,7 @@ describe('a fetch from partitions with different leaders', () => {
     expect(await reading).toMatchObject([{ highWatermark: 3, batches: [] }, { highWatermark: 0 }]);
   });
 
-  it('waits for its full maxWait if no records arrive, and leaves its long polls to the leaders open for the next fetch to reuse', async () => {
+  it('leaves its long polls open when it times out, so that the next fetch can reuse them', async () => {
     const world = new World(2);
     for (let round = 0; round < 4; round += 1) {
       const reading = world.read();
@@ -162,7 +162,7 @@ describe('a fetch from partitions with different leaders', () => {
     expect(second).toEqual([0, 1, 2, 3, 4, 5]);
   });
 
-  it('returns before min_bytes is reached if one partition has filled its share of max_bytes', async () => {
+  it('returns without waiting for min_bytes once one partition has used up its portion of max_bytes', async () => {
     const world = new World(2);
     world.logs[0]!.append(1, 4000);
     const outcomes = await world.read({ bytesMin: 7000, bytesMax: 8000 });
@@ -248,7 +248,7 @@ describe('when the response memory is exhausted', () => {
     return world;
   };
 
-  it('a consumer still gets every record, and its read-ahead data is dropped first', async () => {
+  it('a consumer still gets every record', async () => {
     const world = full();
     const seen: number[][] = world.logs.map(() => []);
     let fetches = 0;
@@ -264,7 +264,7 @@ describe('when the response memory is exhausted', () => {
     expect(world.memory.usedBytes).toBe(0);
   });
 
-  it('read-ahead data is dropped to make space for other clients, and is read again later', async () => {
+  it('the broker drops prefetched records to make room for other clients, and rereads them on the next fetch', async () => {
     const world = full();
     await world.read({ bytesMax: BATCH_BYTES });
     await settle();
@@ -276,7 +276,7 @@ describe('when the response memory is exhausted', () => {
     expect(first).toContain(0);
   });
 
-  it('read-ahead data is evicted each time memory is needed, including data that arrived after the previous eviction', async () => {
+  it('data that is read ahead after one eviction is evicted too when memory is needed again', async () => {
     const world = new World(2, 8 * BATCH_BYTES);
     world.logs[0]!.appendCopies(3, BATCH_BYTES);
     const room = { take: () => 1, keep: () => undefined };
@@ -318,7 +318,7 @@ describe('when the response memory is exhausted', () => {
     expect(reads).toEqual([0, 1, 1, 1, 1]);
   });
 
-  it('a long poll that was in flight when read-ahead data was dropped causes no records to be skipped', async () => {
+  it('the client misses no records if the read-ahead buffer is dropped during a long poll', async () => {
     const world = new World(1, 8 * BATCH_BYTES);
     world.logs[0]!.appendCopies(2, BATCH_BYTES);
     // The fetch asks for more bytes than it eventually gets.
@@ -409,7 +409,7 @@ it.each([
   [true, POLL_MS],
   [false, WAIT_MS],
 ])(
-  'a fetch with readUncommitted set to %s long-polls the partition leader for %d ms',
+  'with readUncommitted set to %s, a fetch that finds no records waits on the partition leader for %d ms',
   async (readUncommitted, waitMsMax) => {
     const { reads, logs, leaving } = new World(1);
     const partitions = [{ topic: 'demo', partition: 0, offset: 0, readUncommitted, bytesMax: 1e6 }];

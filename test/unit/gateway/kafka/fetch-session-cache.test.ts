@@ -166,7 +166,7 @@ describe('when the session cache is full', () => {
     expect(error).toBe(ERRORS.FETCH_SESSION_ID_NOT_FOUND.code);
   });
 
-  it('the total number of partitions stays limited, even when a session grows', async () => {
+  it('a session is rejected or closed if it would exceed the limit on the total number of cached partitions', async () => {
     const [client, id] = await open(3);
     expect((await open(PARTITIONS_MAX - 2))[1]).toBe(0);
     const grown = await fetch(client, { id, epoch: 1, partitions: PARTITIONS_MAX + 1 });

@@ -59,7 +59,7 @@ test('send reports backpressure if any of its WebSocket messages hit backpressur
   expect(world.stream.send([Buffer.alloc(2 * MESSAGE_BYTES_MAX)])).toBe(false);
 });
 
-test('the stream reports how many bytes a slow client has read of a large response', () => {
+test('Kafka over WebSocket reports how many bytes of a large response a slow client has read', () => {
   const world = new World();
   world.stream.send([Buffer.alloc(3 * MESSAGE_BYTES_MAX)]);
   world.connection.takenBytes = 70_000;

@@ -114,7 +114,7 @@ test.each([
   ['names this broker', 1],
   ['names none', undefined],
 ])(
-  'the local broker serves a client that does not ask for another broker, and returns placeholder host names in its metadata (the client %s)',
+  'the local broker serves a client itself unless the client asks for another broker (the client %s)',
   async (_, wanted) => {
     const world = new World();
     const { connection } = world.accept(wanted);
@@ -192,7 +192,7 @@ test('when one side of a relayed connection stops reading, the relay pauses the 
   expect(connection.closes).toEqual([]);
 });
 
-test('a client that reads nothing for too long is disconnected, and its tunnel is closed', async () => {
+test('a client that stops reading is disconnected, and the connection that forwards its requests is closed too', async () => {
   const world = new World();
   const { connection } = await world.passedOn();
   connection.hasRoom = false;
@@ -205,7 +205,7 @@ test('a client that reads nothing for too long is disconnected, and its tunnel i
   expect(world.far.closes).toHaveLength(1);
 });
 
-test('a relayed client stays connected while it reads slowly, and is closed with 1013 when it almost stops reading', async () => {
+test('a client that is relayed to another broker is disconnected if it almost stops reading, but not if it merely reads slowly', async () => {
   const world = new World();
   const { connection } = await world.passedOn();
   connection.hasRoom = false;
@@ -221,7 +221,7 @@ test('a relayed client stays connected while it reads slowly, and is closed with
   expect(connection.closes[0]?.code).toBe(1013);
 });
 
-test('a relayed client receives the close code and reason of the other broker, or code 1013 if the tunnel to that broker is lost', async () => {
+test("a client relayed to another broker receives that broker's close code and reason, or code 1013 if the tunnel fails", async () => {
   const world = new World();
   const told = await world.passedOn();
   const close = Buffer.concat([Buffer.of(1, 1009 >> 8, 1009 & 255), shortText('too large')]);
@@ -252,7 +252,7 @@ test("during a graceful shutdown, the relaying broker asks the other broker to f
   expect(connection.closes[0]).toEqual({ code: 1001, reason: 'the broker is stopping' });
 });
 
-test('if the requested broker is unreachable, the local broker serves the client itself, and closes the WebSocket with code 1001 once the requested broker is back', async () => {
+test('a client that requests an unreachable broker is served locally, and is disconnected with code 1001 when that broker is back', async () => {
   const world = new World();
   const { connection } = world.accept(3);
   connection.deliver(framed('ApiVersions'));
@@ -265,7 +265,7 @@ test('if the requested broker is unreachable, the local broker serves the client
   expect(connection.closes).toEqual([{ code: 1001, reason: 'broker 3 can be reached again' }]);
 });
 
-test('a broker stops polling the unreachable broker that a client asked for once that client has disconnected', () => {
+test("when a client disconnects, the broker stops checking whether the client's unreachable target broker is back", () => {
   const world = new World();
   const { connection } = world.accept(3);
   connection.deliver(Buffer.concat([frameHeader(1), Buffer.of(0)]));

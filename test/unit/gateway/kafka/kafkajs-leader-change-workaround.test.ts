@@ -39,7 +39,7 @@ function leaderOf(cluster: ClusterDescription, asked: Asked = {}): number | unde
 describe('the single broker that is reported to kafkajs as the leader of all partitions', () => {
   const clientIds = Array.from({ length: 300 }, (_, at) => `client ${at}`);
 
-  it('is chosen by client id, so that clients are spread over the brokers', () => {
+  it('depends on the client id, which spreads clients across the brokers', () => {
     const counts = new Map<number | undefined, number>();
     for (const clientId of clientIds) {
       const leader = leaderOf(clusterOf(3), { clientId });
@@ -98,7 +98,7 @@ describe('Metadata', () => {
     return topic!.partitions.map(({ errorCode, leaderId }) => [errorCode, leaderId]);
   };
 
-  it('reports the same broker to kafkajs as the leader of every partition, including a leaderless one, because kafkajs fails on a partition without a leader', async () => {
+  it('tells kafkajs that one broker leads every partition, even a partition that has no leader', async () => {
     const leader = leaderOf(clusterOf(3), { clientId: 'test' });
     expect(await leadersIn(6)).toEqual([
       [0, leader],

@@ -42,7 +42,7 @@ describe('a topic id that becomes known while the coordinator handles the reques
     return { world: new SessionWorld(localBroker({ topicName, ...answering }, answering)), asked };
   }
 
-  it("is still reported as unknown by OffsetCommit, because the topic's offsets were not passed to the coordinator", async () => {
+  it('still gets UNKNOWN_TOPIC_ID in the OffsetCommit response', async () => {
     const { world, asked } = learning();
     const partitions = [{ partitionIndex: 0, committedOffset: 7, committedMetadata: '' }];
     const { topics } = await answerOf(world, 'OffsetCommit', {
@@ -55,7 +55,7 @@ describe('a topic id that becomes known while the coordinator handles the reques
     expect(topics[0]!.partitions[0]!.errorCode).toBe(ERRORS.UNKNOWN_TOPIC_ID.code);
   });
 
-  it("is still reported as unknown by OffsetFetch, because the coordinator was not asked for the topic's offsets", async () => {
+  it('is still reported as UNKNOWN_TOPIC_ID in the OffsetFetch response', async () => {
     const { world, asked } = learning();
     const topics = [{ topicId: TOPIC_ID, partitionIndexes: [0] }];
     const { groups } = await answerOf(world, 'OffsetFetch', { groups: [{ groupId: 'g', topics }] });
@@ -79,13 +79,13 @@ describe('an OffsetFetch for a topic id that the broker does not know until its 
     return groups[0]!;
   };
 
-  it('returns the committed offsets instead of an unknown topic error, which would be fatal to Java consumers', async () => {
+  it('returns the committed offsets, not an unknown topic error', async () => {
     const { errorCode, topics } = await answerTo(async (learn) => learn());
     expect(errorCode).toBe(0);
     expect(topics[0]!.partitions).toMatchObject([{ errorCode: 0, committedOffset: 7 }]);
   });
 
-  it('gets a retriable error if the broker cannot catch up', async () => {
+  it('gets a retriable error if the broker fails to update its metadata', async () => {
     const { errorCode } = await answerTo(() =>
       Promise.reject(new BrokerError('LEADER_NOT_AVAILABLE')),
     );
@@ -130,12 +130,12 @@ describe('a fetch of all offsets of a group', () => {
   const TOLD = { errorCode: 0, offsets: [[TOPIC_ID, 7]] };
   const AGAIN = { errorCode: ERRORS.COORDINATOR_LOAD_IN_PROGRESS.code, offsets: [] };
 
-  it('gets a response immediately if the broker knows the topic', async () => {
+  it('returns the offsets without waiting for metadata updates if the broker already knows the topic', async () => {
     expect(await fetched(KNOWN, new BrokerError('NETWORK_EXCEPTION'))).toEqual(TOLD);
   });
 
   it.each([GONE, unknown('LEADER_NOT_AVAILABLE')])(
-    'returns the offsets if the first topic lookup fails with $error.name but the topic is found after the metadata has caught up',
+    "succeeds if the topic lookup first fails with $error.name and then works once the broker's metadata has caught up",
     async (before) => {
       expect(await fetched(before, KNOWN)).toEqual(TOLD);
     },

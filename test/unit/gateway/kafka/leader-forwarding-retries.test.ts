@@ -70,7 +70,7 @@ describe('a write whose leader has changed', () => {
     expect(world.seen).toEqual([batches[0], batches[0], batches[2], batches[0], batches[1]]);
   });
 
-  it('fails together with the writes queued behind it if no leader becomes available within a few seconds', async () => {
+  it('fails if there is still no leader after a few seconds, and so do the writes queued behind it', async () => {
     const world = new World();
     for (let i = 0; i < 1000; i += 1) world.refusals.push('LEADER_NOT_AVAILABLE');
     const outcomes = [world.write(plainBatch('a')), world.write(plainBatch('b'))];
@@ -150,7 +150,7 @@ class LostLeader {
 }
 
 describe('idempotent batches whose leader was lost', () => {
-  it('are not written by the new leader while an earlier batch is still in flight to the old leader, and are then written in order', async () => {
+  it('reach the new leader in order, and only after an earlier request to the old leader has failed', async () => {
     const world = new LostLeader();
     const first = world.write(0);
     world.isGone = true;
@@ -176,7 +176,7 @@ describe('idempotent batches whose leader was lost', () => {
     expect(world.log).toEqual([0, 1, 2]);
   });
 
-  it('are rejected as out of order if no retry fills the gap in their sequence numbers', async () => {
+  it('are rejected as out of order if the batch before them is missing and is never retried', async () => {
     const world = new LostLeader();
     world.isGone = true;
     await expect(world.write(1)).rejects.toMatchObject({
@@ -236,7 +236,7 @@ describe('an idempotent request whose leader dies before responding', () => {
     expect(await answer).toBe(7);
   });
 
-  it('fails within seconds if every retry hits a network error, and immediately if the error is not retriable', async () => {
+  it('is retried for only a few seconds after network errors, and is not retried after a non-retriable error', async () => {
     const world = new World();
     const failing = (name: ErrorName) =>
       world.retried.ask(() => Promise.reject(new BrokerError(name)));

@@ -122,7 +122,7 @@ describe('an unauthenticated client', () => {
     expect(world.clock.pendingTimers).toBe(0);
   });
 
-  it('may send frames of at most 64 KiB, and is disconnected when it exceeds the total byte limit before logging in', async () => {
+  it('is disconnected if it sends too many bytes before logging in', async () => {
     const world = worldThatAsks({ limits: { unauthenticatedBytesMax: 1000 } });
     expect(world.connection.frameBytesMax).toBe(64 * 1024);
     world.ask('SaslHandshake', 1, { mechanism: 'NAME' });
@@ -312,7 +312,7 @@ describe('after a transactional producer has written on a newer connection', () 
     ['ann', 'closed'],
     ['eve', 'open'],
   ])(
-    "a late write on the older connection makes the broker close it, but only if the same user opened both connections (if %s opened the newer one, ann's older connection is %s)",
+    "a write on the older connection closes it only if both belong to one user (newer connection: %s; ann's older connection: %s)",
     async (user, state) => {
       const lateRequests = new LateRequests();
       const writeOnOlder = await connect('ann', lateRequests);

@@ -28,7 +28,7 @@ const fetchBody = {
 const ASK_VERSIONS = { clientSoftwareName: 'test', clientSoftwareVersion: '1.0' };
 
 describe('API versions', () => {
-  it('exactly the advertised APIs have a handler', () => {
+  it("every advertised API has a handler, and every handler's API is advertised", () => {
     expect(Object.keys(handlers).toSorted()).toEqual(SERVED.toSorted());
   });
 
@@ -134,7 +134,7 @@ describe('on a Kafka client connection', () => {
     expect(wanted).toEqual([10_000]);
   });
 
-  it('a Fetch gets a lower size limit while earlier Fetch responses are queued behind a slow request', async () => {
+  it('a Fetch returns fewer bytes while earlier Fetch responses are still queued behind a slow request', async () => {
     const wanted: number[] = [];
     const read = async ({ bytesMax, room }: ReadRequest): Promise<ReadOutcome[]> => {
       wanted.push(room!.take(bytesMax));

@@ -42,7 +42,7 @@ test('a write on an older connection is stale once the producer has written on a
   expect(OTHERS.map((other) => older.isLateWrite(other))).toEqual([false, false]);
 });
 
-test("a producer's requests do not count as stale if it uses separate connections for its coordinator and for its writes", () => {
+test("a producer's requests are not considered stale merely because its writes and coordinator requests use different connections", () => {
   const { open } = listener();
   const [first, second, third] = [open(), open(), open()];
   second.added(PRODUCER, 1);
@@ -51,7 +51,7 @@ test("a producer's requests do not count as stale if it uses separate connection
   expect(second.isLateEnd(PRODUCER)).toBe(false);
 });
 
-test("a connection remembers the transaction number that the coordinator returned for a producer's latest AddPartitionsToTxn request, until forget() is called for that producer", () => {
+test("a connection remembers the transaction number from each producer's latest AddPartitionsToTxn until forget() is called", () => {
   const { open } = listener();
   const [connection, other] = [open(), open()];
   connection.added(PRODUCER, 0);

@@ -66,7 +66,7 @@ test.each([...ASSIGNORS])(
 );
 
 describe('the uniform assignor', () => {
-  test('is balanced: no member holds a partition that could move to another subscriber with at least two fewer partitions', () => {
+  test('never leaves a partition with a member if another subscriber of that topic has at least two fewer partitions', () => {
     fc.assert(
       fc.property(anyGroups, ({ subscribers, counts }) => {
         const targets = uniform!(subscribers, counts);

@@ -64,7 +64,7 @@ describe('converting a classic group to the KIP-848 consumer protocol', () => {
     ]);
   });
 
-  test('treats a cooperative member as the owner of a partition until its JoinGroup request no longer lists that partition', () => {
+  test('lets a cooperative member keep a partition until it rejoins without that partition', () => {
     const { x, a } = classic();
     x.isCooperative = true;
     a.beat();
@@ -87,7 +87,7 @@ describe('converting a classic group to the KIP-848 consumer protocol', () => {
     expect(rig.describe().members).toHaveLength(4);
   });
 
-  test('does not give a new member the partitions that a cooperative member still owns, even if the group is between JoinGroup and SyncGroup', () => {
+  test('between JoinGroup and SyncGroup does not give a new member the partitions that a cooperative member still owns', () => {
     const { rig, x, y, a } = classic();
     x.isCooperative = true;
     const tokens = [x.startJoin(), y.startJoin()];
@@ -100,7 +100,7 @@ describe('converting a classic group to the KIP-848 consumer protocol', () => {
     expect(settle(a, x, y).flat().toSorted()).toEqual(ALL);
   });
 
-  test('splits the partitions evenly between the classic member and the new member if the group is still in its initial rebalance', () => {
+  test("assigns the partitions evenly when a KIP-848 member joins during the classic group's initial rebalance", () => {
     const rig = new ModernRig(6, { initialRebalanceDelayMs: 3 * SECOND });
     const x = new ClassicConsumer(rig);
     x.join({ requiresKnownMemberId: true });
@@ -223,7 +223,7 @@ describe('converting back to the classic protocol', () => {
     },
   );
 
-  test('waits until all members have the same epoch, so that each can still commit', () => {
+  test('waits until all members have reached the same epoch', () => {
     const { rig, x, y, a } = classic();
     a.beat();
     x.beat();

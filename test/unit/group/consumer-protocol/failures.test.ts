@@ -13,13 +13,13 @@ import {
 } from './rig.ts';
 
 test.each(['(?i)', '\\Q\\E', '*(?i)', '{1}(?s)(?-i)'])(
-  'a subscription regex is rejected as too large even if %s stands between a subexpression and its {1000} quantifier',
+  'a subscription regex that repeats a group {1000} times is rejected as too large, even with %s before the quantifier',
   (between) => {
     expect(() => compilePattern(`(?:${'a.'.repeat(10)})${between}{1000}`)).toThrow('is too large');
   },
 );
 
-test('a KIP-848 heartbeat is rejected if it uses a member id that was issued to a classic member that has yet to join', () => {
+test('a KIP-848 heartbeat is rejected if its member id is reserved for a classic member that is still joining', () => {
   const rig = new ModernRig();
   const [a] = consumers(rig, 1);
   const classic = new ClassicConsumer(rig);
@@ -30,7 +30,7 @@ test('a KIP-848 heartbeat is rejected if it uses a member id that was issued to 
   expect(settle(a!, classic).flat()).toHaveLength(4);
 });
 
-test("a classic group is not converted to the KIP-848 protocol by a heartbeat that is rejected for using a classic member's id", () => {
+test("a KIP-848 heartbeat with a classic member's id is rejected, and the group stays classic", () => {
   const rig = new ModernRig();
   const [classic] = classicGroup(rig, [[0, 1, 2, 3]]);
   expect(new Consumer(rig, classic!.memberId).beat()).toBe('INVALID_REQUEST');

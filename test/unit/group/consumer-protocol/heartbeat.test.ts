@@ -158,7 +158,7 @@ describe('a long-polling heartbeat', () => {
     expect(b.owned).toEqual(['t/2', 't/3']);
   });
 
-  test('does not count as confirming a revocation if it was sent before the coordinator requested that revocation', () => {
+  test('cannot confirm a partition revocation that the coordinator requested after the heartbeat was sent', () => {
     const rig = new ModernRig();
     const [a, b] = [consumers(rig, 1)[0]!, new Consumer(rig, 'b')];
     // The member is still setting up its partitions.
@@ -188,7 +188,7 @@ describe('sessions', () => {
     ["the group's", {}, 45],
     ['its own', { sessionTimeoutMs: 9 * SECOND }, 9],
   ])(
-    'a member that stops sending heartbeats is removed when %s session timeout expires, even after a coordinator failover',
+    'a member that stops sending heartbeats is removed after a coordinator failover, once %s session timeout expires',
     (_, fields, seconds) => {
       const rig = new ModernRig();
       consumers(rig, 1, fields);
@@ -200,7 +200,7 @@ describe('sessions', () => {
     },
   );
 
-  test("a broken connection does not remove a member immediately, but shortens the session timeout of a member that uses Flotilla's own client", () => {
+  test("when its connection closes, a member that uses Flotilla's client expires early, while other members stay in the group", () => {
     const rig = new ModernRig();
     consumers(rig, 2);
     rig.ask({ kind: 'client-gone', groupId: 'g', memberId: 'a', how: 'closed' });
@@ -254,7 +254,7 @@ describe('a static member', () => {
 });
 
 describe('offsets', () => {
-  test("a commit is accepted if its member epoch is between the epoch in which the member was assigned the partition and the member's current epoch", () => {
+  test('a commit with an old member epoch is accepted if the member has owned the partition since that epoch', () => {
     const rig = new ModernRig();
     const [a, b] = consumers(rig, 2) as [Consumer, Consumer];
     b.leave();
@@ -287,7 +287,7 @@ describe('offsets', () => {
     expect(a.commit('t/3', 1)).toBe('STALE_MEMBER_EPOCH');
   });
 
-  test('a transactional offset commit is validated like an ordinary commit, but is rejected with ILLEGAL_GENERATION, which producers understand', () => {
+  test('an invalid transactional offset commit is rejected with ILLEGAL_GENERATION', () => {
     const rig = new ModernRig();
     const [a] = consumers(rig, 2) as [Consumer];
     const inTransaction = (partition: string) =>
@@ -371,7 +371,7 @@ describe('topics', () => {
     expect([a.owned, a.epoch]).toEqual([['t/0'], 2]);
   });
 
-  test('a new coordinator whose topic metadata is stale revokes no partitions', () => {
+  test('are not revoked from members by a new coordinator whose metadata is stale', () => {
     const rig = new ModernRig();
     const a = consumers(rig, 1)[0]!;
     const topic = rig.cluster.topic('t')!;
@@ -461,7 +461,7 @@ describe('bad input', () => {
     expect(wordFor(a!.beat({ memberEpoch: 0, owned: [] }))).toBe('ok');
   });
 
-  test('every state change of a maximum-size group fits into one record batch', () => {
+  test('a group that grows to its maximum size never makes the coordinator write an oversized record batch', () => {
     const batchBytesMax = 131_072;
     const rig = new ModernRig(1, { batchBytesMax, groupSizeMax: 1000 });
     rig.cluster.times.assignmentIntervalMs = SECOND;

@@ -34,7 +34,7 @@ test('a regex subscription is matched against new topics at most every 10 second
   expect([settle(a), rig.committed('g', 'new-1')]).toEqual([[['new-1/0']], 0]);
 });
 
-test('a regex matches a topic only while every member that subscribes with that regex is authorized to describe the topic, and starts to match once the permission is granted', () => {
+test('a regex matches a topic only once every member that uses the regex is authorized to describe that topic', () => {
   const { rig, a } = withRegex('logs-.*');
   let isAllowed = false;
   const b = new Consumer(rig, 'b', {
@@ -54,7 +54,7 @@ test('a regex matches a topic only while every member that subscribes with that 
   expect(settle(a, b).flat()).toHaveLength(2);
 });
 
-test("a heartbeat forwarded by another broker cannot subscribe with a regex, because the member's topic permissions are unknown", () => {
+test("a regex subscription is rejected if the member's topic permissions are unknown, as in a forwarded heartbeat", () => {
   expect(new Consumer(new ModernRig(), 'a', { regex: '.*', mayDescribe: undefined }).beat()).toBe(
     'INVALID_REQUEST',
   );

@@ -30,7 +30,7 @@ function open(disk: SimDisk): Promise<StartHistory> {
 }
 
 describe('a data directory', () => {
-  test('recognizes every progress marker (startup id and counter) that it has announced to other brokers, even after a power failure', async () => {
+  test('remembers after a power failure every start id and write counter that it reported to other brokers', async () => {
     const disk = await newDisk();
     const told = [];
     for (let start = 1; start <= 3; start += 1) {
@@ -47,7 +47,7 @@ describe('a data directory', () => {
     expect(told.filter((mark) => !history.knows(mark))).toEqual([]);
   });
 
-  test('that is an outdated copy does not recognize progress markers (startup id and counter) that were created after the copy was taken', async () => {
+  test('that is a copy does not recognize the checkpoints that the original wrote after the copy was taken', async () => {
     const disk = await newDisk();
     const history = await open(disk);
     const before = await history.markTime();
@@ -68,7 +68,7 @@ describe('a data directory', () => {
     expect(disk.fileAt('/data/starts')!.size).toBeLessThan(12_000);
   });
 
-  test('cannot record a broker startup while the disk is full, and the failed attempts use up no startup numbers', async () => {
+  test('fails to record a broker start while the disk is full, without incrementing its start counter', async () => {
     const disk = await newDisk();
     const history = await open(disk);
     disk.isFull = true;
@@ -88,8 +88,8 @@ describe('a data directory', () => {
   });
 });
 
-describe('the progress marker (startup id and counter) that a broker stores for a peer', () => {
-  test('is the newest one that the peer sent, even after a power failure', async () => {
+describe("a broker's record of a peer's startup id and write counter", () => {
+  test('holds the newest values that the peer sent, even after a power failure', async () => {
     const disk = await newDisk();
     const history = await open(disk);
     void history.remember(PEER, { ...SEEN, mark: 2 });
@@ -111,7 +111,7 @@ describe('the progress marker (startup id and counter) that a broker stores for 
     expect([next.seenOf(PEER), (await next.now()).start]).toEqual([SEEN, start + 1]);
   });
 
-  test('is not written again when it has not changed', async () => {
+  test('is not written to disk again if the peer sends the same value', async () => {
     const disk = await newDisk();
     const history = await open(disk);
     await history.remember(PEER, SEEN);

@@ -103,7 +103,7 @@ describe('the directory of a partition', () => {
     }
   });
 
-  test("never exposes the old log to a recreated topic, even after a crash at any point of setting up the new topic's directory", async () => {
+  test('is emptied for a recreated topic, even if the broker crashes at any point while preparing it', async () => {
     const disk = await diskWithPartition();
     const images = await imagesOf(disk, () => preparePartitionDirectory(disk, DIRECTORY, NEW));
     for (const image of images) {
@@ -113,7 +113,7 @@ describe('the directory of a partition', () => {
     }
   });
 
-  test('is moved aside for a newer topic with the same name, and is moved back if a metadata replay opens the old topic again', async () => {
+  test('is restored when a metadata replay reopens its topic after a newer topic with the same name was deleted', async () => {
     const disk = await diskWithPartition();
     await preparePartitionDirectory(disk, DIRECTORY, NEW);
     await deletePartitionDirectory(disk, DIRECTORY, NEW);
@@ -224,7 +224,7 @@ describe('on a case-insensitive file system, as on macOS and Windows', () => {
     }
   });
 
-  test('a directory from the first release, which stores only the topic id, is not used for another topic whose name differs only in case', async () => {
+  test('a topic does not reuse the legacy-format directory of another topic whose name differs only in case', async () => {
     const { blind } = await emptyDisk();
     await blind.makeDirectory(`${DATA}/Orders-0`);
     const file = await blind.open(`${DATA}/Orders-0/partition.metadata`, 'write');

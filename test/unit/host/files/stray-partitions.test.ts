@@ -12,7 +12,7 @@ import { SILENT } from '../../../support/log-entries.ts';
 const UNKNOWN = { topicId: uuid('AAAAAAAAAAAAAAAAAAAABA'), partition: 0 };
 const WANTED = { topicId: uuid('AAAAAAAAAAAAAAAAAAAABQ'), partition: 0 };
 
-it('the cleanup of stray partitions keeps an orders-0 directory with an unknown topic id while the broker is assigned an orders-0 partition that it has not opened yet', async () => {
+it('the cleanup of stray partitions keeps the directory of an unknown topic that has the same name as an assigned partition', async () => {
   const disk = new SimDisk();
   await disk.makeDirectory('/data');
   const directories = new PartitionDirectories(disk, '/data');
@@ -32,7 +32,7 @@ it('the cleanup of stray partitions keeps an orders-0 directory with an unknown 
   expect(await look()).toEqual([]);
 });
 
-it('the cleanup of stray partitions does not delete a partition directory written by the first release, which did not record the topic name', async () => {
+it('the cleanup of stray partitions keeps a directory whose partition.metadata file has no topic name', async () => {
   const disk = new SimDisk();
   await disk.makeDirectory('/data');
   const modules = { disk, logger: SILENT, hasTakenPart: () => true };

@@ -37,7 +37,7 @@ function unknownPeersOf(metadataPartition: () => MetadataView | undefined): {
 }
 
 describe('a peer that is missing from the cluster metadata', () => {
-  test('is accepted by a broker that has a metadata replica but does not know the metadata leader', () => {
+  test('is accepted by a metadata replica that does not know who the metadata leader is', () => {
     let metadataPartition: MetadataView | undefined;
     const { unknownPeers } = unknownPeersOf(() => metadataPartition);
     expect(unknownPeers.mayCome(nodeId(7))).toBe(false);
@@ -99,7 +99,7 @@ describe('a peer that is missing from the cluster metadata', () => {
   });
 });
 
-test('a peer that is missing from the cluster metadata is rejected by the metadata leader, and a leaderless broker that accepts it does not become leader with its vote', async () => {
+test('a peer that is not a cluster member is rejected by the metadata leader, and cannot help another broker win an election', async () => {
   const { simulation, clock } = simulatedWorld();
   const work = async (): Promise<void> => {
     const lonely = await startHost(simulation, 1, {}, GUIDE);

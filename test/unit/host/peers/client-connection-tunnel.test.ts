@@ -111,7 +111,7 @@ test('a tunnel closes on both sides when the link between the brokers closes', a
   });
 });
 
-test('a tunnel never opens if it is closed while opening', async () => {
+test('a client connection relayed between brokers is never reported as open if it is closed during its handshake', async () => {
   await play(async ({ clock, events, arrived, open }) => {
     const { tunnel } = open();
     tunnel.close('the client disconnected');

@@ -81,8 +81,8 @@ describe('two brokers that know each other', () => {
   });
 });
 
-describe('two brokers in one process, as in a test', () => {
-  test('connect even if the process was paused for longer than the handshake timeout', async () => {
+describe('two brokers that run in the same process', () => {
+  test('complete the handshake even if both were paused for longer than the handshake timeout', async () => {
     await play({}, async ({ simulation, dialer, listener, clock }) => {
       const dialed = outcomeOf(dialer.dial(2));
       await sleep(clock, 1);
@@ -160,7 +160,7 @@ describe('the handshake between brokers', () => {
     });
   });
 
-  test('does not store the identity of a peer that connects only to send one query, so that a peer with a wrong identity cannot lock out the real broker', async () => {
+  test('accepts the real broker after a one-off query from a peer with the same node id but a different identity', async () => {
     await play({}, async ({ clock, dialer, listener }) => {
       const wrong = helloOf(1, { formatId: idOf('F', 99) });
       const answer = await askAt({ host: hostOf(2), port: PEER_PORT }, wrong, {
@@ -198,7 +198,7 @@ describe('the handshake between brokers', () => {
 describe('the hello message of the broker handshake', () => {
   const START = { start: 9, startId: idOf('F', 9), mark: 0 };
 
-  test('is rejected by a peer that runs on an old copy of its data directory, because the sender has seen a later startup of that peer', async () => {
+  test('is rejected by a peer whose data directory is an old copy, if the sender has seen a later startup of that peer', async () => {
     await play({}, async ({ simulation, dialer, listener, clock }) => {
       const disk = simulation.disk(hostOf(1));
       const starts = await StartHistory.open(disk, '/data', simulation.random('starts'));
@@ -212,7 +212,7 @@ describe('the hello message of the broker handshake', () => {
     });
   });
 
-  test('is accepted by a peer whose data directory was reformatted, even if the sender remembers a startup from before the reformat', async () => {
+  test("is accepted by a reformatted peer, even if the sender remembers a startup of that peer's previous data directory", async () => {
     await play({}, async ({ simulation, listener }) => {
       const disk = simulation.disk(hostOf(1));
       const starts = await StartHistory.open(disk, '/data', simulation.random('starts'));
@@ -224,7 +224,7 @@ describe('the hello message of the broker handshake', () => {
     });
   });
 
-  test('carries the startup history in trailing fields, so that brokers of the first release ignore it', () => {
+  test('stays compatible with the first release by putting the startup history after all older fields', () => {
     const start = { ...START, start: 1 };
     const more = { start, sinceMs: 5, seen: { formatId: idOf('F', 1), ...start } };
     for (const client of [undefined, { host: 'client', port: 5 }]) {

@@ -25,7 +25,7 @@ test("a broker keeps running and reports the problem if a peer's configured addr
   await simulation.run(work());
 });
 
-test('a connected peer stays connected and is not reported as unavailable when an outdated copy of that peer rejects the handshake on a second connection', async () => {
+test('the connection to a peer stays up when an outdated copy of that peer fails a separate handshake', async () => {
   const { simulation, clock } = simulatedWorld();
   const work = async (): Promise<void> => {
     const hosts = [await startHost(simulation, 1), await startHost(simulation, 2)];

@@ -53,7 +53,7 @@ describe('the file that stores the identities of the other brokers', () => {
     await expect(PeerIdentities.open(disk, '/data')).resolves.toBeDefined();
   });
 
-  test('causes a broker with a known node id but a reformatted data directory to be rejected with an explanation', async () => {
+  test('is used to reject a known broker whose data directory was reformatted', async () => {
     const identities = await PeerIdentities.open(await diskWithData(), '/data');
     await identities.remember(KNOWN);
     expect(identities.faultOf(FORMATTED_AGAIN)).toBe(

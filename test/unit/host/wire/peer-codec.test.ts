@@ -238,7 +238,7 @@ describe('the frames between brokers', () => {
     expect(plain(decodePeerFrame(frameOf(ITEMS)))).toEqual(plain(ITEMS));
   });
 
-  test('keep the right payload for each item when decoding falls back from the hand-written to the generated decoder, and no item is decoded twice', () => {
+  test('are decoded correctly when the hand-written decoder hands over to the generated one in the middle of a frame', () => {
     const frame = frameOf([...USUAL, ANSWER, ...ITEMS]);
     const decode = vi.spyOn(flotilla.peer.v1.GroupMessage, 'decode');
     expect(plain(decodePeerFrame(frame))).toEqual(plain([...USUAL, ANSWER, ...ITEMS]));
@@ -287,7 +287,7 @@ describe('the frames between brokers', () => {
     }
   });
 
-  test('are decoded identically by the hand-written and the generated code, whichever header byte is changed', () => {
+  test('give the same result in the hand-written and the generated decoder when any header byte is corrupted', () => {
     const frame = frameOf([...USUAL, ANSWER]);
     const { payload } = splitFrame(frame);
     const header = frame.subarray(8, frame.length - payload.length);

@@ -95,7 +95,7 @@ describe('ApiVersions', () => {
     }
   });
 
-  it('in a future version is decoded far enough to respond: API key, version and correlation id', () => {
+  it('with an unknown future version still yields the API key, version and correlation id when decoded', () => {
     expect(decodeRequest(hex('0012 0063 00000007 ffff 00'))).toEqual({
       kind: 'unknown',
       key: 18,
@@ -168,7 +168,7 @@ describe('extra bytes after the end of a request', () => {
     }
   });
 
-  it('do not make a truncated request valid', () => {
+  it("can be omitted, but omitting the request's own last byte makes the request malformed", () => {
     const frame = goldenBytes('kafka/librdkafka-metadata-13-all-topics');
     const [extra, tags] = [3, 1];
     expect(decodeRequest(frame.subarray(0, -extra)).kind).toBe('request');
@@ -269,7 +269,7 @@ describe('the decoder reads requests captured from librdkafka', () => {
 });
 
 describe('the TypeScript types', () => {
-  it('of a decoded request have every field of every version', () => {
+  it('of a decoded request include the fields of all versions of that API', () => {
     type Topics = RequestBody<'Metadata'>['topics'];
     expectTypeOf<Topics>().toEqualTypeOf<
       readonly { readonly topicId: Uuid; readonly name: string | null }[] | null

@@ -48,12 +48,12 @@ describe('AckedNeverLost', () => {
     expect(() => made.readToEnd(log('a', 'b'), 0, 2)).toThrow(/"c" is nowhere/);
   });
 
-  test('detects offsets that contradict the order of acknowledgements, and a stale latest offset', () => {
+  test('fails if an offset is acknowledged twice, or if the reported latest offset is below an acknowledged record', () => {
     expect(() => checker().acknowledged(1, ['c'], 2)).toThrow(/given out/);
     expect(() => checker().latestListed(1, 2)).toThrow(/latest is 1/);
   });
 
-  test('accepts records that are intact or were deleted by retention', () => {
+  test('reports no violation if each acknowledged record is still in the log or was deleted by retention', () => {
     checker().readToEnd(log('a', 'b', 'c'), 0, 3);
     checker().readToEnd(new Map([[1, 'b']]), 1, 2);
     checker().latestListed(2, 2);

@@ -40,7 +40,7 @@ describe('a corrupted Raft vote file', () => {
     damaged.notStarted(new DiskFault('io', VOTES, 'read: simulated io'));
   });
 
-  test('passes the simulation check without being reported if the damage is in an unused region, or if the file has been rewritten', async () => {
+  test('does not have to be reported if the damaged bytes are unused or the file has since been replaced', async () => {
     const between = await corruptedAt(5000);
     between.damaged.started();
     const { damaged, disk } = await corruptedAt(8200);

@@ -27,7 +27,7 @@ import { settle } from '../../../support/settle.ts';
 
 const tally = (): Tally => new Tally('it');
 
-describe('the synced log of a disk', () => {
+describe('the synced part of a log on a simulated disk', () => {
   const read = (disk: SimDisk): SyncedLog =>
     new SyncedLog({ disk, directory: DIRECTORY, id: GROUP });
 
@@ -35,7 +35,7 @@ describe('the synced log of a disk', () => {
     entries.map(({ batch, ...names }) => `${JSON.stringify(names)} ${batch?.length}`);
 
   test.each(Array.from({ length: 12 }, (_, i) => i + 1))(
-    'is the same whether it is read incrementally or from scratch (seed %i)',
+    'yields the same entries whether it is parsed after each change or all at once (seed %i)',
     async (seed) => {
       const random = new SimRandom(seed, 'synced-log');
       const rig = await new LogRig(new SimDisk({ seed })).open();
@@ -85,7 +85,7 @@ describe('the synced log of a disk', () => {
     await settle();
   }
 
-  test('excludes entries whose sync failed, and still includes synced entries that were corrupted afterward', async () => {
+  test('contains only the entries that were synced successfully, even if those are corrupted later', async () => {
     const rig = await new LogRig(new SimDisk()).open();
     rig.append(rig.maker.batches(1));
     await settle();
@@ -180,7 +180,7 @@ describe('durability on a majority', () => {
     expect(() => checker.acknowledged(partition, 1, [valueAt(0)])).toThrow(/only \[\] have/);
   });
 
-  test('the durability checkers count a disk that the simulator corrupted as having the record, but still fail if the other disks lack it', async () => {
+  test('a deliberately corrupted disk counts as having the record, but the checkers still fail if all other disks lack it', async () => {
     const { synced } = await threeDisks(2, (broker) => broker === 3);
     const all = new Set([synced.isCorrupted(1, partition), synced.isCorrupted(3, partition)]);
     expect(all).toEqual(new Set([false, true]));

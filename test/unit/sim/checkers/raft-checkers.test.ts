@@ -124,7 +124,7 @@ describe('the Log Matching checker, on logs with compaction gaps', () => {
     return checker;
   }
 
-  test('detects a compaction gap that replaces a Raft control entry, part of a batch, or entries that never existed', () => {
+  test('fails if a compaction gap covers anything other than whole record batches that were appended earlier', () => {
     const checker = appended();
     checker.appended('g', gap);
     checker.appended('g', { ...gap, prev: at(4), prevTerm: 2 });
@@ -280,7 +280,7 @@ describe('the MonotonicState checker', () => {
     expect(() => checker.opened('r', core(changes))).toThrow(/starts with/);
   });
 
-  test('accepts a commit position that resets on a restart, and a log that is reset to another start position', () => {
+  test('reports no violation if the commit position goes back after a restart, or if the log is reset', () => {
     const checker = new MonotonicState(tally());
     checker.opened('r', core());
     checker.opened('r', core({ commitIndex: at(2), currentTerm: 4, votedFor: undefined }));

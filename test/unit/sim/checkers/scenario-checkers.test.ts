@@ -4,7 +4,7 @@ import { Tally } from '../../../../src/sim/checkers/checker-base-class.ts';
 import { ConfigChangeHolds } from '../../../../src/sim/checkers/no-deletion-after-cleanup-disabled.ts';
 import { RackSpread } from '../../../../src/sim/checkers/rack-spread.ts';
 
-describe('the ConfigChangeHolds checker (records written after retention or compaction is turned off must be kept)', () => {
+describe('the ConfigChangeHolds checker', () => {
   const recordAt = (offset: number) => ({ offset, key: 'k', value: `v${offset}` });
 
   function protecting(...offsets: number[]): ConfigChangeHolds {
@@ -18,13 +18,13 @@ describe('the ConfigChangeHolds checker (records written after retention or comp
     protecting(5, 6).compare('other', 1, []);
   });
 
-  test('fails if a broker has lost a record that was written after the config change', () => {
+  test('fails if a broker has lost a record that was written after retention or compaction was turned off', () => {
     expect(() => protecting(5, 6, 7).compare('events', 3, [recordAt(7)])).toThrow(
       /broker 3 has lost 2 of 3 records written to events .* starting at offset 5/,
     );
   });
 
-  test('fails if a record that must be retained has a different value on a broker', () => {
+  test('fails if a broker returns such a record with a different value', () => {
     const records = [{ ...recordAt(5), value: 'other' }];
     expect(() => protecting(5).compare('events', 3, records)).toThrow(/lost 1 of 1 records/);
   });
@@ -36,7 +36,7 @@ describe('the RackSpread checker', () => {
   const crowded = { partition: 'orders/1', racks: ['a', 'b', 'a'] };
 
   test.each([0, 1])(
-    'detects two replicas of a partition in the same rack if %i racks were down when they were placed',
+    'fails if two replicas of a partition are placed in the same rack while %i of three racks are down',
     (racksDown) => {
       checker.placed(spread, racksDown);
       expect(() => checker.placed(crowded, racksDown)).toThrow(
@@ -45,7 +45,7 @@ describe('the RackSpread checker', () => {
     },
   );
 
-  test('accepts two replicas in one rack if two racks were down at placement and the health check reports the shared rack', () => {
+  test('allows two replicas in one rack if the other two racks were down, but requires the health check to report it', () => {
     checker.placed(crowded, 2);
     checker.reported([spread, crowded], true);
     expect(() => checker.reported([spread, crowded], false)).toThrow(/health does not report it/);

@@ -15,7 +15,7 @@ function checked() {
   return { checkers, deliver, story: checkers.storyOf('job') };
 }
 
-test('the checker fails if an acknowledged record is redelivered, unless the fetch began before the acknowledgement or was served by a deposed leader', () => {
+test('the checker reports the redelivery of an acknowledged record only if a later fetch got it from the current leader', () => {
   const { deliver, story } = checked();
   story.finished = { atMs: 10, term: 2 };
   deliver(1, 9);

@@ -60,7 +60,7 @@ describe('the reserved disk space', () => {
     expect(new Set(bytes).size).toBe(256);
   });
 
-  it('is released if an operation that frees disk space runs out of space at any step', async () => {
+  it('is released so that a priority write can succeed on a full disk', async () => {
     const reserve = await open();
     await seconds(1);
     disk.isFull = true;
@@ -107,7 +107,7 @@ describe('the reserved disk space', () => {
     expect([reserve.isFull, sizeNow()]).toEqual([false, undefined]);
   });
 
-  it('stays released across a restart, so that the restarted broker knows that the disk was full', async () => {
+  it('stays released after a restart on a full disk, and is reserved again once there is free space', async () => {
     await (await open()).close();
     const first = await open();
     await seconds(1);
@@ -121,7 +121,7 @@ describe('the reserved disk space', () => {
     expect(second.isFull).toBe(false);
   });
 
-  it('does not make the broker report a full disk if a power failure left the reserve file empty', async () => {
+  it('is not taken as a sign of a full disk when a power failure has left its file empty', async () => {
     await open();
     await seconds(1);
     const after = disk.clone('power', { data: 'synced', entries: 'made' });
@@ -130,7 +130,7 @@ describe('the reserved disk space', () => {
     expect((await open()).isFull).toBe(false);
   });
 
-  it('stays released, and the disk still counts as full, if the operating system reports free space but writes still fail', async () => {
+  it('is not recreated while writes still fail, even if the operating system reports free space', async () => {
     const reserve = await open();
     await seconds(1);
     await reserve.giveUp();
@@ -139,7 +139,7 @@ describe('the reserved disk space', () => {
     expect([reserve.isFull, sizeNow()]).toEqual([true, 1]);
   });
 
-  it('can be released a second time while the broker is still reallocating it after the first release', async () => {
+  it('can be released again while it is still being reallocated', async () => {
     const reserve = await open();
     await reserve.giveUp();
     const looked = seconds(1);

@@ -74,7 +74,7 @@ describe('consumers of one partition', () => {
     { distanceMiB: 4, isCached: true },
     { distanceMiB: 20, isCached: false },
   ])(
-    'share cached reads only if the distance between their positions fits in the cache (distance: $distanceMiB MiB)',
+    'share cached reads only if they are close together in the log (here $distanceMiB MiB apart)',
     async ({ distanceMiB, isCached }) => {
       const budget = new CacheBudget(1 << 30);
       const shared = new SharedReads({ generation: 0 }, budget);
@@ -89,7 +89,7 @@ describe('consumers of one partition', () => {
     },
   );
 
-  it("do not reuse another consumer's empty result if that consumer read a shorter offset range", async () => {
+  it('get their own records even if a concurrent read of a shorter offset range returns nothing', async () => {
     const shared = new SharedReads({ generation: 0 });
     const batch = BATCHES[7]!;
     const read = (before: number): Promise<readonly Uint8Array[]> =>
@@ -99,7 +99,7 @@ describe('consumers of one partition', () => {
     expect(await Promise.all([read(5), read(9), read(5)])).toEqual([[], [batch], []]);
   });
 
-  it('each get only the data within their own size and offset limits when they share a disk read, and a consumer that requests much more data gets a separate read', async () => {
+  it('each get the amount of data that they requested when they read from the same offset at once', async () => {
     const disk = new Disk();
     const [large, small, early, larger] = await Promise.all([
       disk.read(0),

@@ -26,7 +26,7 @@ it('the read-write lock delays the replacement of segment files until all reads 
   expect(newRead).toHaveBeenCalledOnce();
 });
 
-it('increments its generation counter at both the start and the end of a truncation, so that readers can detect the change', async () => {
+it("the read lock's generation number changes when a truncation starts, and again when it ends", async () => {
   const gate = new ReadGate();
   const generations = [gate.generation];
   void gate.read(() => deferred<void>().promise);

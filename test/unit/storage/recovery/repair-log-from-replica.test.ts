@@ -58,7 +58,7 @@ describe('an unreadable range of a log', () => {
     }
   });
 
-  test('is repaired from a replica that has compacted away some of the records, even if the same segment has a second unreadable range', async () => {
+  test('is repaired from another replica even if that replica has removed some of the records through compaction', async () => {
     const rig = await writtenLog();
     const other = await openLog(rig.disk.clone('process'), { tailCacheBytes: 0 });
     const { lastPosition: end } = other;
@@ -153,7 +153,7 @@ describe('an unreadable range of a log', () => {
     ['syncDirectory', 1, 'process'],
     ['syncDirectory', 2, 'power'],
   ] as const)(
-    'does not cause later appends to be lost in a crash if its repair runs out of disk space (failing operation: %s, call number %i)',
+    'loses no later appends in a crash after its repair runs out of disk space (failing operation: %s, call number %i)',
     async (operation, nth, crash) => {
       const rig = await writtenLog();
       const disk = rig.disk.clone('process');
@@ -191,7 +191,7 @@ describe('an unreadable range of a log', () => {
     expect(await log.repairer.firstUnreadable(ORIGIN)).toBeUndefined();
   });
 
-  test('returns no entries for a repair if the disk lost a write and the range still holds older entries that were truncated', async () => {
+  test('does not offer stale entries for a repair when a lost disk write leaves truncated entries in the file', async () => {
     const rig = await new LogRig(new SimDisk()).open();
     const write = async (): Promise<void> => {
       rig.append(rig.maker.batches(6));

@@ -261,7 +261,7 @@ describe('a rewrite of closed segments', () => {
     expect(log.rewriter.next(ORIGIN, position(closed[0]!.to.nextOffset - 1, 0))).toBeUndefined();
   });
 
-  it('merges more segments into one when fewer of their records are retained', async () => {
+  it('merges the segments into one if it removes all records, but leaves them separate if it keeps all records', async () => {
     const { log } = await filled();
     const { rewriter } = log;
     const range = rewriter.next(ORIGIN, log.lastPosition)!;

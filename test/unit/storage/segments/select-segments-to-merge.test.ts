@@ -15,7 +15,7 @@ it.each([
   [501, 500, false],
   [500, 1001, false],
 ])(
-  'two segments may be merged if together they fit in segment.bytes, or if the first is at most half full and together they fit in 1.5 times that limit (limit 1000, sizes %d and %d, result %s)',
+  'with segment.bytes=1000, merging segments of %d and %d bytes is allowed: %s (the limit is 1500 if the first is at most half full)',
   (copyBytes, bytes, expected) => {
     expect(mayMerge({ first: segment(), next: segment({ bytes }), copyBytes }, settings(-1))).toBe(
       expected,
@@ -30,7 +30,7 @@ it.each([
   [0, { createdMs: 5001 }, false],
   [-1, { createdMs: 1e9, maxTimestampMs: 1e9 }, true],
 ])(
-  'two segments may be merged only if their timestamps are close enough relative to retention.ms (retention.ms=%d, first segment at 5000, next segment %j, may merge: %s)',
+  'segments are merged only if their ages differ by at most a tenth of retention.ms (retention.ms=%d, second segment %j, merged: %s)',
   (retentionMs, times, expected) => {
     const segments = { first: segment(), next: segment(times), copyBytes: 1 };
     expect(mayMerge(segments, settings(retentionMs))).toBe(expected);
