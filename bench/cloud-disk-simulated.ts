@@ -10,7 +10,7 @@ import { runLoad } from '../src/cli/bench/load-generator.ts';
 import { installNatives } from '../src/cli/load-compression-codecs-and-crc32c.ts';
 import { defaultFlushConcurrency } from '../src/nodejs/libuv-thread-pool-size.ts';
 import { hostOf, SimCluster } from '../src/sim/cluster.ts';
-import { fastTurns } from '../src/sim/seed-runner/v8-microtask-stepper.ts';
+import { fastTurns } from '../src/sim/seed-runner/run-pending-microtasks.ts';
 import { Simulation } from '../src/sim/simulation.ts';
 import { LOADS, RECORD_BYTES, type DiskLoad } from './cloud-disk/loads.ts';
 import { pooledDisk } from './cloud-disk/pooled-disk.ts';

@@ -8,7 +8,7 @@ import type { BrokerApi } from './api/broker-api.ts';
 import { endpointOf, voterHostOf, type Endpoint } from './broker/advertised-addresses.ts';
 import { FrameBudget } from './base/inbound-frame-memory-budget.ts';
 import { refuseCopies } from './broker/metadata/read-brokers-from-meta-properties.ts';
-import { BrokerNode, type BrokerNodeModules } from './broker/broker-composition-root.ts';
+import { BrokerNode, type BrokerNodeModules } from './broker/create-broker.ts';
 import { startReadinessLog } from './broker/diagnostics/health/startup-readiness-logger.ts';
 import {
   warnOfLocalAddresses,
@@ -49,7 +49,7 @@ import type { Logger } from './platform/logger.ts';
 import type { Address, Network } from './platform/network.ts';
 import { PEER_HEADER_BYTES_MAX } from './protocol/peer-frame.ts';
 import { readMetaProperties, type MetaProperties } from './storage/meta-properties.ts';
-import type { CheckToken } from './security/oauthbearer-exchange.ts';
+import type { CheckToken } from './security/sasl-oauthbearer-server.ts';
 import { createAuthentication } from './security/sasl-authenticator.ts';
 import type { StorageRefused } from './storage/unusable-directory-error.ts';
 import { BrokerTls } from './transport/configure-listener-tls.ts';

@@ -25,7 +25,7 @@ import type {
   TransactionRequestOf,
   TransactionResponseOf,
 } from './transaction/requests.ts';
-import type { AdminOperation } from './admin-operation.ts';
+import type { AdminOperation } from './admin-operation-interface.ts';
 
 export type { ProducerIdentity } from '../model/transaction-types.ts';
 export type { FollowerProgress, ReplicaState } from '../model/replica-state.ts';

@@ -45,12 +45,12 @@ import { clusterHealthOf, type BrokerState } from './diagnostics/health/compute-
 import type { GroupRouter } from './groups/group-router.ts';
 import type { LeaderBalance } from './reassignments/preferred-leader-rebalance.ts';
 import type { LeaderLookup } from './leaders/leader-lookup.ts';
-import { LeaderProxies } from './leaders/track-brokers-that-forward-requests.ts';
+import { LeaderProxies } from './leaders/detect-peer-forwarding-support.ts';
 import type {
   DeleteRecordsRequest,
   LocalBroker,
   TopicConfigDecision,
-} from './in-process-gateway-api.ts';
+} from './local-broker-interface.ts';
 import type { MetadataAdmin } from './metadata/controller-client.ts';
 import { MetadataCatchUp } from './metadata/metadata-catch-up.ts';
 import { METADATA_PARTITION, type MetadataPartition } from './metadata/metadata-partition.ts';
@@ -76,7 +76,7 @@ import type { ShareRouter } from './share/share-group-request-router.ts';
 import type { TopicSettings } from './metadata/effective-topic-settings.ts';
 import type { StreamService } from './durable-streams/durable-streams-interface.ts';
 import type { TransactionRouter } from './transactions/transaction-router.ts';
-import type { AdminOperation } from '../api/admin-operation.ts';
+import type { AdminOperation } from '../api/admin-operation-interface.ts';
 import {
   IMPORT_MS_MAX,
   importBatches,

@@ -24,7 +24,7 @@ import type {
 } from '../api/broker-api.ts';
 import type { LogRange } from '../storage/log.ts';
 import { entryBytes } from '../storage/segments/encode-segment-write.ts';
-import { decodeEntry } from '../storage/segments/entry-group-reader.ts';
+import { decodeEntry } from '../storage/segments/read-segment-blocks.ts';
 import { offsetOf, positionFromWire } from '../api/wire/protobuf-field-conversions.ts';
 import { replicaState } from '../api/wire/replica-description-codec.ts';
 import * as requests from '../api/wire/broker-api-request-codec.ts';

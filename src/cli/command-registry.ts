@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { readFileSync } from 'node:fs';
-import { withCommandName } from './output/command-prefix-in-hints.ts';
+import { withCommandName } from './output/adapt-suggested-commands-to-install.ts';
 
 type Register = (program: Command) => void;
 

@@ -2,7 +2,7 @@
 import type { BrokerApi, ConfigEntry, TopicDescription } from '../api/broker-api.ts';
 import { showWait, type CompactionView } from '../api/views/topics.ts';
 import { partitionSizes } from '../broker/admin-operations/describe-topic-sizes.ts';
-import { showTime } from './history/format-time-and-unreachable-brokers.ts';
+import { showTime } from './history/output-formatting.ts';
 import type { Column } from './output/table.ts';
 
 /**

@@ -4,7 +4,7 @@
  */
 import { installBrowserCodecs } from './browser/browser-codecs.ts';
 import { browserPlatform } from './browser/browser-platform.ts';
-import { createGrouplessConsumer } from './consumer/create-consumer-without-groups.ts';
+import { createGrouplessConsumer } from './consumer/create-standalone-consumer.ts';
 import { KafkaCore } from './kafka-base-class.ts';
 import { createPartitioners } from './producer/partitioners.ts';
 import type { KafkaConfig } from './types/config.ts';

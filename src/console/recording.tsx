@@ -4,7 +4,7 @@
  */
 import { render } from 'preact';
 import type { GroupRecording } from '../raft/raft-trace-event-types.ts';
-import { RecordingPlayer } from './raft-tutorial/recording-player.tsx';
+import { RecordingPlayer } from './raft-tutorial/raft-trace-player.tsx';
 
 const answer = await fetch('recording.json');
 const recording = (await answer.json()) as GroupRecording;

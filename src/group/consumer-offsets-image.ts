@@ -12,7 +12,7 @@ import {
   isInTransaction,
   isTransactionMarker,
 } from '../record/transaction-marker.ts';
-import { ConsumerImage } from './consumer-protocol/consumer-group-replayed-state.ts';
+import { ConsumerImage } from './consumer-protocol/replay-consumer-group-records.ts';
 import { isConsumerKey } from './consumer-protocol/consumer-offsets-record-codec.ts';
 import { PendingOffsets } from './pending-transactional-offsets.ts';
 import {

@@ -45,7 +45,7 @@ import type { GroupRequest, GroupRequestOf, MemberSigns } from '../api/group/req
 import { restoreGroups } from './restore-groups-on-failover.ts';
 import type { GroupSettings } from './coordinator-settings.ts';
 import { ShareGroups } from './share/share-group-coordinator.ts';
-import type { ShareGroupContext } from './share/coordinator-call-context.ts';
+import type { ShareGroupContext } from './share/coordinator-request-context.ts';
 import { assignedPartitions } from './decode-member-metadata.ts';
 import { syncGroup } from './sync-group.ts';
 import { expire } from './classic-group-timeout-handling.ts';

@@ -94,7 +94,7 @@ export class Group {
   /** True if the warning that the group's offsets will soon expire has already been logged. */
   isExpiryAnnounced = false;
   /**
-   * The group's last assignment, used by new-partition-start-offsets.ts. Undefined if the group has never had an
+   * The group's last assignment, used by start-new-partitions-at-earliest.ts. Undefined if the group has never had an
    * assignment.
    */
   past: PastAssignment | undefined;

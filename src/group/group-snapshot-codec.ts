@@ -7,7 +7,7 @@ import { MalformedBytes } from '../base/byte-reader.ts';
 import { plainBytes } from '../base/buffer-to-uint8array.ts';
 import { guarded } from '../protocol/client-frame.ts';
 import { flotilla } from '../protocol/generated/group.js';
-import { bytes, epochOf, text } from '../api/group/bounded-field-codecs.ts';
+import { bytes, epochOf, text } from '../api/group/size-checked-field-codecs.ts';
 import {
   GroupLogTooNew,
   type GroupRecord,

@@ -70,7 +70,7 @@ function pastAssignmentOf(
   if (members.length === 0) return { atMs, isOver: true };
   // The group is between JoinGroup and SyncGroup, so the log does not contain its previous
   // assignment. The coordinator needs one to detect newly added partitions
-  // (new-partition-start-offsets.ts).
+  // (start-new-partitions-at-earliest.ts).
   //
   // In the first generation, there is no previous assignment. In a later generation, use an empty
   // one, so that the partitions that triggered this rebalance still count as new.

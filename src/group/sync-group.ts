@@ -3,7 +3,7 @@ import { invariant } from '../base/invariant.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { Group } from './group-members-and-rebalance-state.ts';
 import type { Member } from './classic-group-member.ts';
-import { beginNewPartitions, datesOfTopics } from './new-partition-start-offsets.ts';
+import { beginNewPartitions, datesOfTopics } from './start-new-partitions-at-earliest.ts';
 import type { SyncGroupRequest, SyncGroupResponse } from '../api/group/requests.ts';
 import type { CoordinatorStep } from './coordinator-state-and-pending-changes.ts';
 

@@ -4,13 +4,13 @@
  */
 import type { NodeId } from '../model/branded-id-and-offset-types.ts';
 import type { Configuration, ReplicaId } from '../model/log-entry.ts';
-import { generationOf } from '../model/recreated-replica-directory-id.ts';
+import { generationOf } from '../model/derive-id-for-recreated-replica.ts';
 import type { Replica } from '../partition/replica.ts';
 import type { RaftItem } from './wire/inter-broker-message-types.ts';
 
 /**
  * Suppose that a broker's replica is removed or loses its log, and the broker then gets a new
- * replica of the same partition (model/recreated-replica-directory-id.ts). The Raft core identifies
+ * replica of the same partition (model/derive-id-for-recreated-replica.ts). The Raft core identifies
  * peers by node id, so it cannot tell the two apart. This function keeps the votes and
  * acknowledgments of one replica from counting for the other.
  */

@@ -14,8 +14,8 @@
 import type { NodeId, Term } from '../model/branded-id-and-offset-types.ts';
 import { partitionKey, type PartitionKey } from '../model/topic-partition.ts';
 import type { Replica } from '../partition/replica.ts';
-import { HeartbeatReceiver, type HeartbeatOutcome } from './idle-raft-heartbeat-receiver.ts';
-import { HeartbeatSender, type HeartbeatList } from './idle-heartbeat-list-builder.ts';
+import { HeartbeatReceiver, type HeartbeatOutcome } from './receive-batched-raft-heartbeats.ts';
+import { HeartbeatSender, type HeartbeatList } from './batch-heartbeats-of-idle-partitions.ts';
 import type { IdleHeartbeat, PeerItem } from './wire/inter-broker-message-types.ts';
 
 type HeartbeatItem = Extract<PeerItem, { kind: 'beats' | 'beat-answer' }>;

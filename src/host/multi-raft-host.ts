@@ -3,10 +3,10 @@
  * brokers, disk access and the leadership table. The host knows about partitions but not topics;
  * `broker/` tells it which partitions exist.
  */
-import type { QueueLength } from '../base/queue-length-and-limit-type.ts';
+import type { QueueLength } from '../base/queue-length.ts';
 import type { NodeId } from '../model/branded-id-and-offset-types.ts';
 import type { Position } from '../model/log-position.ts';
-import { generationOf } from '../model/recreated-replica-directory-id.ts';
+import { generationOf } from '../model/derive-id-for-recreated-replica.ts';
 import { partitionKey, type PartitionId, type PartitionKey } from '../model/topic-partition.ts';
 import { sleep } from '../platform/sleep-timeout-backoff.ts';
 import type { Clock } from '../platform/clock.ts';
@@ -25,12 +25,12 @@ import { LogDamage, type LogSettings } from '../storage/log.ts';
 import type { DescriptorRetryDisk } from '../storage/disk/retry-on-too-many-open-files.ts';
 import type { Reserve } from '../storage/disk/reserved-space.ts';
 import { openBrokerFiles, type BrokerFiles } from './files/open-broker-storage.ts';
-import { CleanEnds, type Placement } from './all-replicas-compacted-offset.ts';
+import { CleanEnds, type Placement } from './minimum-compacted-offset-of-replicas.ts';
 import { Failures } from './failed-replicas.ts';
 import type { Refusal } from './peers/handshake.ts';
 import type { MetadataView } from './peers/accept-peers-missing-from-metadata.ts';
 import { Heartbeats } from './idle-replica-quiescence.ts';
-import { MessageTap } from './raft-message-capture.ts';
+import { MessageTap } from './capture-raft-messages-for-console.ts';
 import { EarlyMessages } from './unknown-partition-message-buffer.ts';
 import type { HostOptions, PartitionSpec } from './multi-raft-options.ts';
 import { LeadershipTable, leadershipOf } from './leadership-table.ts';
@@ -42,7 +42,7 @@ import type { OpenedLog } from './replica-log-factory.ts';
 import { replicaOptions } from './derive-replica-options.ts';
 import { Reopening } from './reopen-failed-replicas.ts';
 import { Ticker } from './raft-tick-timer.ts';
-import type { TimeMarks } from './files/start-history-checkpoint-writer.ts';
+import type { TimeMarks } from './files/update-broker-start-history.ts';
 import type { RemoteLog } from '../partition/remote-log.ts';
 
 export type { HostLimits, HostOptions, PartitionSpec } from './multi-raft-options.ts';

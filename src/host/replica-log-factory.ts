@@ -10,7 +10,7 @@ import { FlushScheduler } from '../storage/disk/flush-scheduler.ts';
 import { JOURNAL, Journal } from '../storage/journal/shared-write-ahead-journal.ts';
 import { ReadHandles } from '../storage/reading/file-handle-cache.ts';
 import type { SpaceReserve } from '../storage/disk/free-space-waiter.ts';
-import { encodePartitionIdentity } from '../storage/segments/entry-group-header.ts';
+import { encodePartitionIdentity } from '../storage/segments/segment-block-header.ts';
 import { SegmentedLog } from '../storage/segmented-log.ts';
 import type { HostOptions, PartitionSpec } from './multi-raft-options.ts';
 
@@ -29,7 +29,7 @@ export interface JournalLocation {
   readonly directory: string;
   /**
    * True if the journal keeps the file `journal-files` up to date, which lets a restart detect
-   * missing journal files (expected-journal-bounds-file.ts). False as long as an older Flotilla
+   * missing journal files (detect-missing-journal-files.ts). False as long as an older Flotilla
    * version could still open this data directory, because that version would not update the file.
    */
   readonly hasBounds: boolean;

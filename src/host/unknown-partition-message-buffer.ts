@@ -4,7 +4,7 @@
  * briefly, and the oldest are dropped when the buffer is full. Messages with records are not
  * buffered: they would pin whole frames in memory, and they are resent anyway.
  */
-import type { QueueLength } from '../base/queue-length-and-limit-type.ts';
+import type { QueueLength } from '../base/queue-length.ts';
 import type { NodeId } from '../model/branded-id-and-offset-types.ts';
 import type { PartitionKey } from '../model/topic-partition.ts';
 import { messageBytes, type RaftItem } from './wire/inter-broker-message-types.ts';

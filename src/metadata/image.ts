@@ -22,7 +22,7 @@ import {
   without,
   withTargets,
 } from './apply-reassignment-records.ts';
-import { replicaOfGeneration } from '../model/recreated-replica-directory-id.ts';
+import { replicaOfGeneration } from '../model/derive-id-for-recreated-replica.ts';
 import { CollidingNames } from './topic-name-collisions.ts';
 import type { PartitionReplicas } from './replica-placement.ts';
 import { decodeRecord, type MetadataRecord } from './records.ts';
@@ -336,7 +336,7 @@ export class MetadataImage {
 
   /**
    * Gives the new replica a fresh id, so that it cannot be mistaken for an earlier replica on the
-   * same broker (model/recreated-replica-directory-id.ts).
+   * same broker (model/derive-id-for-recreated-replica.ts).
    */
   private newReplica(nodeId: NodeId): PartitionReplicas[number] {
     invariant(this.brokersById.has(nodeId), 'a replica goes to a broker that is registered');

@@ -44,7 +44,7 @@ export type LogEntry =
   | (EntryBounds & { readonly kind: 'configuration'; readonly configuration: Configuration })
   /**
    * A placeholder for batches that compaction removed, all from the same term
-   * (compacted-range-placeholder-entry.ts).
+   * (compaction-gap-entry.ts).
    */
   | (EntryBounds & { readonly kind: 'gap' });
 

@@ -1,5 +1,5 @@
 import { randomFillSync } from 'node:crypto';
-import { uniformInteger } from '../base/uniform-integer.ts';
+import { uniformInteger } from '../base/uniform-random-integer.ts';
 import type { Random } from '../platform/random.ts';
 
 /**

@@ -28,7 +28,7 @@ export interface Append {
   readonly hasPast?: boolean;
   /**
    * True if the batch has the same sequence numbers as an earlier batch but contains different
-   * records (see kafkajs-sequence-reuse.ts). The leader then appends it as a new batch, instead of
+   * records (see detect-reused-kafkajs-sequences.ts). The leader then appends it as a new batch, instead of
    * treating it as a retry.
    */
   readonly isRenumbered?: boolean;

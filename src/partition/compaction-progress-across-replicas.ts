@@ -6,7 +6,7 @@
 import type { CleanEverywhere, CompactionStatus } from '../model/compaction-status.ts';
 import { offset, type Offset } from '../model/branded-id-and-offset-types.ts';
 import type { Rewriter } from '../storage/log.ts';
-import type { OpenInBase } from './transactions/marker-retention.ts';
+import type { OpenInBase } from './transactions/keep-markers-during-compaction.ts';
 
 export class CompactionProgress {
   /** Below this offset, the replica's files have at most one record per key. */

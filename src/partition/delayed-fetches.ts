@@ -2,7 +2,7 @@
  * The long polls that are waiting for a partition's high watermark to pass an offset. Their number
  * is limited.
  */
-import type { QueueLength } from '../base/queue-length-and-limit-type.ts';
+import type { QueueLength } from '../base/queue-length.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { Offset } from '../model/branded-id-and-offset-types.ts';
 import type { Clock, Timer } from '../platform/clock.ts';

@@ -1,7 +1,7 @@
 import { isSamePosition } from '../model/log-position.ts';
 import type { Raft } from '../raft/raft-node.ts';
 import type { Log } from '../storage/log.ts';
-import type { Uncommitted } from './uncommitted-bytes-and-latency.ts';
+import type { Uncommitted } from './track-uncommitted-batches.ts';
 
 /**
  * True if the replica can accept entries from its leader. It normally refuses them if its disk is

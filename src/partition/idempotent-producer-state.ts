@@ -23,7 +23,7 @@ import {
   type ProducedBatch,
   type Sequence,
 } from './idempotent-producer-state-table.ts';
-import { steadyWallClock } from './steady-wall-clock.ts';
+import { steadyWallClock } from './monotonic-wall-clock.ts';
 import { ReplicatedDeletion } from './follower-delete-records.ts';
 import { decodeProducerTable, encodeProducerTable } from './producer-table-codec.ts';
 import { Admissions } from './transactions/producer-verification-state.ts';
@@ -32,7 +32,7 @@ import {
   openIn,
   type IsMarkerNeeded,
   type OpenInBase,
-} from './transactions/marker-retention.ts';
+} from './transactions/keep-markers-during-compaction.ts';
 import type { TransactionTable } from './transactions/transaction-table.ts';
 
 export interface ProducersOptions {

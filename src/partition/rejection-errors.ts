@@ -1,7 +1,7 @@
 /** The errors with which a replica rejects requests. */
 import { BrokerError } from '../model/errors.ts';
 import type { Offset } from '../model/branded-id-and-offset-types.ts';
-import type { Uncommitted } from './uncommitted-bytes-and-latency.ts';
+import type { Uncommitted } from './track-uncommitted-batches.ts';
 
 interface AppendContext {
   readonly options: { readonly name: string };

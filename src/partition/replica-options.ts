@@ -18,7 +18,7 @@ import type { FetchFromOtherReplicas } from './repair-unreadable-log-ranges.ts';
 import type { Producers } from './idempotent-producer-state.ts';
 import type { StateMachine } from './state-machine-driver.ts';
 import type { EndOfTurnQueue } from './deferred-task-queue.ts';
-import type { CommitPhases } from './uncommitted-bytes-and-latency.ts';
+import type { CommitPhases } from './track-uncommitted-batches.ts';
 import type { RemoteLog } from './remote-log.ts';
 
 export const NEVER_VOTED: HardState = { currentTerm: 0 as Term, votedFor: undefined };

@@ -9,7 +9,7 @@
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { InvariantViolation, unreachable } from '../base/invariant.ts';
-import type { QueueLength } from '../base/queue-length-and-limit-type.ts';
+import type { QueueLength } from '../base/queue-length.ts';
 import { BrokerError } from '../model/errors.ts';
 import {
   offset,
@@ -46,7 +46,7 @@ import {
 import { NEVER_VOTED, type ReplicaModules, type ReplicaOptions } from './replica-options.ts';
 import { Applier } from './state-machine-driver.ts';
 import { successorOf } from './choose-leadership-transfer-target.ts';
-import { Uncommitted } from './uncommitted-bytes-and-latency.ts';
+import { Uncommitted } from './track-uncommitted-batches.ts';
 import { canAcceptEntries } from './follower-disk-backpressure.ts';
 import { highWatermark, logEndOffset } from './log-position-to-kafka-offset.ts';
 import { HighWatermarkWaiters } from './delayed-fetches.ts';
@@ -79,8 +79,6 @@ export class Replica {
   hasDamagedLog = false;
   private stopped = false;
   private inSyncShown = '';
-  /** Why the replica last changed its Raft role, as human-readable text. */
-  roleReason = 'start';
   /**
    * The callback that resumes this replica's Raft ticks. It is set only while the replica is idle
    * and the host has stopped ticking it (host/idle-replica-quiescence.ts).
@@ -543,7 +541,6 @@ export class Replica {
   private roleChanged(change: Extract<Effect, { kind: 'role-changed' }>): void {
     const { logger, observer } = this.modules;
     const { role, term, leader, reason } = change;
-    this.roleReason = reason;
     logger.info('role-changed', { role, term, leader, reason });
     if (role === 'pre-candidate') observer.elected(reason);
     this.wasServing = false;

@@ -1,5 +1,5 @@
 /** Sleeps, timeouts, condition waits and backoff. They use a `Clock`, so they can be simulated. */
-import { listenForAbort } from '../base/on-abort.ts';
+import { listenForAbort } from '../base/abort-signal-listeners.ts';
 import type { Clock } from './clock.ts';
 
 type Timers = Pick<Clock, 'setTimer'>;

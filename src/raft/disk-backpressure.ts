@@ -4,7 +4,7 @@
  * confirms reads, learns the commit position and votes. So a leader keeps its leadership and serves
  * reads even while all disks are full.
  */
-import { isMarker } from '../model/compacted-range-placeholder-entry.ts';
+import { isMarker } from '../model/compaction-gap-entry.ts';
 import type { AppendEntriesRequest } from './messages.ts';
 import type { RaftState } from './state.ts';
 

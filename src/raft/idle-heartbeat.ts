@@ -13,7 +13,7 @@ import type { NodeId, Term } from '../model/branded-id-and-offset-types.ts';
 import { isBefore, isSamePosition, type Position } from '../model/log-position.ts';
 import { noteCaughtUp, type Peer } from './follower-progress.ts';
 import { hardStateOf, isResetting, type Leader, type RaftState } from './state.ts';
-import { covers } from './effect-and-message-buffer.ts';
+import { covers } from './outbox.ts';
 
 /**
  * True if the leader may send this follower an idle heartbeat. The follower must have all entries

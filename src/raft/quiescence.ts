@@ -8,7 +8,7 @@
 import type { NodeId } from '../model/branded-id-and-offset-types.ts';
 import { isBefore, isSamePosition } from '../model/log-position.ts';
 import { isQuiet } from './idle-heartbeat.ts';
-import { covers } from './effect-and-message-buffer.ts';
+import { covers } from './outbox.ts';
 import { hardStateOf, isResetting, type Leader, type RaftState } from './state.ts';
 
 /**

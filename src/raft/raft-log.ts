@@ -19,8 +19,8 @@ import {
   type Position,
 } from '../model/log-position.ts';
 import { ConfigurationHistory } from './membership-configuration-history.ts';
-import type { LogIndex } from './log-entry-boundary-lookup-interface.ts';
-import { TermRuns, type PositionAndTerm } from '../model/term-ranges.ts';
+import type { LogIndex } from './log-index-interface.ts';
+import { TermRuns, type PositionAndTerm } from '../model/raft-terms-by-log-range.ts';
 
 /**
  * The estimated number of bytes that a Raft control entry (a term start or a configuration) takes

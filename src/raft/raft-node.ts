@@ -46,7 +46,7 @@ import type { Effect, RoleName } from './effects.ts';
 import type { Input } from './input-events.ts';
 import { baseMoved, handleInstallSnapshotRequest, logReset } from './install-snapshot.ts';
 import { handleTimeoutNowRequest, transferRequested } from './leadership-transfer.ts';
-import type { LogIndex } from './log-entry-boundary-lookup-interface.ts';
+import type { LogIndex } from './log-index-interface.ts';
 import {
   concludeChange,
   membershipProposed,
@@ -55,7 +55,7 @@ import {
 } from './membership.ts';
 import type { Message } from './messages.ts';
 import { raftSettings, type RaftOptions } from './options.ts';
-import { covers, Outbox } from './effect-and-message-buffer.ts';
+import { covers, Outbox } from './outbox.ts';
 import type { Peer } from './follower-progress.ts';
 import { RaftLog } from './raft-log.ts';
 import { isVoter, membersOf } from './quorum.ts';
@@ -71,7 +71,7 @@ import {
 import { appendEntry, updateTerm } from './role-transitions.ts';
 import { isServing, leaderOf, persistHardState, type RaftState } from './state.ts';
 import { peerDisconnected, tick } from './tick.ts';
-import { spansGap } from '../model/compacted-range-placeholder-entry.ts';
+import { spansGap } from '../model/compaction-gap-entry.ts';
 
 export type { FollowerView, RaftDescription } from './raft-state-to-plain-object.ts';
 export type { MembershipBlocker } from './membership.ts';

@@ -28,7 +28,7 @@ import {
   send,
   type RaftState,
 } from './state.ts';
-import { covers } from './effect-and-message-buffer.ts';
+import { covers } from './outbox.ts';
 
 /** Starts an election campaign, unless this server is not allowed to campaign right now. */
 export function timeout(raft: RaftState, reason: string): void {

@@ -9,7 +9,7 @@ import { isBefore, type Position } from '../model/log-position.ts';
 import type { FormerLeader } from './effects.ts';
 import type { Message } from './messages.ts';
 import type { RaftSettings } from './options.ts';
-import { covers, type Outbox } from './effect-and-message-buffer.ts';
+import { covers, type Outbox } from './outbox.ts';
 import type { Peer } from './follower-progress.ts';
 import type { RaftLog } from './raft-log.ts';
 

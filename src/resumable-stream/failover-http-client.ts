@@ -1,5 +1,5 @@
 /** Sends HTTP requests to one broker, and fails over to the next. Every request must be safe to retry. */
-import { listenForAbort } from '../base/on-abort.ts';
+import { listenForAbort } from '../base/abort-signal-listeners.ts';
 import { backoffMs, sleep } from '../platform/sleep-timeout-backoff.ts';
 import type { Clock } from '../platform/clock.ts';
 import { ResumableStreamError, type CreateResumableStreamContextOptions } from './types.ts';

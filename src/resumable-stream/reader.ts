@@ -2,7 +2,7 @@
  * Follows a stream and detects when the stream's writer has died. Data is fetched only as fast as
  * the caller consumes it.
  */
-import { listenForAbort } from '../base/on-abort.ts';
+import { listenForAbort } from '../base/abort-signal-listeners.ts';
 import { timers } from './failover-http-client.ts';
 import { START_OFFSET, type Claim, type Page, type RemoteStream } from './durable-stream-client.ts';
 import { ResumableStreamError } from './types.ts';

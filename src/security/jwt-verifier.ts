@@ -3,7 +3,7 @@ import { errors, jwtVerify, type JWTPayload, type JWTVerifyGetKey } from 'jose';
 import type { BrokerConfig } from '../config/resolved-config.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { Clock } from '../platform/clock.ts';
-import type { CheckToken } from './oauthbearer-exchange.ts';
+import type { CheckToken } from './sasl-oauthbearer-server.ts';
 import { refused, type Identity } from './sasl-exchange.ts';
 import { GRANTS_CLAIM, readGrants } from './parse-jwt-grants-claim.ts';
 import { KeySet, type KeySetModules } from './json-web-key-set.ts';

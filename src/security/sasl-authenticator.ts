@@ -15,11 +15,11 @@ import type { SaslMechanism } from '../model/sasl-mechanism.ts';
 import { isUserName, type Users } from '../model/scram-user-credentials.ts';
 import { sleep } from '../platform/sleep-timeout-backoff.ts';
 import type { Clock } from '../platform/clock.ts';
-import { BearerExchange, type CheckToken } from './oauthbearer-exchange.ts';
+import { BearerExchange, type CheckToken } from './sasl-oauthbearer-server.ts';
 import { refused, type Identity, type MechanismExchange } from './sasl-exchange.ts';
 import { PasswordChecks } from './password-check-queue.ts';
-import { PlainExchange } from './plain-exchange.ts';
-import { ScramExchange } from './scram-exchange.ts';
+import { PlainExchange } from './sasl-plain-server.ts';
+import { ScramExchange } from './sasl-scram-server.ts';
 
 export interface AuthenticationSettings {
   /** The SASL mechanisms to offer, in order of preference. */

@@ -5,10 +5,10 @@
  */
 import { invariant } from '../base/invariant.ts';
 import { uuidToText } from '../base/kafka-uuid-base64url.ts';
-import type { LocalBroker } from '../broker/in-process-gateway-api.ts';
+import type { LocalBroker } from '../broker/local-broker-interface.ts';
 import { registerBroker } from '../broker/admin-operation-registry.ts';
 import { refuseCopies } from '../broker/metadata/read-brokers-from-meta-properties.ts';
-import { BrokerNode, type BrokerNodeLimits } from '../broker/broker-composition-root.ts';
+import { BrokerNode, type BrokerNodeLimits } from '../broker/create-broker.ts';
 import { resolveBrokerConfig } from '../config/broker-config.ts';
 import type { BrokerConfig } from '../config/resolved-config.ts';
 import { METADATA_LEVEL } from '../metadata/metadata-feature-level.ts';
@@ -29,7 +29,7 @@ import {
   openGateways,
   WEB_SOCKET_PORT,
   type Gateways,
-} from './broker-client-listeners.ts';
+} from './simulated-client-listeners.ts';
 import type { PowerCut } from './file-tree-with-unsynced-changes.ts';
 import { noMeter, traceLogger } from './trace-logger-and-no-op-metrics.ts';
 import type { Simulation } from './simulation.ts';
@@ -55,7 +55,7 @@ export interface SimClusterOptions {
    */
   readonly diskOf?: (id: number) => Disk;
   /**
-   * Opens gateways for clients that connect over the network (broker-client-listeners.ts). Other clients call
+   * Opens gateways for clients that connect over the network (simulated-client-listeners.ts). Other clients call
    * `broker(id)`.
    */
   readonly hasGateways?: boolean;

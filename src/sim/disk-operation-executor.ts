@@ -5,7 +5,7 @@
 import { invariant } from '../base/invariant.ts';
 import { DiskFault } from '../platform/disk.ts';
 import { DiskFaults, type DiskOperation } from './disk-faults.ts';
-import { Lifetime, never } from './node-incarnation.ts';
+import { Lifetime, never } from './simulated-process-lifetime.ts';
 import type { SimRandom } from './sim-random.ts';
 import type { Timeline } from './virtual-time-event-queue.ts';
 

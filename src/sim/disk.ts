@@ -25,7 +25,7 @@ import {
   type PowerCut,
   type TreeNode,
 } from './file-tree-with-unsynced-changes.ts';
-import { never } from './node-incarnation.ts';
+import { never } from './simulated-process-lifetime.ts';
 import { SimFile } from './sim-file.ts';
 import { SimRandom } from './sim-random.ts';
 import type { Timeline } from './virtual-time-event-queue.ts';

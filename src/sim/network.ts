@@ -6,7 +6,7 @@ import {
   type Listener,
   type Network,
 } from '../platform/network.ts';
-import { never, type Lifetime } from './node-incarnation.ts';
+import { never, type Lifetime } from './simulated-process-lifetime.ts';
 import { Link, type MessageFault } from './network-link.ts';
 import { Pipe } from './one-way-tcp-stream.ts';
 import { SimConnection } from './sim-connection.ts';

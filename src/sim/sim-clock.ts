@@ -1,6 +1,6 @@
 import { invariant } from '../base/invariant.ts';
 import type { Clock, Timer } from '../platform/clock.ts';
-import type { Lifetime } from './node-incarnation.ts';
+import type { Lifetime } from './simulated-process-lifetime.ts';
 import type { Timeline } from './virtual-time-event-queue.ts';
 
 /** 2025-01-01T00:00:00Z: where the wall clocks of a simulation start. */

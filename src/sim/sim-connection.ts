@@ -1,5 +1,5 @@
 import type { Address, Connection, ConnectionHandlers } from '../platform/network.ts';
-import type { Lifetime } from './node-incarnation.ts';
+import type { Lifetime } from './simulated-process-lifetime.ts';
 import type { Pipe, PipeReceiver, PipeSender } from './one-way-tcp-stream.ts';
 import type { SimRandom } from './sim-random.ts';
 import type { Timeline } from './virtual-time-event-queue.ts';

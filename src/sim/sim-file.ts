@@ -4,7 +4,7 @@ import { checksumOf, concatenate } from './concat-and-checksum-bytes.ts';
 import type { DiskEngine, Work } from './disk-operation-executor.ts';
 import type { DiskCapacity } from './disk-capacity.ts';
 import type { FileNode } from './file-tree-with-unsynced-changes.ts';
-import type { Lifetime } from './node-incarnation.ts';
+import type { Lifetime } from './simulated-process-lifetime.ts';
 import type { SimRandom } from './sim-random.ts';
 
 export interface SimFileOptions {

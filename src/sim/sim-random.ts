@@ -1,5 +1,5 @@
 import { SeededRandom } from '../base/seeded-random.ts';
-import { uniformInteger } from '../base/uniform-integer.ts';
+import { uniformInteger } from '../base/uniform-random-integer.ts';
 import type { Random } from '../platform/random.ts';
 import { StringHash } from './string-hash.ts';
 

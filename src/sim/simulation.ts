@@ -9,7 +9,7 @@ import type { Clock } from '../platform/clock.ts';
 import { SimDisk } from './disk.ts';
 import type { PowerCut } from './file-tree-with-unsynced-changes.ts';
 import { TimeQueue } from '../base/time-ordered-heap.ts';
-import { Lifetime } from './node-incarnation.ts';
+import { Lifetime } from './simulated-process-lifetime.ts';
 import { SimNetwork } from './network.ts';
 import { SimClock, type ClockSkew } from './sim-clock.ts';
 import { SimRandom } from './sim-random.ts';

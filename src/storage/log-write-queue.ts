@@ -5,7 +5,7 @@
  * The queue needs no size limit, because Raft limits the entries in flight.
  */
 import type { LogEntry } from '../model/log-entry.ts';
-import { cutEntries } from '../model/compacted-range-placeholder-entry.ts';
+import { cutEntries } from '../model/compaction-gap-entry.ts';
 import { invariant } from '../base/invariant.ts';
 import { earlier, isBefore, type Position } from '../model/log-position.ts';
 import type { LogStart } from './log-checkpoint-and-marker-files.ts';

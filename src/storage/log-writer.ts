@@ -5,7 +5,7 @@
  * that are not in the files yet are listed in `journal.entries`, and the log keeps them in memory.
  */
 import type { Term } from '../model/branded-id-and-offset-types.ts';
-import { isMarker } from '../model/compacted-range-placeholder-entry.ts';
+import { isMarker } from '../model/compaction-gap-entry.ts';
 import type { LogEntry } from '../model/log-entry.ts';
 import { isBefore, type Position } from '../model/log-position.ts';
 import { entryBytesOf, type ChangeQueue, type DirectoryWork } from './log-write-queue.ts';

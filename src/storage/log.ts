@@ -83,7 +83,7 @@ export interface Log {
   /**
    * Returns the last known boundary between log entries that is at or before `position`. The Raft
    * core calls this method and `boundaryAfter` through `LogIndex`
-   * (raft/log-entry-boundary-lookup-interface.ts).
+   * (raft/log-index-interface.ts).
    */
   boundaryAtOrBefore(position: Position): Position;
   boundaryAfter(

@@ -15,7 +15,7 @@ import { DiskFault, type Disk } from '../platform/disk.ts';
 import { decodeCheckedText, encodeCheckedText } from './disk/checksummed-text-file.ts';
 import { readWholeFile, replaceFile, TEMPORARY_SUFFIX } from './disk/checksummed-binary-file.ts';
 import { decodeHardStateFile, encodeHardStateFile } from './hard-state-file-codec.ts';
-import { encodeBounds, JOURNAL_FILES, NO_WRITES } from './journal/expected-journal-bounds-file.ts';
+import { encodeBounds, JOURNAL_FILES, NO_WRITES } from './journal/detect-missing-journal-files.ts';
 import { StorageRefused } from './unusable-directory-error.ts';
 
 export const META_PROPERTIES = 'meta.properties';
@@ -61,7 +61,7 @@ export interface MetaProperties {
   readonly metadataLevel?: number;
   /**
    * The per-thread journals that an earlier release left behind, which may hold acknowledged
-   * records (host/files/migrate-legacy-thread-journals.ts).
+   * records (host/files/migrate-legacy-write-ahead-logs.ts).
    */
   readonly journals?: readonly string[];
 }

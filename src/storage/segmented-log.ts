@@ -43,13 +43,13 @@ import { ReadHandles } from './reading/file-handle-cache.ts';
 import { RecentEntries } from './reading/log-tail-cache.ts';
 import { recoverDirectory, type RecoveredDirectory } from './recovery/recover-partition-log.ts';
 import { segmentsBelow, segmentsToDrop } from './retention.ts';
-import { encodePartitionIdentity } from './segments/entry-group-header.ts';
+import { encodePartitionIdentity } from './segments/segment-block-header.ts';
 import { isDiskFault, isOutOfSpace, SpaceWaiter } from './disk/free-space-waiter.ts';
 import { SegmentFiles } from './segments/segment-files.ts';
 import { SegmentRewriter } from './segments/segment-rewriter.ts';
 import { unless } from './disk/best-effort-operation.ts';
 import { priorityDiskOf, type SegmentedLogOptions } from './segmented-log-options.ts';
-import { LogOutline } from './log-term-and-membership-index.ts';
+import { LogOutline } from './log-terms-and-raft-configurations.ts';
 
 export type { SegmentedLogOptions } from './segmented-log-options.ts';
 

@@ -19,7 +19,7 @@ import {
 } from './find-partition-leaders.ts';
 import { TestingError } from './test-usage-error.ts';
 import { until } from './poll-until.ts';
-import type { Links, Slot } from './broker-and-link-control-interfaces.ts';
+import type { Links, Slot } from './broker-and-network-control-types.ts';
 
 /**
  * `both` blocks traffic in both directions. `a-to-b` blocks only traffic from the first side to the

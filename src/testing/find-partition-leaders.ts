@@ -2,7 +2,7 @@
 import type { TopicDescription } from '../api/broker-api.ts';
 import { BrokerError } from '../model/errors.ts';
 import { partitionKey } from '../model/topic-partition.ts';
-import type { Links, Slot } from './broker-and-link-control-interfaces.ts';
+import type { Links, Slot } from './broker-and-network-control-types.ts';
 
 export interface View {
   readonly slots: readonly Slot[];

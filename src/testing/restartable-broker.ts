@@ -2,7 +2,7 @@ import type { BrokerConfig } from '../config/resolved-config.ts';
 import { cachedDiskSpace } from '../nodejs/disk-space.ts';
 import { NodeDisk } from '../nodejs/disk.ts';
 import { PromMeter } from '../nodejs/prometheus-meter.ts';
-import type { BrokerNode } from '../broker/broker-composition-root.ts';
+import type { BrokerNode } from '../broker/create-broker.ts';
 import { packageVersion } from '../nodejs/package-version.ts';
 import type { Disk } from '../platform/disk.ts';
 import type { Logger } from '../platform/logger.ts';
@@ -18,10 +18,10 @@ import {
 } from '../server.ts';
 import { formatDirectory, type MetaProperties } from '../storage/meta-properties.ts';
 import { TcpNetwork } from '../transport/tcp-network.ts';
-import type { Slot } from './broker-and-link-control-interfaces.ts';
+import type { Slot } from './broker-and-network-control-types.ts';
 import type { DrivenClock } from './advanceable-clock.ts';
 import type { HeldPort } from './reserved-port.ts';
-import { Incarnation } from './killable-broker-environment.ts';
+import { Incarnation } from './simulate-broker-kill.ts';
 import type { LocalNetwork } from './in-process-network.ts';
 import { TestingError } from './test-usage-error.ts';
 

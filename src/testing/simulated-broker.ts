@@ -1,10 +1,10 @@
-import type { BrokerNode } from '../broker/broker-composition-root.ts';
+import type { BrokerNode } from '../broker/create-broker.ts';
 import { hostOf, type SimCluster } from '../sim/cluster.ts';
 import type { PowerCut } from '../sim/file-tree-with-unsynced-changes.ts';
 import { traceLogger } from '../sim/trace-logger-and-no-op-metrics.ts';
 import { openSessionGateway, type SessionGateway } from '../sim/web-socket-gateway.ts';
 import type { Simulation } from '../sim/simulation.ts';
-import type { Slot } from './broker-and-link-control-interfaces.ts';
+import type { Slot } from './broker-and-network-control-types.ts';
 import { TestingError } from './test-usage-error.ts';
 
 export const GATEWAY_PORT = 8080;

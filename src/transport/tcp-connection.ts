@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { FrameAssembler, frameHeader } from '../base/frame-assembler.ts';
 import type { FrameBudget } from '../base/inbound-frame-memory-budget.ts';
-import { FrameWatch } from '../base/partial-frame-timeout-and-budget.ts';
+import { FrameWatch } from '../base/incomplete-frame-limits.ts';
 import { invariant } from '../base/invariant.ts';
 import { plainBytes } from '../base/buffer-to-uint8array.ts';
 import { takenBytesOf, type WritingSocket } from '../base/socket-write-progress.ts';

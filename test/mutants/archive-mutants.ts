@@ -41,7 +41,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'the archive of a compacted topic is extended although compaction has overtaken it',
     'skipped-record',
     [
-      'broker/archive/apply-remote-retention-and-upload.ts',
+      'broker/archive/partition-upload-cycle.ts',
       'isCompacted && !part.isIntact',
       'false',
     ],
@@ -51,7 +51,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'compaction continues while the whole log is uploaded',
     'skipped-record',
     [
-      'broker/archive/apply-remote-retention-and-upload.ts',
+      'broker/archive/partition-upload-cycle.ts',
       'replica.compaction.isPaused = true;',
       '',
     ],
@@ -60,7 +60,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
   'diverged-head-forgotten': mutant(
     'uploads resume when a log with a divergent history grows past the end of the archive manifest',
     'unlike-logs',
-    ['broker/archive/apply-remote-retention-and-upload.ts', 'update.next.hasDiverged = true;', ''],
+    ['broker/archive/partition-upload-cycle.ts', 'update.next.hasDiverged = true;', ''],
     'stops for a partition whose archive manifest',
   ),
   'drops-unarchived-segment': mutant(
@@ -139,7 +139,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'the archiver uploads the records of an open transaction',
     'aborted-read',
     [
-      'broker/archive/apply-remote-retention-and-upload.ts',
+      'broker/archive/partition-upload-cycle.ts',
       'const { lastStableOffset: before, highWatermark } = replica;',
       'const { highWatermark: before, highWatermark } = replica;',
     ],
@@ -149,7 +149,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'retention counts the records that are both in the log and in the archive twice',
     'retention',
     [
-      'broker/archive/apply-remote-retention-and-upload.ts',
+      'broker/archive/partition-upload-cycle.ts',
       'from.nextOffset >= update.next.end',
       'from.nextOffset >= 0',
     ],
@@ -190,7 +190,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'retention deletes archived records early after the wall clock jumps ahead',
     'retention',
     [
-      'broker/archive/apply-remote-retention-and-upload.ts',
+      'broker/archive/partition-upload-cycle.ts',
       'nowMs - newestMs - skippedSince(newestMs) > retentionMs',
       'nowMs - newestMs > retentionMs',
     ],
@@ -199,7 +199,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
   'deleted-prefix-looks-new': mutant(
     'a partition whose objects were all deleted looks as if it had expired',
     'lost-file',
-    ['broker/archive/apply-remote-retention-and-upload.ts', 'await head.ensureMarker();', ''],
+    ['broker/archive/partition-upload-cycle.ts', 'await head.ensureMarker();', ''],
     'fails reads with a storage error if all of',
   ),
   'block-checksum-skipped': mutant(

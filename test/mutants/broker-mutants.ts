@@ -130,12 +130,12 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['unknown-as-failed'],
     edits: [
       {
-        file: 'gateway/kafka/leader-forwarding-retries.ts',
+        file: 'gateway/kafka/retry-after-leader-change.ts',
         search: 'throw ambiguousError ?? rejection;',
         replace: 'throw rejection;',
       },
     ],
-    finders: [tests('unit/gateway/kafka/leader-forwarding-retries.test.ts')],
+    finders: [tests('unit/gateway/kafka/retry-after-leader-change.test.ts')],
   },
   'sequences-forgotten': {
     what: 'a replica loses its producer state on a restart',
@@ -241,7 +241,7 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['stuck-consumer'],
     edits: [
       {
-        file: 'client/consumer/classic-membership-effect-executor.ts',
+        file: 'client/consumer/classic-group-member.ts',
         search: 'if (retries === 0) return error;',
         replace: 'if (!error.retriable) return error;',
       },

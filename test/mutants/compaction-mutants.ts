@@ -9,7 +9,7 @@ export const COMPACTION_MUTANTS: Mutants = {
     faults: ['deleted-records-return'],
     edits: [
       {
-        file: 'host/all-replicas-compacted-offset.ts',
+        file: 'host/minimum-compacted-offset-of-replicas.ts',
         search:
           'return [...raft.possibleMembers, ...this.modules.placement().replicasOf(options.id)];',
         replace:
@@ -30,17 +30,17 @@ export const COMPACTION_MUTANTS: Mutants = {
     faults: ['deleted-records-return'],
     edits: [
       {
-        file: 'host/all-replicas-compacted-offset.ts',
+        file: 'host/minimum-compacted-offset-of-replicas.ts',
         search: 'if (first === undefined || first.life !== second?.life) return 0;',
         replace: 'if (first === undefined || second === undefined) return 0;',
       },
       {
-        file: 'host/all-replicas-compacted-offset.ts',
+        file: 'host/minimum-compacted-offset-of-replicas.ts',
         search: 'return Math.min(first.cleanEnd, second.cleanEnd);',
         replace: 'return first.cleanEnd;',
       },
     ],
-    finders: [{ kind: 'tests', file: 'unit/host/all-replicas-compacted-offset.test.ts' }],
+    finders: [{ kind: 'tests', file: 'unit/host/minimum-compacted-offset-of-replicas.test.ts' }],
   },
   'restored-counts-as-compacted': {
     what: 'a log counts as compacted after a restore from backups changed its records',

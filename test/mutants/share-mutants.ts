@@ -13,7 +13,7 @@ export const SHARE_MUTANTS: Mutants = {
     faults: ['innocent-dead-letter'],
     edits: [
       {
-        file: 'share/fetch-acquisition-limit.ts',
+        file: 'share/records-per-fetch-limit.ts',
         search: 'if (attempts + 1 >= attemptsMax) return 1;',
         replace: '',
       },

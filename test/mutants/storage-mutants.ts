@@ -155,7 +155,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['wrong-bytes'],
     edits: [
       {
-        file: 'storage/segments/entry-group-header.ts',
+        file: 'storage/segments/segment-block-header.ts',
         search: 'return false;\n  return true;',
         replace: 'return true;\n  return true;',
       },
@@ -167,7 +167,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['wrong-bytes'],
     edits: [
       {
-        file: 'storage/segments/entry-group-reader.ts',
+        file: 'storage/segments/read-segment-blocks.ts',
         search: "return entry.kind !== 'batch' || crcIsTrue(entry.bytes);",
         replace: 'return true;',
       },
@@ -349,7 +349,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['half-change'],
     edits: [
       {
-        file: 'model/compacted-range-placeholder-entry.ts',
+        file: 'model/compaction-gap-entry.ts',
         search: 'if (part !== undefined) entries.push(part);',
         replace: '',
       },

@@ -261,7 +261,7 @@ describe('6 new servers', () => {
     expect(world.raft(1).membershipBlocker(next)).toBeUndefined();
   });
 
-  it('(!) a learner grants votes and follows any leader, because a newer configuration that it has not received yet may have made it a voter', () => {
+  it('a learner grants votes and follows any leader, because a newer configuration that it has not received yet may have made it a voter (this differs from the Raft paper)', () => {
     const learner = new LoneServer({ term: 1 }, configurationFrom('2,3+1'));
     expect(learner.receive(5, requestVote(2, '(0,0)^0'))).toEqual([
       '5: RequestVote granted, term 2',
@@ -316,7 +316,7 @@ describe('6 a leader that is not part of the new configuration', () => {
     expect(world.leader).toBe(2);
   });
 
-  it('(!) can campaign until its removal is committed, but does not count its own vote', () => {
+  it('can campaign until its removal is committed, but does not count its own vote (this differs from the Raft paper)', () => {
     const server = new LoneServer({ term: 1, log: 's1 c1:1,2,3>2,3 c1:2,3' });
     server.world.step(1, { kind: 'campaign-requested' });
     server.receive(2, vote(2, true, true));

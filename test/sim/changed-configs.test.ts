@@ -2,7 +2,7 @@
 // that has not received them yet.
 // Method: three simulated brokers. Two Kafka clients change the same topic in quick succession.
 import { expect, test } from 'vitest';
-import { KAFKA_PORT } from '../../src/sim/broker-client-listeners.ts';
+import { KAFKA_PORT } from '../../src/sim/simulated-client-listeners.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
 import { inWorld, pause, type World } from '../support/sim-broker.ts';
 

@@ -23,7 +23,7 @@ import {
 import { keepRecords } from '../../src/record/filter-batch-by-key.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
-import { KAFKA_PORT, WEB_SOCKET_PORT } from '../../src/sim/broker-client-listeners.ts';
+import { KAFKA_PORT, WEB_SOCKET_PORT } from '../../src/sim/simulated-client-listeners.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
 import type { BatchFilter } from '../../src/storage/log.ts';
 import { compactWith } from '../support/compaction.ts';

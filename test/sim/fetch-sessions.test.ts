@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import type { RequestDraft, ResponseBody } from '../../src/protocol/kafka/api-registry.ts';
 import { baseOffsetAt, batchSizeAt, lastOffsetDeltaAt } from '../../src/record/batch-header.ts';
-import { KAFKA_PORT } from '../../src/sim/broker-client-listeners.ts';
+import { KAFKA_PORT } from '../../src/sim/simulated-client-listeners.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
 import { SimRandom } from '../../src/sim/sim-random.ts';
 import { batchOf, inWorld, pause, type World } from '../support/sim-broker.ts';

@@ -1,7 +1,7 @@
 // Goal: brokers that know only their seeds form one cluster, heal it after a lost disk, and never
 // form a second one. Method: whole brokers in the simulator, in scripted scenarios.
 import { describe, expect, it } from 'vitest';
-import { checkVoters } from '../../src/broker/cluster-formation/wiped-voter-check.ts';
+import { checkVoters } from '../../src/broker/cluster-formation/prevent-split-brain-after-disk-loss.ts';
 import { placementsOf } from '../../src/metadata/plan-automatic-reassignments.ts';
 import { nodeId, uuid } from '../../src/model/branded-id-and-offset-types.ts';
 import { partitionKey } from '../../src/model/topic-partition.ts';

@@ -2,7 +2,7 @@
 // brokers. A placeholder in the encoded request is replaced with values that a JavaScript number cannot hold.
 import { expect, test } from 'vitest';
 import type { Connection } from '../../src/platform/network.ts';
-import { KAFKA_PORT } from '../../src/sim/broker-client-listeners.ts';
+import { KAFKA_PORT } from '../../src/sim/simulated-client-listeners.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { nameOf } from '../support/kafka-gateway-world.ts';

@@ -2,7 +2,7 @@
 // Kafka, and no other client does.
 // Method: three simulated brokers, one of which is killed twice.
 import { expect, test } from 'vitest';
-import { KAFKA_PORT } from '../../src/sim/broker-client-listeners.ts';
+import { KAFKA_PORT } from '../../src/sim/simulated-client-listeners.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
 import { inWorld, pause, type World } from '../support/sim-broker.ts';
 

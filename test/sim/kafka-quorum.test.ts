@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import { uuid } from '../../src/model/branded-id-and-offset-types.ts';
 import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';
-import { KAFKA_PORT } from '../../src/sim/broker-client-listeners.ts';
+import { KAFKA_PORT } from '../../src/sim/simulated-client-listeners.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
 import { inWorld, pause, type World } from '../support/sim-broker.ts';
 

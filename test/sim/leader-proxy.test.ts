@@ -4,7 +4,7 @@
 import { expect, test } from 'vitest';
 import { baseOffsetAt } from '../../src/record/batch-header.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
-import { KAFKA_PORT } from '../../src/sim/broker-client-listeners.ts';
+import { KAFKA_PORT } from '../../src/sim/simulated-client-listeners.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
 import { batchOf, inWorld, leaderOf, pause, type World } from '../support/sim-broker.ts';
 

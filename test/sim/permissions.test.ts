@@ -2,7 +2,7 @@
 // Method: a simulated broker, used through the authorization layer by users who each lack one
 // permission.
 import { describe, expect, test } from 'vitest';
-import type { LocalBroker } from '../../src/broker/in-process-gateway-api.ts';
+import type { LocalBroker } from '../../src/broker/local-broker-interface.ts';
 import { deleteAcls } from '../../src/broker/admin-operations/delete-acls.ts';
 import { changeGroupConfigs } from '../../src/broker/admin-operations/group-configs.ts';
 import type { CallContext } from '../../src/gateway/kafka/handler-types.ts';

@@ -6,7 +6,7 @@ import { cancelScheduled } from '../../src/broker/admin-operation-registry.ts';
 import {
   appendOnce,
   type AppendRequest,
-} from '../../src/broker/scheduled-records/idempotent-batch-append.ts';
+} from '../../src/broker/scheduled-records/append-due-records-once.ts';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { SCHEDULE_TOPIC } from '../../src/model/topic-partition.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';

@@ -1,7 +1,7 @@
 // Goal: the batching of stream writes and table updates delays no client. Method: simulated brokers,
 // on which a delay shows as virtual time.
 import { expect, test } from 'vitest';
-import { GroupCommit } from '../../src/broker/durable-streams/group-commit.ts';
+import { GroupCommit } from '../../src/broker/durable-streams/coalesce-stream-writes.ts';
 import { STREAM_TABLE_TOPIC } from '../../src/model/topic-partition.ts';
 import { leaderOf } from '../support/sim-broker.ts';
 import {

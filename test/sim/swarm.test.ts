@@ -5,7 +5,7 @@
 // if it is deterministic, so one seed is run twice.
 import { describe, expect, test } from 'vitest';
 import { runSwarm } from '../../src/sim/randomized-runs/run-simulation.ts';
-import { fastTurns, settle } from '../../src/sim/seed-runner/v8-microtask-stepper.ts';
+import { fastTurns, settle } from '../../src/sim/seed-runner/run-pending-microtasks.ts';
 import { expectPromisesKept } from '../support/swarm-seed.ts';
 
 const [FIRST, LAST] = (process.env['SIM_SEEDS'] ?? '17..18').split('..').map(Number);

@@ -16,14 +16,14 @@ import {
 import { SimDisk } from '../../src/sim/disk.ts';
 import { SimRandom } from '../../src/sim/sim-random.ts';
 import type { PartitionId } from '../../src/model/topic-partition.ts';
-import { openRun, walkRuns } from '../../src/storage/segments/entry-group-reader.ts';
+import { openRun, walkRuns } from '../../src/storage/segments/read-segment-blocks.ts';
 import { openHardStateStore } from '../../src/storage/hard-state-store.ts';
 import { LogDamage } from '../../src/storage/log.ts';
 import { formatDirectory, readMetaProperties } from '../../src/storage/meta-properties.ts';
 import {
   encodePartitionIdentity,
   SEAL_BYTES,
-} from '../../src/storage/segments/entry-group-header.ts';
+} from '../../src/storage/segments/segment-block-header.ts';
 import { StorageRefused } from '../../src/storage/unusable-directory-error.ts';
 import { GROUP, OTHER_GROUP, SILENT } from '../support/log-entries.ts';
 import { checkRecovered, DIRECTORY, LogRig, openLog, type LogContent } from '../support/log-rig.ts';

@@ -16,7 +16,7 @@ import {
   encodeBounds,
   JOURNAL_FILES,
   NO_WRITES,
-} from '../../src/storage/journal/expected-journal-bounds-file.ts';
+} from '../../src/storage/journal/detect-missing-journal-files.ts';
 import type { SegmentedLog } from '../../src/storage/segmented-log.ts';
 import { StorageRefused } from '../../src/storage/unusable-directory-error.ts';
 import { EntryMaker } from '../support/log-entries.ts';

@@ -9,7 +9,7 @@ import { isAtOrBefore, isSamePosition, showPosition } from '../../src/model/log-
 import { SimDisk } from '../../src/sim/disk.ts';
 import { SimRandom } from '../../src/sim/sim-random.ts';
 import { recoverDirectory } from '../../src/storage/recovery/recover-partition-log.ts';
-import { encodePartitionIdentity } from '../../src/storage/segments/entry-group-header.ts';
+import { encodePartitionIdentity } from '../../src/storage/segments/segment-block-header.ts';
 import type { SegmentedLog } from '../../src/storage/segmented-log.ts';
 import { GROUP, SILENT } from '../support/log-entries.ts';
 import {

@@ -47,7 +47,7 @@ const SLOW_TESTS: ReadonlySet<string> = new Set([
   'test/unit/nodejs/young-generation-size.test.ts',
   'test/unit/protocol/kafka/round-trip.test.ts',
   'test/unit/record/codecs.test.ts',
-  'test/unit/security/plain-exchange.test.ts',
+  'test/unit/security/sasl-plain-server.test.ts',
   'test/unit/storage/crash.test.ts',
   'test/unit/storage/recovery/repair-log-from-replica.test.ts',
   'test/unit/storage/segments/segment-rewriter.test.ts',

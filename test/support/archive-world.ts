@@ -5,7 +5,7 @@ import { partitionPrefix } from '../../src/archive/object-key-layout.ts';
 import { StoredPartition } from '../../src/archive/partition-object-io.ts';
 import { Archiver } from '../../src/broker/archive/archiver.ts';
 import type { ArchiveLimits } from '../../src/broker/archive/archiver-limits-and-context.ts';
-import type { LocalBroker } from '../../src/broker/in-process-gateway-api.ts';
+import type { LocalBroker } from '../../src/broker/local-broker-interface.ts';
 import { ArchiveSource } from '../../src/cli/restore/archive-reader.ts';
 import type { RestoreJob } from '../../src/cli/restore/restore-context.ts';
 import {

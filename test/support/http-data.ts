@@ -1,7 +1,7 @@
 /** Helpers for tests of the HTTP APIs for topics and durable streams. */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import type { BrokerNode } from '../../src/broker/broker-composition-root.ts';
+import type { BrokerNode } from '../../src/broker/create-broker.ts';
 import { createAcls } from '../../src/broker/admin-operations/create-acls.ts';
 import {
   startHttpGateway,

@@ -4,7 +4,7 @@
  * be a prefix of one of those versions, and at least as long as was reported.
  */
 import assert from 'node:assert/strict';
-import { cutEntries, joinGaps, partOf } from '../../src/model/compacted-range-placeholder-entry.ts';
+import { cutEntries, joinGaps, partOf } from '../../src/model/compaction-gap-entry.ts';
 import type { Offset } from '../../src/model/branded-id-and-offset-types.ts';
 import type { LogBase, LogEntry } from '../../src/model/log-entry.ts';
 import {

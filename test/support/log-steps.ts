@@ -11,7 +11,7 @@ import {
   showPosition,
   type Position,
 } from '../../src/model/log-position.ts';
-import { partOf } from '../../src/model/compacted-range-placeholder-entry.ts';
+import { partOf } from '../../src/model/compaction-gap-entry.ts';
 import { baseOffsetAt, replaceRecords } from '../../src/record/batch-header.ts';
 import { configurationOf } from './log-entries.ts';
 import { SMALL, type LogRig, type KeptAtOnce } from './log-rig.ts';

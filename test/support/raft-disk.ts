@@ -4,7 +4,7 @@
  * one by one, or lose them in a crash.
  */
 import { invariant } from '../../src/base/invariant.ts';
-import { cutEntries, joinGaps, partOf } from '../../src/model/compacted-range-placeholder-entry.ts';
+import { cutEntries, joinGaps, partOf } from '../../src/model/compaction-gap-entry.ts';
 import { term } from '../../src/model/branded-id-and-offset-types.ts';
 import type {
   Configuration,
@@ -22,7 +22,7 @@ import {
   type Position,
 } from '../../src/model/log-position.ts';
 import type { Input } from '../../src/raft/input-events.ts';
-import type { LogIndex } from '../../src/raft/log-entry-boundary-lookup-interface.ts';
+import type { LogIndex } from '../../src/raft/log-index-interface.ts';
 
 export interface LogContent {
   readonly base: LogBase;

@@ -9,14 +9,14 @@ import type { EmptyBrokerModules } from '../../src/broker/cluster-formation/unfo
 import { formatFromSeeds } from '../../src/broker/cluster-formation/format-data-directory-from-seeds.ts';
 import { replacePredecessors } from '../../src/broker/cluster-formation/replace-wiped-broker.ts';
 import { refuseCopies } from '../../src/broker/metadata/read-brokers-from-meta-properties.ts';
-import { BrokerNode } from '../../src/broker/broker-composition-root.ts';
+import { BrokerNode } from '../../src/broker/create-broker.ts';
 import { resolveBrokerConfig } from '../../src/config/broker-config.ts';
 import type { BrokerConfig } from '../../src/config/resolved-config.ts';
 import type { Uuid } from '../../src/model/branded-id-and-offset-types.ts';
 import { sleep } from '../../src/platform/sleep-timeout-backoff.ts';
 import type { Clock } from '../../src/platform/clock.ts';
 import { NetworkFault, type Network } from '../../src/platform/network.ts';
-import { fastTurns } from '../../src/sim/seed-runner/v8-microtask-stepper.ts';
+import { fastTurns } from '../../src/sim/seed-runner/run-pending-microtasks.ts';
 import { noMeter, traceLogger } from '../../src/sim/trace-logger-and-no-op-metrics.ts';
 import { Simulation } from '../../src/sim/simulation.ts';
 import { readMetaProperties, type MetaProperties } from '../../src/storage/meta-properties.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { fastTurns } from '../../src/sim/seed-runner/v8-microtask-stepper.ts';
+import { fastTurns } from '../../src/sim/seed-runner/run-pending-microtasks.ts';
 import { runSwarm } from '../../src/sim/randomized-runs/run-simulation.ts';
 
 /**

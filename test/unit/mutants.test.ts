@@ -1,5 +1,5 @@
 // Goal: every known bug can be planted in the current sources, and has been found. Method: every
-// edit is applied to the source text. mutants-found.test.ts runs the quickest finders, and `npm run
+// edit is applied to the source text. mutants-found.test.ts runs the quickest finders, and `npm run suite --
 // mutants` runs all of them.
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';

@@ -3,7 +3,7 @@
  * group.proto.
  */
 import type { flotilla } from '../../protocol/generated/group.js';
-import { connectionEnd, list, partitionFromWire, text } from './bounded-field-codecs.ts';
+import { connectionEnd, list, partitionFromWire, text } from './size-checked-field-codecs.ts';
 import type { GroupResponseOf, MemberSigns, OffsetTrail } from './requests.ts';
 
 type Wire = flotilla.group.v1.GroupInspected.$Properties;

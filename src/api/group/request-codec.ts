@@ -15,7 +15,7 @@ import {
   partitionToWire,
   reasonOf,
   text,
-} from './bounded-field-codecs.ts';
+} from './size-checked-field-codecs.ts';
 import { consumerHeartbeatFromWire, consumerHeartbeatToWire } from './consumer-protocol-codec.ts';
 import type { GroupRequest, GroupRequestOf } from './requests.ts';
 

@@ -24,7 +24,7 @@ import {
   wordOf,
   type Maybe,
 } from './protobuf-field-conversions.ts';
-import { traceFromWire, traceToWire } from './produce-trace-codec.ts';
+import { traceFromWire, traceToWire } from './produce-latency-trace-codec.ts';
 
 const WAITED_FOR = ['synced-on-majority', 'appended-on-leader', 'sent'] as const;
 const CONFIG_SOURCES = ['default', 'broker', 'topic'] as const;

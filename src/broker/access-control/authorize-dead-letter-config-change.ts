@@ -9,7 +9,7 @@ import { BrokerError } from '../../model/errors.ts';
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
 import { groupConfigs, type GroupConfigsChange } from '../admin-operations/group-configs.ts';
 import type { Access } from './authorizer-types.ts';
-import { checkWholeWrite, mayReadWhole } from './authorize-record-keys.ts';
+import { checkWholeWrite, mayReadWhole } from './restrict-access-by-record-key.ts';
 
 type Broker = Pick<BrokerApi, 'ask' | 'describeTopics'> & Partial<ShareApi>;
 

@@ -14,7 +14,7 @@ import type {
 } from '../../api/share/requests.ts';
 import { problemOf } from '../share/partition-leader-interface.ts';
 import { refusalIn, topicOf, type Access } from './authorizer-types.ts';
-import { checkWholeRead, mayReadWhole } from './authorize-record-keys.ts';
+import { checkWholeRead, mayReadWhole } from './restrict-access-by-record-key.ts';
 
 type Ask = <Kind extends ShareRequestKind>(
   request: ShareRequestOf<Kind>,

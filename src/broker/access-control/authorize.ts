@@ -21,7 +21,7 @@ import type { BrokerApi, ShareApi, TopicDescription } from '../../api/broker-api
 import type { AuditDetails } from './audit.ts';
 import { checkDeadLetterChange } from './authorize-dead-letter-config-change.ts';
 import { authorizeGroupRequest, authorizeLocalGroupRequest } from './authorize-group.ts';
-import { checkWholeRead, checkWrite, fetchAllowed, fetchWhole } from './authorize-record-keys.ts';
+import { checkWholeRead, checkWrite, fetchAllowed, fetchWhole } from './restrict-access-by-record-key.ts';
 import { authorizeShareRequest } from './authorize-share-group-requests.ts';
 import { authorizeTransactionRequest } from './authorize-transaction.ts';
 import type {
@@ -30,7 +30,7 @@ import type {
   OwnReplicas,
   ReadOutcome,
   ReadRequest,
-} from '../in-process-gateway-api.ts';
+} from '../local-broker-interface.ts';
 import { changeGroupConfigs, type GroupConfigsChange } from '../admin-operations/group-configs.ts';
 import { isResult } from '../replicas/multi-partition-reads.ts';
 

@@ -1,7 +1,7 @@
 import { WILDCARD } from '../../model/acl.ts';
 import type { QuotaChange } from '../../model/quotas.ts';
 import { checkQuota } from '../access-control/quotas/validate-quota.ts';
-import { changeOfQuotas } from '../access-control/quotas/quota-metadata-entries.ts';
+import { changeOfQuotas } from '../access-control/quotas/store-quotas-in-metadata.ts';
 import { changeEntries } from './write-users-quotas-and-group-configs.ts';
 import { operation, type AuditedChange } from './define-admin-operation.ts';
 import { quotaChangeFromWire, quotaToWire } from '../../api/wire/quota-codec.ts';

@@ -1,5 +1,5 @@
 import type { Acl } from '../../model/acl.ts';
-import { aclEntry } from '../access-control/acl/acl-metadata-entries.ts';
+import { aclEntry } from '../access-control/acl/store-acls-in-metadata.ts';
 import { checkAcl } from '../access-control/acl/validate-acl.ts';
 import { aclOf, changeAcls, permissionsChanged } from './acl-conversion-and-updates.ts';
 import { operation } from './define-admin-operation.ts';

@@ -9,7 +9,7 @@ import { guarded } from '../../protocol/client-frame.ts';
 import { flotilla } from '../../protocol/generated/cluster.js';
 import type { Access, Operation as Right, Resource } from '../access-control/authorizer-types.ts';
 import type { AuditDetails, AuditEvent } from '../access-control/audit.ts';
-import type { AdminOperation } from '../../api/admin-operation.ts';
+import type { AdminOperation } from '../../api/admin-operation-interface.ts';
 import type { OperationContext, BrokerQuery } from './operation-context.ts';
 import type { PartialForm, WireAnswer, WireForm, WireRequest } from './protobuf-mapping.ts';
 

@@ -1,5 +1,5 @@
 import type { Acl, AclFilter } from '../../model/acl.ts';
-import { aclEntry } from '../access-control/acl/acl-metadata-entries.ts';
+import { aclEntry } from '../access-control/acl/store-acls-in-metadata.ts';
 import {
   aclOf,
   changeAcls,

@@ -3,7 +3,7 @@ import type { BrokerSetting } from '../../api/views/broker-status-and-traffic-ty
 import { CHANGES_AT_RUN_TIME } from '../effective-configs-for-kafka-tools.ts';
 import type { BrokerQuery } from './operation-context.ts';
 import { resultsFromWire, resultsToWire } from './per-broker-query-result.ts';
-import { nodeFromWire, nodeToWire, type OfNode } from './single-broker-request-and-response.ts';
+import { nodeFromWire, nodeToWire, type OfNode } from './per-broker-query-codec.ts';
 import { operation } from './define-admin-operation.ts';
 import { responseIn, readJson, requestIn, textIn, type Empty } from './protobuf-mapping.ts';
 

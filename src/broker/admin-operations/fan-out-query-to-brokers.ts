@@ -8,7 +8,7 @@ import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';
 import { RemoteBroker } from '../forwarded-request-codec.ts';
 import { UNREADABLE, type BrokerResult } from './per-broker-query-result.ts';
 import * as operations from '../admin-operation-registry.ts';
-import { appendOnce } from '../scheduled-records/idempotent-batch-append.ts';
+import { appendOnce } from '../scheduled-records/append-due-records-once.ts';
 import { schedulerCall } from '../scheduled-records/forward-to-scheduler.ts';
 import { streamWrite } from '../durable-streams/write-forwarding.ts';
 import type { OperationContext, BrokerQuery } from './operation-context.ts';

@@ -18,7 +18,7 @@ import type { Resource } from '../access-control/authorizer-types.ts';
 import { targetOf } from '../access-control/acl/authorization-error.ts';
 import type { OperationContext } from './operation-context.ts';
 import { changeEntries } from './write-users-quotas-and-group-configs.ts';
-import { latestImage } from './latest-metadata-image.ts';
+import { latestImage } from './read-up-to-date-metadata.ts';
 import { operation, type AuditedChange } from './define-admin-operation.ts';
 import { responseIn, DONE, emptyIn, readJson, requestIn } from './protobuf-mapping.ts';
 

@@ -5,7 +5,7 @@ import type { MetadataImage } from '../../metadata/image.ts';
 import { idFromWire } from '../../metadata/protobuf-field-conversions.ts';
 import type { BrokerState } from '../../model/broker-decommission-status.ts';
 import { nodeId, type NodeId } from '../../model/branded-id-and-offset-types.ts';
-import { latestImage } from './latest-metadata-image.ts';
+import { latestImage } from './read-up-to-date-metadata.ts';
 import { operation } from './define-admin-operation.ts';
 import { responseIn, emptyIn } from './protobuf-mapping.ts';
 

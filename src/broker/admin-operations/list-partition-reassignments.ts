@@ -3,7 +3,7 @@ import type { MovingPartition } from '../../api/views/reassignments.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { ratePart } from '../../metadata/apply-reassignment-records.ts';
 import { nodeId, type NodeId } from '../../model/branded-id-and-offset-types.ts';
-import { latestImage } from './latest-metadata-image.ts';
+import { latestImage } from './read-up-to-date-metadata.ts';
 import { operation } from './define-admin-operation.ts';
 import { responseIn, emptyIn } from './protobuf-mapping.ts';
 

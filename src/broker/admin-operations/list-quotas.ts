@@ -1,4 +1,4 @@
-import { readQuotas } from '../access-control/quotas/quota-metadata-entries.ts';
+import { readQuotas } from '../access-control/quotas/store-quotas-in-metadata.ts';
 import { operation } from './define-admin-operation.ts';
 import { quotaFromWire, quotaToWire } from '../../api/wire/quota-codec.ts';
 import { responseIn, emptyIn } from './protobuf-mapping.ts';

@@ -3,7 +3,7 @@ import {
   jsonEntry,
   OWNERSHIP,
   ownershipOf,
-} from '../../metadata/backup-owner-and-restore-status.ts';
+} from '../../metadata/archive-and-restore-state.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { partitionRequest } from '../../api/wire/broker-api-request-codec.ts';

@@ -12,7 +12,7 @@ import {
   restoreMarkOf,
   RESTORING,
   type RestoreMark,
-} from '../../metadata/backup-owner-and-restore-status.ts';
+} from '../../metadata/archive-and-restore-state.ts';
 import { entriesBefore } from '../../metadata/key-value-entries.ts';
 import { ARCHIVE_LEVEL, requireLevel } from '../../metadata/metadata-feature-level.ts';
 import { STREAMS_CONFIG, STREAMS_LOG } from '../../metadata/durable-stream-topics.ts';

@@ -3,7 +3,7 @@
  * lag does not start from zero after a failover.
  */
 import type { Replica } from '../../partition/replica.ts';
-import { BacklogAge } from './unarchived-record-age.ts';
+import { BacklogAge } from './upload-backlog-age.ts';
 import type { ArchiveContext } from './archiver-limits-and-context.ts';
 import type { PartitionHead } from './partition-manifest-cache.ts';
 

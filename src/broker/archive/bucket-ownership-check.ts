@@ -17,7 +17,7 @@ import {
   OWNERSHIP,
   ownershipOf,
   type Ownership,
-} from '../../metadata/backup-owner-and-restore-status.ts';
+} from '../../metadata/archive-and-restore-state.ts';
 import { entriesBefore } from '../../metadata/key-value-entries.ts';
 import { ARCHIVE_LEVEL, requireLevel } from '../../metadata/metadata-feature-level.ts';
 import { ObjectStoreError } from '../../platform/object-store.ts';

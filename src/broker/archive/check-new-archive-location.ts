@@ -13,7 +13,7 @@ import { encodeCheckedText } from '../../storage/disk/checksummed-text-file.ts';
 import { readWholeFile, replaceFile } from '../../storage/disk/checksummed-binary-file.ts';
 import type { MetaProperties } from '../../storage/meta-properties.ts';
 import { StorageRefused } from '../../storage/unusable-directory-error.ts';
-import type { BrokerNodeModules } from '../broker-composition-root.ts';
+import type { BrokerNodeModules } from '../create-broker.ts';
 
 const LOCATION_FILE = 'archive-location';
 const TIMEOUT_MS = 10_000;

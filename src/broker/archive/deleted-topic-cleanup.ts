@@ -9,7 +9,7 @@ import {
   deletedTopicOf,
   jsonEntry,
   type DeletedTopic,
-} from '../../metadata/backup-owner-and-restore-status.ts';
+} from '../../metadata/archive-and-restore-state.ts';
 import { listAll } from '../../platform/object-store.ts';
 import type { ArchiveContext } from './archiver-limits-and-context.ts';
 

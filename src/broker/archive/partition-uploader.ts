@@ -8,12 +8,12 @@ import { messageOf } from '../../base/error-message.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { ArchiveSettings } from '../metadata/effective-topic-settings.ts';
 import type { ArchiveLag } from './archive-lag.ts';
-import { BacklogAge } from './unarchived-record-age.ts';
+import { BacklogAge } from './upload-backlog-age.ts';
 import type { ArchiveContext } from './archiver-limits-and-context.ts';
 import { estimateBytes } from './read-log-for-upload.ts';
 import type { PartitionHead } from './partition-manifest-cache.ts';
 import { retryDelayMs } from './periodic-task.ts';
-import { runRound } from './apply-remote-retention-and-upload.ts';
+import { runRound } from './partition-upload-cycle.ts';
 
 const SWEEP_DELETES_MAX = 200;
 const BACKLOG_OBJECTS_MAX = 8;

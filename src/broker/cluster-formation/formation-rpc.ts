@@ -1,5 +1,5 @@
 /** Sends and responds to cluster formation requests. Each request uses its own connection. */
-import { onAbort } from '../../base/on-abort.ts';
+import { onAbort } from '../../base/abort-signal-listeners.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Address, Connection, Network } from '../../platform/network.ts';

@@ -5,7 +5,7 @@ import { LiveReader } from './stream-tail-reader.ts';
 import type { PartitionReads } from './partition-stream-reader.ts';
 import { withRetries } from './retry-stream-operation.ts';
 import type { StreamModules } from './stream-dependencies-and-settings.ts';
-import { StreamHost } from './durable-stream-partition-host.ts';
+import { StreamHost } from './open-stream-partitions.ts';
 import {
   checkChange,
   checkName,

@@ -3,7 +3,7 @@
  * holds the records of all streams. The checkpoint topic stores the state of each stream, so that a
  * starting broker need not read the whole streams topic.
  */
-import { isRestoring } from '../../metadata/backup-owner-and-restore-status.ts';
+import { isRestoring } from '../../metadata/archive-and-restore-state.ts';
 import type { Topic } from '../../metadata/broker-and-topic-types.ts';
 import { CONDITIONAL_APPEND_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { STREAMS_CONFIG, STREAMS_LOG } from '../../metadata/durable-stream-topics.ts';

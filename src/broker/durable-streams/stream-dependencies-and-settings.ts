@@ -7,7 +7,7 @@ import type { Logger } from '../../platform/logger.ts';
 import type { Meter } from '../../platform/metrics.ts';
 import type { Random } from '../../platform/random.ts';
 import type { StateTopicModules } from '../coordinator/internal-state-topic.ts';
-import type { LocalBroker } from '../in-process-gateway-api.ts';
+import type { LocalBroker } from '../local-broker-interface.ts';
 import type { BrokerQuery } from '../admin-operations/operation-context.ts';
 import type { TopicSettings } from '../metadata/effective-topic-settings.ts';
 

@@ -10,7 +10,7 @@
  * commit. So the coordinator shuts down, and all waiting clients get a retriable error. `onFailure`
  * then creates the next coordinator from the committed state.
  */
-import { onAbort } from '../../base/on-abort.ts';
+import { onAbort } from '../../base/abort-signal-listeners.ts';
 import { uuidToText } from '../../base/kafka-uuid-base64url.ts';
 import {
   type AssignedPartition,
@@ -27,7 +27,7 @@ import type {
 } from '../../group/coordinator-result.ts';
 import type { GroupListing, GroupResponse, MemberSigns } from '../../api/group/requests.ts';
 import type { GroupSettings } from '../../group/coordinator-settings.ts';
-import type { ShareGroupContext } from '../../group/share/coordinator-call-context.ts';
+import type { ShareGroupContext } from '../../group/share/coordinator-request-context.ts';
 import type { PartitionAge } from '../../group/coordinator-state-and-pending-changes.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Term } from '../../model/branded-id-and-offset-types.ts';

@@ -4,7 +4,7 @@
  * therefore gives each call an id and notifies the coordinator of the disconnect. If the
  * coordinator loses its connection to that broker, it cancels all of the broker's calls.
  */
-import { onAbort } from '../../base/on-abort.ts';
+import { onAbort } from '../../base/abort-signal-listeners.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 
 export interface ForwardedCallsModules {

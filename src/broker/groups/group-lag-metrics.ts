@@ -1,8 +1,8 @@
 /** The lag of the groups that this broker coordinates, for its metrics. */
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock } from '../../platform/clock.ts';
-import type { LogEnds } from '../replicas/log-offset-cache.ts';
-import type { EmptyTails } from './exclude-trailing-markers-from-lag.ts';
+import type { LogEnds } from '../replicas/high-watermark-and-log-start-cache.ts';
+import type { EmptyTails } from './exclude-txn-markers-from-lag.ts';
 import { EndTimes } from './record-age-estimator.ts';
 import type { GroupRouter } from './group-router.ts';
 import { lagAt, sharePositionsOf, type Delivered } from './share-group-lag.ts';

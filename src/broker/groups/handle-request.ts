@@ -22,7 +22,7 @@ import type { GroupCallOptions } from '../../api/broker-api.ts';
 import type { Admit } from '../transactions/transaction-verifier.ts';
 import { deadGroup } from './fan-out-to-coordinators.ts';
 import type { LagHistory } from './lag-history.ts';
-import type { LogStarts } from './advance-zero-offsets-to-log-start.ts';
+import type { LogStarts } from './replace-offset-zero-with-log-start.ts';
 import type { ActiveGroupCoordinator } from './active-group-coordinator.ts';
 import type { GroupShard } from './offsets-partition-coordinator.ts';
 import { asCoordinatorError } from '../coordinator/errors.ts';

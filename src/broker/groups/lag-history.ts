@@ -5,9 +5,9 @@
 import { totalOf, trendOf, type LagSample, type LagTrend } from '../../api/group/lag-trend.ts';
 import type { OffsetTrail } from '../../api/group/requests.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
-import type { LogEnds } from '../replicas/log-offset-cache.ts';
+import type { LogEnds } from '../replicas/high-watermark-and-log-start-cache.ts';
 import type { GroupShard } from './offsets-partition-coordinator.ts';
-import type { EmptyTails } from './exclude-trailing-markers-from-lag.ts';
+import type { EmptyTails } from './exclude-txn-markers-from-lag.ts';
 import type { ActiveGroupCoordinator } from './active-group-coordinator.ts';
 import { lagAt, sharePositionsOf, type Delivered } from './share-group-lag.ts';
 import {

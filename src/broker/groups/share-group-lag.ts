@@ -6,8 +6,8 @@ import type { ShareImage } from '../../group/share/share-group-state-image.ts';
 import { uuid } from '../../model/branded-id-and-offset-types.ts';
 import { partitionKey, type TopicPartition } from '../../model/topic-partition.ts';
 import { countOf, decodeDelivery } from '../../share/persisted-delivery-state.ts';
-import type { LogEnds } from '../replicas/log-offset-cache.ts';
-import type { EmptyTails } from './exclude-trailing-markers-from-lag.ts';
+import type { LogEnds } from '../replicas/high-watermark-and-log-start-cache.ts';
+import type { EmptyTails } from './exclude-txn-markers-from-lag.ts';
 
 interface Progress {
   /** The offset of the first record that the group has not finished processing. */

@@ -15,7 +15,7 @@ import {
   readCommitted,
   readKnownCommitted,
 } from '../../partition/read-records-below-high-watermark.ts';
-import { isRenumbered } from '../../partition/kafkajs-sequence-reuse.ts';
+import { isRenumbered } from '../../partition/detect-reused-kafkajs-sequences.ts';
 import type { Append, Appended } from '../../partition/append-request-types.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { highWatermark } from '../../partition/log-position-to-kafka-offset.ts';
@@ -46,7 +46,7 @@ import type {
   ReadRequest,
   PersistentReader,
   TierOffset,
-} from '../in-process-gateway-api.ts';
+} from '../local-broker-interface.ts';
 import { TransactionVerifier, type Admit } from '../transactions/transaction-verifier.ts';
 import {
   isResult,

@@ -30,7 +30,7 @@ import type {
   ReadRequest,
   ReaderRights,
   PersistentReader,
-} from '../in-process-gateway-api.ts';
+} from '../local-broker-interface.ts';
 import { isDownloading } from '../../partition/remote-log.ts';
 
 export interface MultiPartitionReadsModules {

@@ -5,7 +5,7 @@
  *   1. The scheduler writes a claim: one atomic write to the internal topic removes the pending
  *      records and stores the batch that was built from them.
  *   2. Once the claim is committed, the target partition appends that batch unless it already has
- *      it (idempotent-batch-append.ts).
+ *      it (append-due-records-once.ts).
  *   3. A tombstone removes the claim.
  *
  * A deposed leader cannot commit a claim, so it can only send a batch that the new leader sends
@@ -27,7 +27,7 @@ import {
   stampProducer,
   type BatchProducer,
 } from '../../record/batch-header.ts';
-import type { AppendRequest, AppendResponse } from './idempotent-batch-append.ts';
+import type { AppendRequest, AppendResponse } from './append-due-records-once.ts';
 import type { Entry } from './pending-record-index.ts';
 import type { ScheduledMessage } from './scheduled-record-request-types.ts';
 import type { SchedulerLog } from './scheduler-log-append-and-replay.ts';

@@ -18,7 +18,7 @@ import type { Meter } from '../../platform/metrics.ts';
 import { StateTopic, type StateTopicModules } from '../coordinator/internal-state-topic.ts';
 import type { LeaderLookup } from '../leaders/leader-lookup.ts';
 import type { BrokerQuery } from '../admin-operations/operation-context.ts';
-import { appendOnce } from './idempotent-batch-append.ts';
+import { appendOnce } from './append-due-records-once.ts';
 import type {
   SchedulerCall,
   SchedulerHost,

@@ -5,7 +5,7 @@
 import { SipHash, SIP_KEY_BYTES } from '../../base/sip-hash.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { AllowedKeys } from '../../model/token-permission-restrictions.ts';
-import { keyFilter } from '../access-control/authorize-record-keys.ts';
+import { keyFilter } from '../access-control/restrict-access-by-record-key.ts';
 import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { Condition } from '../../platform/sleep-timeout-backoff.ts';

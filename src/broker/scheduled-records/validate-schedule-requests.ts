@@ -8,7 +8,7 @@ import type { TopicConfig } from '../../metadata/topic-configs.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { BatchBuilder, recordBytesMax } from '../../record/batch-builder.ts';
 import { BATCH_HEADER_BYTES } from '../../record/batch-header.ts';
-import { keyFilter, keyNotAllowed } from '../access-control/authorize-record-keys.ts';
+import { keyFilter, keyNotAllowed } from '../access-control/restrict-access-by-record-key.ts';
 import type { ScheduledMessage, ScheduleRequest } from './scheduled-record-request-types.ts';
 
 /**

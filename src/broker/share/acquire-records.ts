@@ -2,9 +2,9 @@
  * Acquires records for one fetch in one partition: first the records that are due for redelivery,
  * then new ones.
  */
-import type { OpenBatch } from '../../record/batch-record-range-extractor.ts';
+import type { OpenBatch } from '../../record/slice-record-batch.ts';
 import type { Delivery, Lease } from '../../share/partition-delivery-tracker.ts';
-import type { FetchBudget } from '../../share/fetch-acquisition-limit.ts';
+import type { FetchBudget } from '../../share/records-per-fetch-limit.ts';
 import type { AcquiredRecords } from '../../api/share/requests.ts';
 import type { BatchReader } from './batch-cache.ts';
 

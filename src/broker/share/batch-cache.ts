@@ -5,7 +5,7 @@
  */
 import { readNow } from '../../partition/read-records-below-high-watermark.ts';
 import type { Replica } from '../../partition/replica.ts';
-import { OpenBatch } from '../../record/batch-record-range-extractor.ts';
+import { OpenBatch } from '../../record/slice-record-batch.ts';
 import { isDownloading } from '../../partition/remote-log.ts';
 
 /** The consecutive batches that one read returned, starting at `from`. */

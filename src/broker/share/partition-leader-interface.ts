@@ -31,7 +31,7 @@ export interface WorkerFetch extends WorkerId {
   readonly serial: number;
   /**
    * True if the worker may be given a record that is on its last delivery attempt and is suspected
-   * of crashing earlier consumers. See share/fetch-acquisition-limit.ts.
+   * of crashing earlier consumers. See share/records-per-fetch-limit.ts.
    */
   readonly takesLast: boolean;
   /** The worker's fetch request. Its `partitions` field must be set. */

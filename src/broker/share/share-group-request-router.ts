@@ -32,7 +32,7 @@ import type { CoordinatorAccess } from './share-coordinator-client.ts';
 import type { LeaderPartitions } from './share-partitions-on-leader.ts';
 import { handleLeaderCall } from './forward-to-partition-leader.ts';
 import { problemOf } from './partition-leader-interface.ts';
-import { Worker, type WorkerModules } from './member-fetch-across-leaders.ts';
+import { Worker, type WorkerModules } from './fetch-from-multiple-leaders.ts';
 
 export interface ShareRouterModules extends WorkerModules {
   readonly self: NodeId;

@@ -27,7 +27,7 @@ import {
   type Loss,
   type Renewer,
 } from '../../share/partition-delivery-tracker.ts';
-import { isLastOfSuspect, type FetchBudget } from '../../share/fetch-acquisition-limit.ts';
+import { isLastOfSuspect, type FetchBudget } from '../../share/records-per-fetch-limit.ts';
 import type { Acknowledgement } from '../../api/share/requests.ts';
 import { encodeDelivery } from '../../share/persisted-delivery-state.ts';
 import { acquire, type FetchedRecords } from './acquire-records.ts';

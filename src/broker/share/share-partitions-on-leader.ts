@@ -8,7 +8,7 @@ import { showTopicPartition } from '../../model/topic-partition.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { Condition, sleep } from '../../platform/sleep-timeout-backoff.ts';
 import type { Timer } from '../../platform/clock.ts';
-import { FetchBudget } from '../../share/fetch-acquisition-limit.ts';
+import { FetchBudget } from '../../share/records-per-fetch-limit.ts';
 import type {
   AcknowledgeResponse,
   FetchedPartition,
@@ -17,7 +17,7 @@ import type {
 } from '../../api/share/requests.ts';
 import { checkedAcknowledgements } from '../../share/validate-requests.ts';
 import { FetchedRecords } from './acquire-records.ts';
-import { measured } from './live-share-group-progress.ts';
+import { measured } from './describe-share-group-progress.ts';
 import {
   problemOf,
   type Acquired,
@@ -32,7 +32,7 @@ import {
   type SharePartitionModules,
   type Fetcher,
 } from './share-partition.ts';
-import { FetchRotation } from './fetch-partition-rotation.ts';
+import { FetchRotation } from './round-robin-fetch-order.ts';
 
 export interface LedSharesModules extends SharePartitionModules {
   /** Returns the local replica of the partition. Throws a BrokerError on failure. */

@@ -81,7 +81,7 @@ async function withSeeds(
       `remove node.id (${config.origins['node.id']}).`,
     );
   }
-  const { whileEmpty } = await import('./unformatted-broker-network-and-probes.ts');
+  const { whileEmpty } = await import('./serve-probes-before-formatting.ts');
   const { formatFromSeeds } =
     await import('../../broker/cluster-formation/format-data-directory-from-seeds.ts');
   const wanted = clusterId === undefined ? undefined : uuid(clusterId);
@@ -113,8 +113,8 @@ async function withVoters(
   }
   const mayFormat = async (meta: MetaProperties): Promise<boolean> => {
     if (isAlone) return true;
-    const { whileEmpty } = await import('./unformatted-broker-network-and-probes.ts');
-    const { checkVoters } = await import('../../broker/cluster-formation/wiped-voter-check.ts');
+    const { whileEmpty } = await import('./serve-probes-before-formatting.ts');
+    const { checkVoters } = await import('../../broker/cluster-formation/prevent-split-brain-after-disk-loss.ts');
     return whileEmpty(config, stop, (modules) => checkVoters(config, meta, modules));
   };
   // Lock the directory, because two containers may start with the same new volume.

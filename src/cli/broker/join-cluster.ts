@@ -29,9 +29,9 @@ import { isBrokerError } from '../connect/cluster-client.ts';
 import { Connector } from '../connect/connection-factory.ts';
 import { tlsOptions } from '../connect/tls.ts';
 import { refuseLocalAddress } from './reject-loopback-address.ts';
-import { hasJoined, storedRack } from '../local-brokers/additional-broker-directory-layout.ts';
+import { hasJoined, storedRack } from '../local-brokers/data-directories.ts';
 import { newId } from '../generate-kafka-uuid.ts';
-import { changeCluster, readFromCluster } from '../format-option-and-election-retries.ts';
+import { changeCluster, readFromCluster } from '../shared-command-options-and-retries.ts';
 import { printNotice } from '../output/non-blocking-stdout-writer.ts';
 
 interface JoinOptions {

@@ -5,7 +5,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CliError } from '../cli-error.ts';
-import { stopWithFile } from './windows-shutdown-file.ts';
+import { stopWithFile } from './request-shutdown-on-windows.ts';
 
 const POLL_MS = 100;
 /** The time that systemd gives a broker to stop (config/systemd/flotilla.service). */

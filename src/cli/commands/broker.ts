@@ -26,7 +26,7 @@ import { addLocalOptions, localDirectory, type LocalOptions } from '../local-bro
 import { newId } from '../generate-kafka-uuid.ts';
 import { relocate } from '../broker/update-addresses-in-data-dir.ts';
 import { readBrokerConfig } from '../broker/read-broker-config.ts';
-import { withStopFile } from '../broker/windows-shutdown-file.ts';
+import { withStopFile } from '../broker/request-shutdown-on-windows.ts';
 import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { registerMembers } from './broker-drain-replace-remove.ts';
 
@@ -224,7 +224,7 @@ async function run(
   const { brokers = 1, localBroker } = options;
   if (localBroker === undefined) {
     const { rejectStrandedBrokers } =
-      await import('../local-brokers/additional-broker-directory-layout.ts');
+      await import('../local-brokers/data-directories.ts');
     await rejectStrandedBrokers(config.dataDir, brokers);
   }
   if (brokers === 1) return serve(config, signal);
@@ -274,7 +274,7 @@ async function serve(
   startMinorGc();
   void sendToParent(READY);
   if (toEnroll !== undefined) {
-    const { enroll } = await import('../local-brokers/register-additional-brokers.ts');
+    const { enroll } = await import('../local-brokers/register-brokers-with-cluster.ts');
     const { broker, logger } = running;
     const joined = (position: number) => void sendToParent({ joined: position });
     void enroll(toEnroll, { broker, logger, joined, signal: stop });

@@ -8,7 +8,7 @@ import {
   makeDevCertificates,
   type DevCertificatesOptions,
 } from '../cert/dev-certificates.ts';
-import { withCommandName } from '../output/command-prefix-in-hints.ts';
+import { withCommandName } from '../output/adapt-suggested-commands-to-install.ts';
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { shellOf } from '../output/platform-shell-commands.ts';
 

@@ -6,16 +6,16 @@ import { withNext, type Check } from '../doctor/check-result.ts';
 import { groupChecks, groupsOf } from '../doctor/group-checks.ts';
 import { withBroker } from '../../model/add-broker-urls-to-cli-command.ts';
 import { interruption } from '../shutdown-signals.ts';
-import { withCommandName } from '../output/command-prefix-in-hints.ts';
+import { withCommandName } from '../output/adapt-suggested-commands-to-install.ts';
 import {
   addReadingOptions,
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../format-option-and-election-retries.ts';
+} from '../shared-command-options-and-retries.ts';
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';
-import { registerClusterMoves } from './cluster-balance-moves-upgrade.ts';
+import { registerClusterMoves } from './cluster-balance-and-upgrade.ts';
 
 export const UNHEALTHY_EXIT_CODE = 10;
 

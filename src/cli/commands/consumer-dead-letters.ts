@@ -25,14 +25,14 @@ import {
   RETRY,
   selectedIds,
   type SelectionOptions,
-} from '../dead-letter-retry-delete-commands.ts';
+} from '../retry-or-delete-dead-letters.ts';
 import {
   addReadingOptions,
   changeCluster,
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../format-option-and-election-retries.ts';
+} from '../shared-command-options-and-retries.ts';
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { oneLine, type Column } from '../output/table.ts';
 

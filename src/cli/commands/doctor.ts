@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { resolve } from 'node:path';
 import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
-import { withCommandName } from '../output/command-prefix-in-hints.ts';
+import { withCommandName } from '../output/adapt-suggested-commands-to-install.ts';
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { renderJson } from '../output/table.ts';
 

@@ -12,7 +12,7 @@ import {
   changeCluster,
   printRows,
   readFromCluster,
-} from '../format-option-and-election-retries.ts';
+} from '../shared-command-options-and-retries.ts';
 import { printNotice } from '../output/non-blocking-stdout-writer.ts';
 import { oneLine } from '../output/table.ts';
 

@@ -12,7 +12,7 @@ import {
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../format-option-and-election-retries.ts';
+} from '../shared-command-options-and-retries.ts';
 import { printNotice } from '../output/non-blocking-stdout-writer.ts';
 import { oneLine, type Column } from '../output/table.ts';
 

@@ -23,7 +23,7 @@ import {
   RETRY,
   selectedIds,
   type SelectionOptions,
-} from '../dead-letter-retry-delete-commands.ts';
+} from '../retry-or-delete-dead-letters.ts';
 import {
   checkSources,
   findLetters,
@@ -38,7 +38,7 @@ import {
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../format-option-and-election-retries.ts';
+} from '../shared-command-options-and-retries.ts';
 import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { oneLine, renderJson, renderTable, type Column } from '../output/table.ts';
 

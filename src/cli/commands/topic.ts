@@ -16,7 +16,7 @@ import {
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../format-option-and-election-retries.ts';
+} from '../shared-command-options-and-retries.ts';
 import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';
 import { findTopic } from '../find-topic.ts';

@@ -1,6 +1,6 @@
 /** `flotilla consume` writes committed records to standard output. */
 import type { BrokerApi } from '../../api/broker-api.ts';
-import { onAbort } from '../../base/on-abort.ts';
+import { onAbort } from '../../base/abort-signal-listeners.ts';
 import { countOf, showBytes } from '../../base/format-units.ts';
 import { systemClock } from '../../client/system-clock.ts';
 import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';
@@ -14,7 +14,7 @@ import {
   retryingAtStart,
 } from '../connect/cluster-client.ts';
 import { unlessInterrupted } from '../shutdown-signals.ts';
-import { LAST_WRITE_MS } from '../stall-notice-delay.ts';
+import { LAST_WRITE_MS } from '../delay-before-stall-warning.ts';
 import { OutputClosed, printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { findTopic } from '../find-topic.ts';
 import { decodesRecords } from './decode-record.ts';
@@ -25,7 +25,7 @@ import {
   openTransactionNotice,
   watchOutages,
   watchTransactions,
-} from './report-outage-or-open-transaction.ts';
+} from './explain-why-consumer-is-stalled.ts';
 import { TableOutput } from './latest-per-key-output.ts';
 import type { StartAt } from './parse-offset-option.ts';
 import { resolveRange, type ReadRange } from './resolve-offset-range.ts';

@@ -2,7 +2,7 @@
 import { showBytes, showCount } from '../../base/format-units.ts';
 import { clockAheadMs } from '../../broker/diagnostics/health/clock-skew.ts';
 import type { SelfDescription } from '../../broker/admin-operations/describe-local-broker.ts';
-import { ignoredThreads } from '../../config/ignored-threads-setting-warning.ts';
+import { ignoredThreads } from '../../config/warn-about-obsolete-threads-setting.ts';
 import { ok, problem, type Check } from './check-result.ts';
 import { MetricsText } from './parse-prometheus-metrics.ts';
 

@@ -1,7 +1,7 @@
 /** Renders the output of `group explain` for a terminal. */
 import type { Finding } from '../../api/views/group-diagnostic-finding.ts';
-import type { GroupExplanation } from '../../api/views/groups.ts';
-import { showUnreachable } from '../history/format-time-and-unreachable-brokers.ts';
+import type { GroupExplanation } from '../../api/views/group-description-types.ts';
+import { showUnreachable } from '../history/output-formatting.ts';
 import { oneLine } from '../output/table.ts';
 
 const MARKS: Readonly<Record<Finding['level'], string>> = {

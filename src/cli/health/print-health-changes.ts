@@ -14,8 +14,8 @@ import {
 } from '../connect/cluster-client.ts';
 import type { Connector } from '../connect/connection-factory.ts';
 import { orAborted, unlessInterrupted } from '../shutdown-signals.ts';
-import { withCommandName } from '../output/command-prefix-in-hints.ts';
-import type { ReadingOptions } from '../format-option-and-election-retries.ts';
+import { withCommandName } from '../output/adapt-suggested-commands-to-install.ts';
+import type { ReadingOptions } from '../shared-command-options-and-retries.ts';
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { oneLine } from '../output/table.ts';
 

@@ -1,8 +1,8 @@
 /** Renders the history of a consumer group as text. */
 import type { BrokerEvent, GroupHistory } from '../../api/views/partition-and-group-history.ts';
-import { describeGroupEvent } from '../../api/views/group-event-text.ts';
+import { describeGroupEvent } from '../../api/views/format-group-event.ts';
 import { renderTable, type Column } from '../output/table.ts';
-import { showUnreachable, showTime } from './format-time-and-unreachable-brokers.ts';
+import { showUnreachable, showTime } from './output-formatting.ts';
 
 const COLUMNS: readonly Column<BrokerEvent>[] = [
   { head: 'TIME', cell: ({ atMs }) => showTime(atMs) },

@@ -4,10 +4,10 @@ import type {
   Leadership,
   PartitionHistory,
 } from '../../api/views/partition-and-group-history.ts';
-import { describeEvent } from '../../api/views/partition-event-text.ts';
+import { describeEvent } from '../../api/views/format-partition-event.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { oneLine, renderTable, type Column } from '../output/table.ts';
-import { showUnreachable, showTime } from './format-time-and-unreachable-brokers.ts';
+import { showUnreachable, showTime } from './output-formatting.ts';
 
 const LEADERSHIP_COLUMNS: readonly Column<Leadership>[] = [
   { head: 'LEADER', cell: ({ nodeId }) => nodeId },

@@ -1,7 +1,7 @@
 /**
  * The parent process of `broker start --brokers N`. It runs no broker itself. Brokers that are
  * already cluster members are started immediately, because the metadata quorum may need them. New
- * brokers are started once the first broker has registered them (register-additional-brokers.ts).
+ * brokers are started once the first broker has registered them (register-brokers-with-cluster.ts).
  */
 import { once } from 'node:events';
 import { resolve } from 'node:path';
@@ -13,7 +13,7 @@ import { readMetaProperties } from '../../storage/meta-properties.ts';
 import { CliError } from '../cli-error.ts';
 import { assertPortsFree } from '../assert-ports-free.ts';
 import { boundAddresses, localConfigs } from './derive-broker-configs.ts';
-import { defaultRack, hasJoined } from './additional-broker-directory-layout.ts';
+import { defaultRack, hasJoined } from './data-directories.ts';
 import { localDirectory, PORT_STEP, startArguments, type LocalOptions } from './options.ts';
 import { SupervisedBroker } from './supervised-broker.ts';
 

@@ -17,7 +17,7 @@ import { installNatives } from '../load-compression-codecs-and-crc32c.ts';
 import { printNotice } from '../output/non-blocking-stdout-writer.ts';
 import { findTopic } from '../find-topic.ts';
 import type { Encoding } from './stdin-encoding.ts';
-import { LineProducer } from './line-producer.ts';
+import { LineProducer } from './send-lines-as-records.ts';
 import { ProduceReport } from './print-produce-summary.ts';
 import {
   type InputFormat,

@@ -10,7 +10,7 @@ import { CliError } from '../cli-error.ts';
 import { orAborted } from '../shutdown-signals.ts';
 import { type Encoding, recognise } from './stdin-encoding.ts';
 import { NoRecord, parseJsonRecord } from '../../gateway/parse-json-record-line.ts';
-import type { LineProducer } from './line-producer.ts';
+import type { LineProducer } from './send-lines-as-records.ts';
 import { LineSplitter } from './line-splitter.ts';
 import type { ProduceReport } from './print-produce-summary.ts';
 import { valueBytesMax } from './record-size.ts';

@@ -7,7 +7,7 @@ import { bytesOf, type Head } from '../../archive/partition-manifest.ts';
 import { ArchiveDamage } from '../../archive/partition-object-io.ts';
 import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
 import { beginRestore, finishRestore } from '../../broker/admin-operation-registry.ts';
-import { isRestoring } from '../../metadata/backup-owner-and-restore-status.ts';
+import { isRestoring } from '../../metadata/archive-and-restore-state.ts';
 import type { Topic } from '../../metadata/broker-and-topic-types.ts';
 import { targetOf } from '../../metadata/apply-reassignment-records.ts';
 import { isOwnTopic } from '../../model/topic-partition.ts';

@@ -2,8 +2,8 @@
  * Restores users, quotas, group configs and ACLs. Those that already exist in the cluster are left
  * unchanged.
  */
-import { ACL_KIND, aclOfKey } from '../../broker/access-control/acl/acl-metadata-entries.ts';
-import { quotaKey, readQuotas } from '../../broker/access-control/quotas/quota-metadata-entries.ts';
+import { ACL_KIND, aclOfKey } from '../../broker/access-control/acl/store-acls-in-metadata.ts';
+import { quotaKey, readQuotas } from '../../broker/access-control/quotas/store-quotas-in-metadata.ts';
 import {
   findCredential,
   listUsers as usersIn,

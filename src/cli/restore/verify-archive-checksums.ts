@@ -2,7 +2,7 @@
 import { bytesOf } from '../../archive/partition-manifest.ts';
 import { ArchiveDamage, type StoredPartition } from '../../archive/partition-object-io.ts';
 import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
-import { isArchivedTopic } from '../../metadata/backup-owner-and-restore-status.ts';
+import { isArchivedTopic } from '../../metadata/archive-and-restore-state.ts';
 import { CliError } from '../cli-error.ts';
 import type { ArchiveSource } from './archive-reader.ts';
 

@@ -10,12 +10,12 @@ import {
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
 import { confirm, type ConfirmOptions } from '../confirm.ts';
-import { withCommandName } from '../output/command-prefix-in-hints.ts';
+import { withCommandName } from '../output/adapt-suggested-commands-to-install.ts';
 import {
   changeCluster,
   readFromCluster,
   type ReadingOptions,
-} from '../format-option-and-election-retries.ts';
+} from '../shared-command-options-and-retries.ts';
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { oneLine, renderJson } from '../output/table.ts';
 import { findTopic } from '../find-topic.ts';

@@ -1,4 +1,4 @@
-import { classicState } from '../../api/group/classic-state-mapping.ts';
+import { classicState } from '../../api/group/group-state-for-classic-clients.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Cluster } from '../cluster/broker-connections-and-metadata.ts';
 import { protocolError } from '../map-broker-errors-to-kafkajs.ts';

@@ -1,5 +1,5 @@
 /** The client platform for browsers, Deno and Bun. */
-import { uniformInteger } from '../../base/uniform-integer.ts';
+import { uniformInteger } from '../../base/uniform-random-integer.ts';
 import { openGlobalWebSocket } from './browser-connect.ts';
 import { consoleLog } from '../default-json-logger.ts';
 import type { ClientPlatform } from '../platform-interface.ts';

@@ -1,5 +1,5 @@
 /** Adapts the standard WebSocket of browsers, Deno and Bun to a platform Connection. */
-import { listenForAbort } from '../../base/on-abort.ts';
+import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Connection, ConnectionHandlers } from '../../platform/network.ts';
 import { SUBPROTOCOL } from '../../protocol/client-frame.ts';

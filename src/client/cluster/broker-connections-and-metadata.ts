@@ -9,7 +9,7 @@
  * another broker, but keeps the old connection open for the outstanding responses.
  */
 import type { TopicDescription } from '../../api/broker-api.ts';
-import { listenForAbort } from '../../base/on-abort.ts';
+import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { sleep, withTimeout } from '../../platform/sleep-timeout-backoff.ts';
 import type { Clock } from '../../platform/clock.ts';

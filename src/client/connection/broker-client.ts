@@ -9,7 +9,7 @@
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import type * as api from '../../api/broker-api.ts';
-import type { AdminOperation } from '../../api/admin-operation.ts';
+import type { AdminOperation } from '../../api/admin-operation-interface.ts';
 import * as requests from '../../api/wire/broker-api-request-codec.ts';
 import { partitionDescription } from '../../api/wire/replica-description-codec.ts';
 import * as responses from '../../api/wire/broker-api-response-codec.ts';
@@ -42,7 +42,7 @@ import {
   type RequestKind,
   type ServerFrame,
 } from '../../protocol/client-frame.ts';
-import { installed } from '../group-protocol-codec-registry.ts';
+import { installed } from '../lazy-loaded-group-codec.ts';
 import { helloFromWire, type ServerHello } from './handshake-response.ts';
 import { Liveness, transferMs } from './dead-connection-detector.ts';
 import { PendingRequests } from './pending-requests.ts';
@@ -51,7 +51,7 @@ import { splitBatches } from './split-fetched-record-batches.ts';
 import type { SubscribeOptions, Subscription } from './partition-subscription.ts';
 import { Subscriptions } from './subscription-registry.ts';
 import type { TransactionCodec } from '../transaction-protocol-codec.ts';
-import { Views, type Watch, type WatchOptions } from '../http-endpoint-subscriptions.ts';
+import { Views, type Watch, type WatchOptions } from '../admin-api-change-subscriptions.ts';
 
 export interface BrokerClientOptions {
   readonly clientName: string;
@@ -185,7 +185,7 @@ export class BrokerClient implements api.BrokerApi {
 
   /**
    * Subscribes to an HTTP API path, such as `/v1/topics`, and delivers its JSON response whenever
-   * the response changes (client/http-endpoint-subscriptions.ts). Throws if the connection has
+   * the response changes (client/admin-api-change-subscriptions.ts). Throws if the connection has
    * ended.
    */
   watch(options: WatchOptions): Watch {
@@ -306,7 +306,7 @@ export class BrokerClient implements api.BrokerApi {
     request: GroupRequestOf<Kind>,
   ): Promise<GroupResponseOf<Kind>> {
     const codec =
-      installed.codec ?? (await import('../install-group-codec.ts')).installGroupCodec();
+      installed.codec ?? (await import('../install-consumer-group-codec.ts')).installGroupCodec();
     const group = codec.encode(request);
     const answer = await this.call('group', { group }, this.timeoutMs(membersWaitMsOf(request)));
     const response = codec.decode(answer);

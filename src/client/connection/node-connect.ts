@@ -1,5 +1,5 @@
 /** The low-level client for Node. In a browser, use browser.ts, which has the same functions. */
-import { installGroupCodec } from '../install-group-codec.ts';
+import { installGroupCodec } from '../install-consumer-group-codec.ts';
 import { socketsWith } from '../node/web-socket.ts';
 import {
   openAnyConnection,

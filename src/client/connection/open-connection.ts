@@ -4,7 +4,7 @@
  */
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
 import { messageOf } from '../../base/error-message.ts';
-import { listenForAbort } from '../../base/on-abort.ts';
+import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Connection } from '../../platform/network.ts';
@@ -15,7 +15,7 @@ import type { Login, LoginSettings } from '../login/connection-authenticator.ts'
 import type { AskShare } from '../share/send-share-group-request.ts';
 import type { SubscribeOptions, Subscription } from './partition-subscription.ts';
 import type { TransactionCodec } from '../transaction-protocol-codec.ts';
-import type { Watch, WatchOptions } from '../http-endpoint-subscriptions.ts';
+import type { Watch, WatchOptions } from '../admin-api-change-subscriptions.ts';
 import type { LoginOptions } from '../types/authentication-options.ts';
 import { CLIENT_VERSION } from '../version.ts';
 

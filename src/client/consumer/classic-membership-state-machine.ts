@@ -1,6 +1,6 @@
 /**
  * The state machine of a consumer group member. It takes events and returns effects. It does no I/O
- * and has no clock; classic-membership-effect-executor.ts executes the effects.
+ * and has no clock; classic-group-member.ts executes the effects.
  *
  *   outside -> joining -> (assigning, as the leader) -> syncing -> stable -> revoking -> joining ...
  *                 ^______________________ backing-off, after a failure

@@ -20,7 +20,7 @@ import { PartitionAssigners } from './partition-assignors.ts';
 import { asKafkaJSError } from './consumer-context.ts';
 import type { PartitionStart } from './owned-partitions.ts';
 import { typeOf } from './kafka-error-name.ts';
-import { GroupMember } from './classic-membership-effect-executor.ts';
+import { GroupMember } from './classic-group-member.ts';
 import { revokeTimeoutMs } from './fetch-and-commit-offsets.ts';
 import {
   type ActiveSession,

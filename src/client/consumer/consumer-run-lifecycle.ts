@@ -6,7 +6,7 @@ import type { OffsetToCommit } from '../../api/group/requests.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { Timer } from '../../platform/clock.ts';
 import { protocolError } from '../map-broker-errors-to-kafkajs.ts';
-import { handlersInGroup } from '../transaction-group-member-interface.ts';
+import { handlersInGroup } from '../consumer-state-for-transactions.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { optionalNumber } from '../parse-numbers.ts';
 import type { ConsumerConfig } from '../types/consumer.ts';

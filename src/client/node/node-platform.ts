@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { uniformInteger } from '../../base/uniform-integer.ts';
+import { uniformInteger } from '../../base/uniform-random-integer.ts';
 import { consoleLog } from '../default-json-logger.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
 import { systemClock } from '../system-clock.ts';

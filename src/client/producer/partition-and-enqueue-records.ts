@@ -19,7 +19,7 @@ import type { SendOptions } from './producer-batch.ts';
 import type { Partitioner } from './partitioners.ts';
 import type { ProducerSettings } from './producer-settings.ts';
 import { SendBuffer } from './buffer-memory-limiter.ts';
-import { type Queued, SendQueue } from './blocked-send-queue.ts';
+import { type Queued, SendQueue } from './sends-awaiting-metadata-or-buffer.ts';
 
 type Assignment = ReadonlyMap<number, readonly NewRecord[]>;
 

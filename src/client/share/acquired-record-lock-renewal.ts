@@ -16,7 +16,7 @@ import { KafkaJSError } from '../errors.ts';
 import { Acknowledgements, keyOf, type Disposition } from './acknowledgement-sender.ts';
 import { acquiredIn } from './extract-acquired-records.ts';
 import { LOCK_MARGIN_MS, lockMsOf, type MemberContext } from './consumer-settings-and-state.ts';
-import { Delivery, retryOf, UNSTARTED, type DeliveryHost } from './record-delivery-attempt.ts';
+import { Delivery, retryOf, UNSTARTED, type DeliveryHost } from './acquired-record.ts';
 
 const GAP: Disposition = { type: 'gap' };
 const RENEW: Disposition = { type: 'renew' };

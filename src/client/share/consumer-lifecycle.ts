@@ -1,5 +1,5 @@
 /** The lifecycle of a share consumer: it subscribes, runs, stops, and may run again. */
-import { listenForAbort } from '../../base/on-abort.ts';
+import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 import { uuidToText } from '../../base/kafka-uuid-base64url.ts';
 import { checkNames } from '../admin/validate-arguments.ts';
 import { type Deferred, deferred } from '../deferred.ts';
@@ -13,7 +13,7 @@ import {
   handlerReceiver,
   LoopReceiver,
   type Receiver,
-} from './handler-and-iterator-delivery.ts';
+} from './deliver-records-to-application.ts';
 
 interface Running {
   readonly run: ShareRun;

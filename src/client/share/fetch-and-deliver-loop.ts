@@ -11,14 +11,14 @@ import { isRetriable } from '../retry.ts';
 import { askShare } from './send-share-group-request.ts';
 import { type MemberContext, pauseMs } from './consumer-settings-and-state.ts';
 import { Deadlines } from './processing-timeouts.ts';
-import { type Delivery, UNSTARTED } from './record-delivery-attempt.ts';
+import { type Delivery, UNSTARTED } from './acquired-record.ts';
 import { Fetcher } from './fetcher.ts';
 import { setUpGroup } from './configure-group-dead-lettering.ts';
 import { type Fetched, AcquiredRecords } from './acquired-record-lock-renewal.ts';
 import { ShareMembership } from './membership.ts';
-import { RateLimiter } from './request-rate-limit-permits.ts';
+import { RateLimiter } from './group-wide-rate-limiter.ts';
 import { PrefetchBuffer } from './prefetch-buffer.ts';
-import type { Receiver } from './handler-and-iterator-delivery.ts';
+import type { Receiver } from './deliver-records-to-application.ts';
 
 /**
  * The number of pending acknowledgements that is allowed per unit of `concurrency`. At the limit,

@@ -5,7 +5,7 @@
  * shortly, and records that wait too long are released.
  */
 import type { Clock, Timer } from '../../platform/clock.ts';
-import type { Delivery } from './record-delivery-attempt.ts';
+import type { Delivery } from './acquired-record.ts';
 
 /**
  * Prefetching only pays off for jobs that finish within this time. The buffer is also sized so that

@@ -3,7 +3,7 @@
  * share a timer.
  */
 import type { Clock, Timer } from '../../platform/clock.ts';
-import type { Delivery } from './record-delivery-attempt.ts';
+import type { Delivery } from './acquired-record.ts';
 
 interface Deadline {
   readonly atMs: number;

@@ -1,5 +1,5 @@
 /** Implements `kafka.read`, as in `for await (const record of kafka.read('orders'))`. */
-import { listenForAbort } from '../../base/on-abort.ts';
+import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 import { checkName } from '../admin/validate-arguments.ts';
 import type { ClientContext } from '../client-context.ts';
 import { throwIfAborted } from '../retry.ts';

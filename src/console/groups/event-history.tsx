@@ -1,5 +1,5 @@
 /** A group's event history, newest first. */
-import { describeGroupEvent } from '../../api/views/group-event-text.ts';
+import { describeGroupEvent } from '../../api/views/format-group-event.ts';
 import { Button } from '../components/button.tsx';
 import { Show } from '../components/loading-and-empty-states.tsx';
 import { Time } from '../components/timestamp-and-age.tsx';

@@ -12,7 +12,7 @@ import { findPositions } from './reader/resolve-start-offsets.ts';
 import { retryingSource } from './reader/retry-broker-reads.ts';
 import { saveFile } from './save-file.ts';
 import type { Search } from './search-query-type.ts';
-import { viewErrorOf } from './to-display-error.ts';
+import { viewErrorOf } from './convert-error-for-display.ts';
 import { whenConnected } from './wait-for-connection.ts';
 
 /**

@@ -20,7 +20,7 @@ import { saveFile } from './save-file.ts';
 import { contentOf, previewOf, type Content, type View } from './value/detect-content-type.ts';
 import { ValueLines } from './virtualized-text-viewer.tsx';
 import { whenConnected } from './wait-for-connection.ts';
-import { viewErrorOf } from './to-display-error.ts';
+import { viewErrorOf } from './convert-error-for-display.ts';
 
 export interface MessagePosition {
   readonly target: ProduceTarget;

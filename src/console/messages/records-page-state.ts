@@ -8,7 +8,7 @@ import type { Matches } from './filter/match-filter.ts';
 import type { Position } from './parse-start-position.ts';
 import { LiveTail } from './reader/live-tail.ts';
 import type { Progress } from './reader/merge-partitions-by-timestamp.ts';
-import { MessageWindow } from './reader/sliding-record-window.ts';
+import { MessageWindow } from './reader/paginate-records.ts';
 import type { Direction } from './reader/partition-cursor.ts';
 import { findPositions } from './reader/resolve-start-offsets.ts';
 import { installCodecs, type Row } from './reader/decode-records-to-rows.ts';

@@ -23,7 +23,7 @@ import type { ProduceTarget } from './produce-dialog.tsx';
 import { installSchemas } from './reader/decode-records-to-rows.ts';
 import { ReadingState } from './search-status.tsx';
 import type { Search } from './search-query-type.ts';
-import { viewErrorOf } from './to-display-error.ts';
+import { viewErrorOf } from './convert-error-for-display.ts';
 import { whenConnected } from './wait-for-connection.ts';
 
 const END: Position = { kind: 'end' };

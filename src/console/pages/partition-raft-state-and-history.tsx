@@ -8,7 +8,7 @@ import { useView } from '../broker-client/use-api-subscription.ts';
 import { clockText } from '../raft-live/format-timestamp.ts';
 import { headlineOf } from '../raft-live/describe-current-partition-leader.ts';
 import { leaderOf, pictureOfGroup } from '../raft-live/build-diagram-from-replica-states.ts';
-import { LiveRing } from '../raft-live/animated-replica-ring.tsx';
+import { LiveRing } from '../raft-live/animated-replica-diagram.tsx';
 import type { HistoryPoint } from '../raft-live/partition-history-timeline.ts';
 import { Leaderships, Messages, Replicas } from '../raft-live/replica-and-raft-history-tables.tsx';
 import { Moments, Timeline } from '../raft-live/partition-history-slider.tsx';

@@ -11,7 +11,7 @@ import { useView } from '../broker-client/use-api-subscription.ts';
 import { href, parameter, setParameter } from '../router.ts';
 import { count } from '../format-values.ts';
 
-/** These shapes come from src/gateway/durable-stream-reads-for-console.ts. */
+/** These shapes come from src/gateway/serve-streams-to-web-console.ts. */
 interface StreamRow {
   readonly name: string;
   readonly contentType: string;

@@ -12,7 +12,7 @@ import { CompactedBadge } from '../topics/compacted-badge.tsx';
 import { hasGaps } from '../topics/topic-record-count-and-size.ts';
 import { CreateTopic } from '../topics/create-topic.tsx';
 import { DeleteFromList } from '../topics/delete-topic-row-action.tsx';
-import { Rates } from '../topics/counter-rates.ts';
+import { Rates } from '../topics/compute-rates-from-counters.ts';
 import { settingText } from '../topics/format-setting-value.ts';
 import type { TopicSummaries, TopicSummary } from '../topics/response-types.ts';
 

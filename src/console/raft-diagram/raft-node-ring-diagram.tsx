@@ -1,7 +1,7 @@
 /** The servers of a Raft group in a ring, and the messages between them. */
 import type { JSX } from 'preact';
 import type { MessagePicture, RaftPicture, ServerPicture } from './diagram-model.ts';
-import { pressable, termClass } from './term-color-and-button-attributes.ts';
+import { pressable, termClass } from './shared-svg-attributes.ts';
 import {
   arc,
   trackOf,
@@ -10,7 +10,7 @@ import {
   round,
   pathBetween,
   type Ring,
-} from './ring-layout.ts';
+} from './arrange-nodes-in-circle.ts';
 import { useWidth } from './use-element-width.ts';
 import {
   roleLabel,

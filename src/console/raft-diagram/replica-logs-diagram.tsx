@@ -5,9 +5,9 @@
 import type { JSX } from 'preact';
 import { showCount } from '../../base/format-units.ts';
 import { axisFor, stretchesOf, type Axis, type Stretch } from './log-position-axis.ts';
-import { termClass } from './term-color-and-button-attributes.ts';
+import { termClass } from './shared-svg-attributes.ts';
 import type { FollowerPicture, LogPicture, RaftPicture, ServerPicture } from './diagram-model.ts';
-import { round } from './ring-layout.ts';
+import { round } from './arrange-nodes-in-circle.ts';
 import { useWidth } from './use-element-width.ts';
 import { SIGNS } from './accessible-descriptions.ts';
 

@@ -3,7 +3,7 @@
  * happened at that time, and the resulting state of the servers.
  */
 import type { BrokerEvent } from '../../api/views/partition-and-group-history.ts';
-import { describeEvent } from '../../api/views/partition-event-text.ts';
+import { describeEvent } from '../../api/views/format-partition-event.ts';
 import type { PictureRole, ServerPicture } from '../raft-diagram/diagram-model.ts';
 
 export interface HistoryPoint {

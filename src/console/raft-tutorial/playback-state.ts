@@ -3,7 +3,7 @@
  * real time elapses.
  */
 import { computed, signal } from '@preact/signals';
-import type { Timeline } from './raft-run-playback-types.ts';
+import type { Timeline } from './playback-types.ts';
 
 export const SPEEDS = [0.25, 0.5, 1, 2, 4] as const;
 

@@ -5,7 +5,7 @@
  */
 import type { Decision, DecisionAt } from './simulation-action-types.ts';
 import { frameOf, pictureAt, type Frame } from './simulation-snapshot.ts';
-import type { TimelineFrame, LogEvent, Timeline } from './raft-run-playback-types.ts';
+import type { TimelineFrame, LogEvent, Timeline } from './playback-types.ts';
 import type { Scenario } from './scenario-and-chapter-types.ts';
 import { Script } from './scenario-script-runner.ts';
 import { World } from './simulated-cluster.ts';

@@ -12,7 +12,7 @@ import type {
   TermRun,
 } from '../../model/log-entry.ts';
 import { isAtOrBefore, isSamePosition, ORIGIN, type Position } from '../../model/log-position.ts';
-import type { LogIndex } from '../../raft/log-entry-boundary-lookup-interface.ts';
+import type { LogIndex } from '../../raft/log-index-interface.ts';
 
 /**
  * All entries have the same size, so that a byte limit on a message is a limit on its entry count.

@@ -9,7 +9,7 @@ import {
   listUsers,
 } from '../../broker/admin-operation-registry.ts';
 import type { Access, Operation, Resource } from '../../broker/access-control/authorizer-types.ts';
-import { onlyResult } from '../../broker/admin-operations/single-broker-request-and-response.ts';
+import { onlyResult } from '../../broker/admin-operations/per-broker-query-codec.ts';
 import { OPERATIONS_ON } from '../../model/acl.ts';
 import { NODE_ID_MAX, nodeId, type NodeId } from '../../model/branded-id-and-offset-types.ts';
 import { json, type HttpResponse } from './response-builders.ts';

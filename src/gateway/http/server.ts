@@ -53,7 +53,7 @@ import { isWebSocketUpgrade, OtherUpgrades } from './non-websocket-upgrade-fallb
 import { findRoute, isPublic } from './read-only-operator-routes.ts';
 import { streamsApi } from './streams/streams-api.ts';
 import { topicsApi } from './topics/topic-records-route.ts';
-import { viewsOf } from './get-routes-for-websocket-subscribers.ts';
+import { viewsOf } from './serve-json-api-over-websocket.ts';
 
 export interface HttpListener extends Address {
   /**

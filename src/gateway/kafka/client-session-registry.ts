@@ -4,7 +4,7 @@
  */
 import type { Authorizer } from '../../broker/access-control/authorizer-types.ts';
 import type { ClientQuotas } from '../../broker/access-control/quotas/client-quotas.ts';
-import type { LocalBroker } from '../../broker/in-process-gateway-api.ts';
+import type { LocalBroker } from '../../broker/local-broker-interface.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Meter } from '../../platform/metrics.ts';
@@ -17,7 +17,7 @@ import { PendingLogins } from '../unauthenticated-connection-limiter.ts';
 import { rejectConnection } from '../reject-connection.ts';
 import { ResponseMemory } from './fetch-memory-limit.ts';
 import { FetchSessions } from './fetch-session-cache.ts';
-import { LateRequests } from './stale-transaction-request-guard.ts';
+import { LateRequests } from './reject-stale-transaction-requests.ts';
 import { KAFKA_LIMITS, type KafkaLimits } from './limits.ts';
 import { createKafkaMeter } from './listener-metrics.ts';
 import { LocalReads } from '../../broker/replicas/local-replica-reader.ts';

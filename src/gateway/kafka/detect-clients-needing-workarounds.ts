@@ -60,7 +60,7 @@ export interface Workarounds {
    * The client never retries an EndTxn, so the broker must not reject a valid one as stale. That
    * could happen if the transaction coordinator moves to another broker and back. To prevent it,
    * the broker closes the connection when the coordinator moves away
-   * (stale-transaction-request-guard.ts).
+   * (reject-stale-transaction-requests.ts).
    */
   readonly neverRepeatsEndTxn?: true;
   /**

@@ -12,7 +12,7 @@
  * kafka-go's Reader goes back to offset 1 and reads everything again. It gets the same substitute
  * as kafka-python.
  */
-import type { ReadOutcome } from '../../broker/in-process-gateway-api.ts';
+import type { ReadOutcome } from '../../broker/local-broker-interface.ts';
 import { isResult } from '../../broker/replicas/multi-partition-reads.ts';
 import { BatchBuilder } from '../../record/batch-builder.ts';
 import {

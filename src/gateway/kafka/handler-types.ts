@@ -1,13 +1,13 @@
 /** The argument and result types of the Kafka API request handlers. */
 import type { Access } from '../../broker/access-control/authorizer-types.ts';
-import type { LocalBroker, ReadBudget } from '../../broker/in-process-gateway-api.ts';
+import type { LocalBroker, ReadBudget } from '../../broker/local-broker-interface.ts';
 import type { KafkaRequest } from '../../protocol/kafka/request-response-frame-codec.ts';
 import type { ApiName, ResponseDraft } from '../../protocol/kafka/api-registry.ts';
 import type { Naming } from './advertised-brokers.ts';
 import type { Workarounds } from './detect-clients-needing-workarounds.ts';
 import type { ClientFetchSession } from './fetch-session-cache.ts';
-import type { RetriedRequests } from './leader-forwarding-retries.ts';
-import type { ConnectionTransactions } from './stale-transaction-request-guard.ts';
+import type { RetriedRequests } from './retry-after-leader-change.ts';
+import type { ConnectionTransactions } from './reject-stale-transaction-requests.ts';
 import type { KafkaLimits } from './limits.ts';
 import type { Login } from './sasl-authentication.ts';
 import type { ReadAhead } from './fetch-read-ahead.ts';

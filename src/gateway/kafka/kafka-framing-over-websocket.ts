@@ -5,7 +5,7 @@
  */
 import { FrameAssembler, frameHeader, FrameTooLong } from '../../base/frame-assembler.ts';
 import type { FrameBudget } from '../../base/inbound-frame-memory-budget.ts';
-import { FrameWatch } from '../../base/partial-frame-timeout-and-budget.ts';
+import { FrameWatch } from '../../base/incomplete-frame-limits.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Address, ConnectionHandlers } from '../../platform/network.ts';
 import { MESSAGE_BYTES_MAX } from '../../protocol/kafka/web-socket-constants.ts';

@@ -2,7 +2,7 @@
  * Helpers shared by the transactional handlers: routing to the coordinator, and mapping errors for
  * each request version.
  */
-import type { LocalBroker } from '../../broker/in-process-gateway-api.ts';
+import type { LocalBroker } from '../../broker/local-broker-interface.ts';
 import { BrokerError, ERRORS, type ErrorName } from '../../model/errors.ts';
 import type { AddRequest, RefusedPartition } from '../../api/transaction/requests.ts';
 import type { CallContext } from './handler-types.ts';
@@ -32,7 +32,7 @@ export function atCoordinator<T>(
 /**
  * Adds the request's partitions to the transaction, either all of them or none. On success, the
  * connection remembers the transaction's number, so that a delayed EndTxn request on this
- * connection cannot end a later transaction (see stale-transaction-request-guard.ts).
+ * connection cannot end a later transaction (see reject-stale-transaction-requests.ts).
  */
 export async function addToTransaction(
   request: AddRequest,

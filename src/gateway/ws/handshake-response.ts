@@ -7,7 +7,7 @@ import { BrokerError } from '../../model/errors.ts';
 import { PROTOCOL_VERSION, type ClientFrame } from '../../protocol/client-frame.ts';
 import type { flotilla } from '../../protocol/generated/flotilla.js';
 import { CONSOLE_WRITES } from '../console-read-only-mode.ts';
-import type { SharedViews } from '../json-subscription-response-cache.ts';
+import type { SharedViews } from '../shared-json-response-cache.ts';
 import type { SessionLimits } from './limits.ts';
 import type { Login } from './login.ts';
 

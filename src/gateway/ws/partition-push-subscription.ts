@@ -24,13 +24,13 @@ import {
   type SubscribeRequest,
   type SubscriptionFrom,
 } from '../../api/wire/partition-subscription-codec.ts';
-import type { Continuity } from '../../model/fetch-gap-or-truncation-status.ts';
+import type { Continuity } from '../../model/skipped-or-truncated-offsets.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Offset } from '../../model/branded-id-and-offset-types.ts';
 import { endFor } from '../../partition/read-records-below-high-watermark.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import { recordsCountAt } from '../../record/batch-header.ts';
-import type { FetchReceiver } from './subscription-fetch-fan-out.ts';
+import type { FetchReceiver } from './share-one-fetch-among-subscribers.ts';
 import { readStateOf } from './subscription-frame-encoder.ts';
 import type { ReadPosition } from './subscription-position.ts';
 import { Stall } from './subscription-stall-tracker.ts';

@@ -11,7 +11,7 @@
  * Requests reach the broker in arrival order, and responses are sent as soon as they are ready.
  * When too much is in flight or the client does not read, the session stops reading instead of
  * rejecting requests that were already sent. Subscription pushes are interleaved with the responses
- * (per-client-subscription-scheduler.ts).
+ * (round-robin-subscription-reads.ts).
  */
 import { BoundedQueue } from '../../base/bounded-queue.ts';
 import { MalformedBytes } from '../../base/byte-reader.ts';
@@ -59,12 +59,12 @@ import { SessionAccess } from '../session-authorization.ts';
 import { ShareCalls } from './share-group-requests.ts';
 import { Throttle } from '../quota-throttle.ts';
 import type { SessionMeter } from './session-metrics.ts';
-import type { FanOut } from './subscription-fetch-fan-out.ts';
-import type { SharedViews } from '../json-subscription-response-cache.ts';
+import type { FanOut } from './share-one-fetch-among-subscribers.ts';
+import type { SharedViews } from '../shared-json-response-cache.ts';
 import type { PendingLogins } from '../unauthenticated-connection-limiter.ts';
 import { sizeOf, usedBy } from './request-quota-cost.ts';
-import { Subscriptions, type SubscriptionSession } from './per-client-subscription-scheduler.ts';
-import { Watches, type WatchingSession } from './http-endpoint-subscriptions.ts';
+import { Subscriptions, type SubscriptionSession } from './round-robin-subscription-reads.ts';
+import { Watches, type WatchingSession } from './push-admin-api-changes.ts';
 import { connectionEndOf, type ConnectionEnd } from '../detect-disconnect-by-timeout.ts';
 import type { SessionConnection } from '../connection-with-close-code.ts';
 
@@ -86,7 +86,7 @@ export interface SessionModules {
   readonly budget: ByteBudget;
   readonly fanOut: FanOut;
   /**
-   * The JSON views that clients can subscribe to for live updates (http-endpoint-subscriptions.ts), if there are
+   * The JSON views that clients can subscribe to for live updates (push-admin-api-changes.ts), if there are
    * any.
    */
   readonly views?: SharedViews | undefined;
@@ -251,7 +251,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   }
 
   // The subscription scheduler uses the following methods to push records to this client
-  // (per-client-subscription-scheduler.ts).
+  // (round-robin-subscription-reads.ts).
 
   hasCapacityWith(bytes: number): boolean {
     return !this.throttle.isWaiting && this.outbox.hasCapacityWith(bytes);
@@ -289,7 +289,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.send(encodeResponse(id, { subscriptionEnded: { error, nextOffset } }));
   }
 
-  // The method below is called by http-endpoint-subscriptions.ts to send updates of an HTTP API
+  // The method below is called by push-admin-api-changes.ts to send updates of an HTTP API
   // response that the client has subscribed to.
 
   sendView(frame: Answer): void {

@@ -12,7 +12,7 @@ import type {
   TopicDescription,
 } from '../../api/broker-api.ts';
 import type { SubscriptionFrom } from '../../api/wire/partition-subscription-codec.ts';
-import { CONTIGUOUS, type Continuity } from '../../model/fetch-gap-or-truncation-status.ts';
+import { CONTIGUOUS, type Continuity } from '../../model/skipped-or-truncated-offsets.ts';
 import { BrokerError, ERRORS, type ErrorName, type LogRange } from '../../model/errors.ts';
 import {
   offset,
@@ -23,7 +23,7 @@ import {
 } from '../../model/branded-id-and-offset-types.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { baseOffsetAt, lastOffsetDeltaAt, leaderEpochAt } from '../../record/batch-header.ts';
-import type { FetchReceiver } from './subscription-fetch-fan-out.ts';
+import type { FetchReceiver } from './share-one-fetch-among-subscribers.ts';
 import type { SubscriptionReads } from './subscription-fetch-with-acl-check.ts';
 
 export type RecoveryAction =

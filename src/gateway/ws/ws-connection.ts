@@ -6,7 +6,7 @@
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { RawData, WebSocket } from 'ws';
-import { joinAdjacentChunks } from '../../base/join-adjacent-chunks.ts';
+import { joinAdjacentChunks } from '../../base/merge-adjacent-buffers.ts';
 import { plainBytes } from '../../base/buffer-to-uint8array.ts';
 import { takenBytesOf, type WritingSocket } from '../../base/socket-write-progress.ts';
 import {

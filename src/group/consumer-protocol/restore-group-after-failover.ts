@@ -1,7 +1,7 @@
 import type { Group } from '../group-members-and-rebalance-state.ts';
 import { enter } from './update-and-persist-group-state.ts';
 import { ConsumerGroup, ConsumerMember, NO_PROGRESS } from './consumer-group-state.ts';
-import type { ConsumerImage } from './consumer-group-replayed-state.ts';
+import type { ConsumerImage } from './replay-consumer-group-records.ts';
 import { NO_PARTITIONS } from './partition-set.ts';
 import type { ConsumerGroupContext } from './topic-metadata-and-settings.ts';
 import { partitionCountsInUse, targetsAsAssignments } from './target-assignment.ts';

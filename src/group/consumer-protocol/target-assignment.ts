@@ -1,6 +1,6 @@
 /** Decides when a consumer group gets new target assignments, and which topics they cover. */
 import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
-import { beginNewPartitions, datesOfTopics } from '../new-partition-start-offsets.ts';
+import { beginNewPartitions, datesOfTopics } from '../start-new-partitions-at-earliest.ts';
 import type { CoordinatorStep } from '../coordinator-state-and-pending-changes.ts';
 import { ASSIGNORS, DEFAULT_ASSIGNOR, type Subscriber } from './assignors.ts';
 import { isStateFull, partitionsMax } from './size-limits.ts';
@@ -72,7 +72,7 @@ export function isMetadataBehind(step: CoordinatorStep, group: ConsumerGroup): b
 
 /**
  * Encodes the target assignments of all members as one assignment in the classic protocol's format.
- * The lag calculation and new-partition-start-offsets.ts expect that format.
+ * The lag calculation and start-new-partitions-at-earliest.ts expect that format.
  */
 export function targetsAsAssignments({ cluster, members }: ConsumerGroup): Uint8Array[] {
   const all = [...members.values()].flatMap(({ target }) => [...target]);

@@ -2,7 +2,7 @@
 import { BrokerError } from '../../model/errors.ts';
 import type { CommitOffsetsRequest, FetchOffsetsRequest } from '../../api/group/requests.ts';
 import type { ConsumerGroup, ConsumerMember } from './consumer-group-state.ts';
-import type { ConsumerImage } from './consumer-group-replayed-state.ts';
+import type { ConsumerImage } from './replay-consumer-group-records.ts';
 import { keyOf } from './partition-set.ts';
 
 /**

@@ -14,7 +14,7 @@ import type { Loss } from '../coordinator-result.ts';
 import type { MemberSigns } from '../../api/group/requests.ts';
 import { assignShares } from './assignor.ts';
 import { shareRecord, type StoredMember } from './share-group-record-codec.ts';
-import type { ShareStep } from './coordinator-call-context.ts';
+import type { ShareStep } from './coordinator-request-context.ts';
 
 interface Presence {
   heardAtMs: number;

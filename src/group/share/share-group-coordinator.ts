@@ -26,7 +26,7 @@ import {
   showOffsets,
   writeStates,
 } from './share-state-and-offset-handlers.ts';
-import { ShareStep, type ShareGroupContext } from './coordinator-call-context.ts';
+import { ShareStep, type ShareGroupContext } from './coordinator-request-context.ts';
 
 const NO_BYTES = new Uint8Array();
 /** The default context, for a coordinator that never has share groups. */

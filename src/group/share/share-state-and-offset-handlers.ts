@@ -24,7 +24,7 @@ import {
   type StoredRange,
 } from '../../share/persisted-delivery-state.ts';
 import { utf8Length } from '../consumer-offsets-record-codec.ts';
-import type { ShareStep } from './coordinator-call-context.ts';
+import type { ShareStep } from './coordinator-request-context.ts';
 
 /**
  * The maximum size of the record that stores a share group's position in one partition, excluding

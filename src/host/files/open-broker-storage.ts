@@ -13,7 +13,7 @@ import { PeerIdentities } from '../peers/peer-data-directory-id-store.ts';
 import { ReplicaFiles } from './replica-directory-lifecycle.ts';
 import { ReplicaMarks } from './removed-replica-marker-files.ts';
 import { StartHistory } from './broker-start-history.ts';
-import { TimeMarks } from './start-history-checkpoint-writer.ts';
+import { TimeMarks } from './update-broker-start-history.ts';
 
 export interface BrokerFiles {
   readonly disk: DescriptorRetryDisk;

@@ -2,7 +2,7 @@
  * Manages the files of all replicas on a broker: prepares their directories and deletes those of
  * permanently removed replicas.
  */
-import { generationOf, replicaOfGeneration } from '../../model/recreated-replica-directory-id.ts';
+import { generationOf, replicaOfGeneration } from '../../model/derive-id-for-recreated-replica.ts';
 import { partitionKey, type PartitionId, type PartitionKey } from '../../model/topic-partition.ts';
 import type { Logger } from '../../platform/logger.ts';
 import { DirectoryFormat } from '../../storage/data-directory-format-version.ts';
@@ -18,7 +18,7 @@ import {
   type ReplicaLogsModules,
 } from '../replica-log-factory.ts';
 import type { ReplicaMarks } from './removed-replica-marker-files.ts';
-import { ThreadJournals } from './migrate-legacy-thread-journals.ts';
+import { ThreadJournals } from './migrate-legacy-write-ahead-logs.ts';
 
 export interface ReplicaFilesModules extends ReplicaLogsModules {
   readonly hardState: HardStateStore;

@@ -17,7 +17,7 @@ import { decodeHardStateFile, encodeHardStateFile } from '../../storage/hard-sta
 import { COMPACTED } from '../../storage/log-checkpoint-and-marker-files.ts';
 import { HARD_STATE } from '../../storage/meta-properties.ts';
 import { StorageRefused } from '../../storage/unusable-directory-error.ts';
-import { fitJournal, partitionDirectories } from './reconcile-copied-journal-with-logs.ts';
+import { fitJournal, partitionDirectories } from './reconcile-journal-after-restore.ts';
 import { forgetUnclaimed } from './stray-partitions.ts';
 import { forgetOtherStarts } from './broker-start-history.ts';
 

@@ -9,7 +9,7 @@
  * anyone who knows the cluster id. Once this broker follows a metadata leader, it rejects new
  * connections from any other unknown peer.
  */
-import type { QueueLength } from '../../base/queue-length-and-limit-type.ts';
+import type { QueueLength } from '../../base/queue-length.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import { partitionKey, type PartitionId } from '../../model/topic-partition.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';

@@ -10,7 +10,7 @@ import { nodeId, NODE_ID_MAX, uuid, type Uuid } from '../../model/branded-id-and
 import type { PeerIdentity } from './peer-data-directory-id-store.ts';
 import type { SeenStart, StartMark } from '../files/broker-start-history.ts';
 
-/** A client whose connection is tunneled from one broker to another (client-connection-tunnel.ts). */
+/** A client whose connection is tunneled from one broker to another (proxied-client-connection.ts). */
 export interface PassedClient extends Address {
   /** The user named in the client's certificate. */
   readonly certifiedName?: string;

@@ -5,7 +5,7 @@
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { InvariantViolation } from '../../base/invariant.ts';
 import { messageOf } from '../../base/error-message.ts';
-import type { QueueLength } from '../../base/queue-length-and-limit-type.ts';
+import type { QueueLength } from '../../base/queue-length.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId, Uuid } from '../../model/branded-id-and-offset-types.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -33,8 +33,8 @@ import type { Piece } from '../wire/snapshot-chunks.ts';
 import { ForwardedRequests } from './pending-forwarded-requests.ts';
 import { askAt } from './detect-stale-or-duplicate-broker.ts';
 import { outdatedReason, type StartHistory } from '../files/broker-start-history.ts';
-import type { Tunnel } from './client-connection-tunnel.ts';
-import { Tunnels } from './client-tunnel-registry.ts';
+import type { Tunnel } from './proxied-client-connection.ts';
+import { Tunnels } from './proxied-connection-registry.ts';
 import { AddressDiscovery } from './address-discovery.ts';
 
 export interface PeerAddress {

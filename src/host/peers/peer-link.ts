@@ -9,7 +9,7 @@
  * it may have a new address that its peers do not know yet.
  */
 import { messageOf } from '../../base/error-message.ts';
-import type { QueueLength } from '../../base/queue-length-and-limit-type.ts';
+import type { QueueLength } from '../../base/queue-length.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import { Backoff } from '../../platform/sleep-timeout-backoff.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';

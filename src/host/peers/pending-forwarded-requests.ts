@@ -2,7 +2,7 @@
  * Tracks the requests that this broker has forwarded. Each is pending until it gets a response,
  * times out or loses its connection.
  */
-import type { QueueLength } from '../../base/queue-length-and-limit-type.ts';
+import type { QueueLength } from '../../base/queue-length.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';

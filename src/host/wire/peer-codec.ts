@@ -6,11 +6,11 @@ import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
 import { HOST_LENGTH_MAX } from '../../model/advertised-listeners.ts';
 import { offset } from '../../model/branded-id-and-offset-types.ts';
 import type { PartitionId } from '../../model/topic-partition.ts';
-import type { OpenInBase } from '../../partition/transactions/marker-retention.ts';
+import type { OpenInBase } from '../../partition/transactions/keep-markers-during-compaction.ts';
 import { flotilla } from '../../protocol/generated/peer.js';
 import { decodeHeader, joinFrame, openFrame, type PeerHeader } from '../../protocol/peer-frame.ts';
 import { checkIdleHeartbeats } from './idle-raft-group-heartbeat-codec.ts';
-import type { CleanEndResponse, CleanEndRequest } from '../all-replicas-compacted-offset.ts';
+import type { CleanEndResponse, CleanEndRequest } from '../minimum-compacted-offset-of-replicas.ts';
 import type { Leadership } from '../leadership-table.ts';
 import type {
   PeerItem,

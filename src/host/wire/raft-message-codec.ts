@@ -6,7 +6,7 @@
 import { MalformedBytes, type ByteReader } from '../../base/byte-reader.ts';
 import { crc32c } from '../../base/crc32c.ts';
 import { uuidToBytes, uuidToText } from '../../base/kafka-uuid-base64url.ts';
-import { spansGap } from '../../model/compacted-range-placeholder-entry.ts';
+import { spansGap } from '../../model/compaction-gap-entry.ts';
 import {
   NODE_ID_MAX,
   nodeId,

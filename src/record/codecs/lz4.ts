@@ -4,7 +4,7 @@
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { TooManyBytes } from '../compression.ts';
-import { copyLiterals, copyMatch } from './copy-literals-and-matches.ts';
+import { copyLiterals, copyMatch } from './lz4-and-snappy-copy-operations.ts';
 import { findMatches } from './lz77-match-finder.ts';
 import { FrameWalk } from './compression-frame-header-reader.ts';
 

@@ -6,7 +6,7 @@
  * The check covers forwarded requests, bytes queued for a peer, a partition's readers and
  * uncommitted bytes, and Raft messages for partitions that the broker does not have yet.
  */
-import type { QueueLength } from '../../base/queue-length-and-limit-type.ts';
+import type { QueueLength } from '../../base/queue-length.ts';
 import { Checker } from './checker-base-class.ts';
 
 export class BoundedQueues extends Checker {

@@ -1,7 +1,7 @@
 /** The checkers for the responses that the clients of one partition receive. */
 import { AckedNeverLost } from './acked-never-lost.ts';
 import { GroupDeliversAll } from './group-receives-every-record.ts';
-import { HighWatermarkMonotone } from './high-watermark-monotone.ts';
+import { HighWatermarkMonotone } from './high-watermark-never-decreases.ts';
 import { NoDuplicate, type Origin } from './no-duplicate-or-reordered-records.ts';
 import { NoPhantomRead } from './no-phantom-read.ts';
 import { NoServeCorrupt } from './fetched-batches-have-valid-crc.ts';

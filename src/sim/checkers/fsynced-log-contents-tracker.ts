@@ -7,7 +7,7 @@ import type { PartitionId } from '../../model/topic-partition.ts';
 import { JOURNAL } from '../../storage/journal/shared-write-ahead-journal.ts';
 import type { SimDisk } from '../disk.ts';
 import type { LogMatching } from './log-matching.ts';
-import { SyncedJournal } from './synced-journal-parser.ts';
+import { SyncedJournal } from './parse-synced-journal-entries.ts';
 import { SyncedLog } from './synced-partition-log-parser.ts';
 
 export interface WatchedPartition {

@@ -1,6 +1,6 @@
 /** The checkers of the invariants that must hold across replicas. */
 import { CoreInvariants } from './raft-core-invariants.ts';
-import type { CommittedRuns } from './committed-term-ranges.ts';
+import type { CommittedRuns } from './terms-of-committed-entries.ts';
 import { DurableBeforeCommit } from './durable-before-commit.ts';
 import { ElectionSafety } from './election-safety.ts';
 import { LeaderAppendOnly } from './leader-append-only.ts';

@@ -14,7 +14,7 @@ import {
 } from '../../model/log-position.ts';
 import type { PartitionId } from '../../model/topic-partition.ts';
 import { LOG_SUFFIX } from '../../storage/recovery/finish-log-reset-or-segment-rewrite.ts';
-import { entryIsIntact, openRun } from '../../storage/segments/entry-group-reader.ts';
+import { entryIsIntact, openRun } from '../../storage/segments/read-segment-blocks.ts';
 import {
   decodeLogStart,
   decodeTailRewrite,
@@ -23,7 +23,7 @@ import {
   REWRITE,
   SWAP,
 } from '../../storage/log-checkpoint-and-marker-files.ts';
-import type { SyncedJournal } from './synced-journal-parser.ts';
+import type { SyncedJournal } from './parse-synced-journal-entries.ts';
 import { LogDamage } from '../../storage/log.ts';
 import { TEMPORARY_SUFFIX } from '../../storage/disk/checksummed-binary-file.ts';
 import { decodeSwap } from '../../storage/segments/segment-swap-intent-file.ts';
@@ -31,7 +31,7 @@ import {
   decodeSeal,
   encodePartitionIdentity,
   SEAL_BYTES,
-} from '../../storage/segments/entry-group-header.ts';
+} from '../../storage/segments/segment-block-header.ts';
 import type { FileNode } from '../file-tree-with-unsynced-changes.ts';
 import type { SimDisk } from '../disk.ts';
 import { nameOf, type SyncedEntry } from './synced-log-entry.ts';

@@ -6,7 +6,7 @@
  */
 import { partitionDirectory } from '../../host/files/partition-directory.ts';
 import { LOG_SUFFIX } from '../../storage/recovery/finish-log-reset-or-segment-rewrite.ts';
-import { encodePartitionIdentity } from '../../storage/segments/entry-group-header.ts';
+import { encodePartitionIdentity } from '../../storage/segments/segment-block-header.ts';
 import { DATA_DIRECTORY, hostOf } from '../cluster.ts';
 import { sealsOf } from './select-disk-bytes-to-corrupt.ts';
 import type { FaultContext } from './fault-injection-context-type.ts';

@@ -2,7 +2,7 @@
  * Manages the brokers of a simulation run. They can be killed at any moment, including while they
  * start or stop.
  */
-import type { QueueLength } from '../../base/queue-length-and-limit-type.ts';
+import type { QueueLength } from '../../base/queue-length.ts';
 import type { Broker } from '../../broker/broker.ts';
 import { earlier, later, type Position } from '../../model/log-position.ts';
 import { METADATA_TOPIC, type PartitionKey } from '../../model/topic-partition.ts';

@@ -10,7 +10,7 @@ import { DATA_DIRECTORY } from '../cluster.ts';
 import type { FileNode } from '../file-tree-with-unsynced-changes.ts';
 import type { SimDisk } from '../disk.ts';
 import { UNCLAIMED } from '../../host/files/stray-partitions.ts';
-import { JOURNAL_FILES } from '../../storage/journal/expected-journal-bounds-file.ts';
+import { JOURNAL_FILES } from '../../storage/journal/detect-missing-journal-files.ts';
 import { HARD_STATE } from '../../storage/meta-properties.ts';
 import { BLOCKS_AT, HEADER_BYTES } from '../../storage/hard-state-file-codec.ts';
 import { StorageRefused } from '../../storage/unusable-directory-error.ts';

@@ -8,9 +8,9 @@ import { BrokerError } from '../../model/errors.ts';
 import { BatchBuilder } from '../../record/batch-builder.ts';
 import type { WatchedPartition } from '../checkers/fsynced-log-contents-tracker.ts';
 import type { SimRandom } from '../sim-random.ts';
-import { ShortLivedKeys, type TableRecord } from './write-once-then-delete-keys.ts';
+import { ShortLivedKeys, type TableRecord } from './generate-short-lived-keys.ts';
 import { TABLE } from './run-plan-from-seed.ts';
-import { createTableWith } from './per-replica-compaction-workload.ts';
+import { createTableWith } from './replication-with-compaction-workload.ts';
 import { checkRefusal, pause, within, type SwarmWorld } from './shared-simulation-state.ts';
 
 const KEYS = 12;

@@ -5,19 +5,19 @@
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import { isBefore } from '../../model/log-position.ts';
 import { hostOf } from '../cluster.ts';
-import type { CommitLedger } from '../checkers/group-offset-monotone.ts';
+import type { CommitLedger } from '../checkers/committed-offset-never-decreases.ts';
 import { GuaranteeViolation } from '../checkers/checker-base-class.ts';
-import { toleratedProblemsOf } from './tolerated-corruption-failures.ts';
+import { toleratedProblemsOf } from './expected-errors-after-corruption.ts';
 import { fetchCommitted } from './offset-commit-workload.ts';
 import { recordsOf, type ReadRecord } from './client-response-recorder.ts';
 import { checkLeftovers } from './leftover-files-check.ts';
 import { retireRemoved, settleMembers } from './random-membership-changes.ts';
 import { isSharedRackReason } from './scenarios/rack-failures.ts';
 import { catchUp } from './real-client-library-workload.ts';
-import { writeOnce } from './produce-workload-without-client.ts';
+import { writeOnce } from './raw-produce-request-workload.ts';
 import { checkRefusal, pause, type SwarmWorld } from './shared-simulation-state.ts';
 import { TOPIC } from './run-plan-from-seed.ts';
-import { checkTables } from './per-replica-compaction-workload.ts';
+import { checkTables } from './replication-with-compaction-workload.ts';
 import { checkTransactions } from './transactions/end-of-run-outcome-checks.ts';
 
 /**

@@ -6,11 +6,11 @@ import { errorNameOf, ERRORS } from '../../model/errors.ts';
 import { splitBatches } from '../../client/connection/split-fetched-record-batches.ts';
 import { GuaranteeViolation } from '../checkers/checker-base-class.ts';
 import { hostOf } from '../cluster.ts';
-import { KAFKA_PORT } from '../broker-client-listeners.ts';
+import { KAFKA_PORT } from '../simulated-client-listeners.ts';
 import { RawKafkaClient } from '../raw-kafka-client.ts';
 import type { SimRandom } from '../sim-random.ts';
 import { recordsOf } from './client-response-recorder.ts';
-import { batchOf } from './produce-workload-without-client.ts';
+import { batchOf } from './raw-produce-request-workload.ts';
 import { rawValue } from './unique-record-values.ts';
 import { pause, within, type SwarmWorld } from './shared-simulation-state.ts';
 import { TOPIC } from './run-plan-from-seed.ts';
@@ -18,7 +18,7 @@ import { TOPIC } from './run-plan-from-seed.ts';
 const HOST = 'kafka-client';
 /**
  * The first writer id of the Kafka clients. Ids appear in record values, so they must differ from
- * those in produce-workload-without-client.ts.
+ * those in raw-produce-request-workload.ts.
  */
 const WRITER = 50;
 const ANSWER_MS_MAX = 9000;

@@ -3,7 +3,7 @@
  * host.
  */
 import { DATA_DIRECTORY, hostOf } from '../cluster.ts';
-import { toleratedProblemsOf } from './tolerated-corruption-failures.ts';
+import { toleratedProblemsOf } from './expected-errors-after-corruption.ts';
 import { pause, type SwarmWorld } from './shared-simulation-state.ts';
 
 /**

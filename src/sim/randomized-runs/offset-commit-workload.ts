@@ -3,7 +3,7 @@
  * committed offset.
  */
 import type { BrokerError } from '../../model/errors.ts';
-import { CommitLedger } from '../checkers/group-offset-monotone.ts';
+import { CommitLedger } from '../checkers/committed-offset-never-decreases.ts';
 import { checkRefusal, pause, within, type SwarmWorld } from './shared-simulation-state.ts';
 import { TOPIC } from './run-plan-from-seed.ts';
 

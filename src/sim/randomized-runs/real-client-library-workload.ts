@@ -9,7 +9,7 @@ import type { RecordMetadata } from '../../client/types/producer.ts';
 import type { Connection } from '../../platform/network.ts';
 import { GuaranteeViolation } from '../checkers/checker-base-class.ts';
 import { hostOf } from '../cluster.ts';
-import { WEB_SOCKET_PORT } from '../broker-client-listeners.ts';
+import { WEB_SOCKET_PORT } from '../simulated-client-listeners.ts';
 import { producerValue } from './unique-record-values.ts';
 import { noteBroken, pause, within, type SwarmWorld } from './shared-simulation-state.ts';
 import { TOPIC } from './run-plan-from-seed.ts';

@@ -8,7 +8,7 @@ import { SCENARIOS, type ScenarioName } from './scenarios/fault-scenario-interfa
 
 /** The main topic, to which every run writes records. */
 export const TOPIC = 'orders';
-/** A keyed topic whose replicas are compacted (per-replica-compaction-workload.ts). */
+/** A keyed topic whose replicas are compacted (replication-with-compaction-workload.ts). */
 export const TABLE = 'table';
 /** The topics that only transactions write to (transactions/topic-and-broker-setup.ts). `BALANCES` is compacted. */
 export const OUTPUTS = 'outputs';
@@ -82,7 +82,7 @@ export interface SwarmPlan {
   readonly without: ReadonlySet<string>;
   /**
    * If true, a majority of the brokers is repaired first and must make progress before the rest is
-   * repaired (heal-majority-and-check-liveness.ts).
+   * repaired (check-progress-with-minority-down.ts).
    */
   readonly healsMajorityFirst: boolean;
   /**

@@ -18,7 +18,7 @@ import { injectOne, USUAL_KINDS } from './faults.ts';
 import { Fleet, type BrokerStart } from './broker-lifecycle.ts';
 import { groupSettings } from './share-and-consumer-group-settings.ts';
 import { consumerSettings, createConsumerTopic } from './groups/consumer-group-workload.ts';
-import { healMajority } from './heal-majority-and-check-liveness.ts';
+import { healMajority } from './check-progress-with-minority-down.ts';
 import { noChanges } from './membership-change-counts.ts';
 import { drawPlan, hasGroups, PACES, showPlan, type SwarmPlan } from './run-plan-from-seed.ts';
 import { isRaftFrame } from './is-raft-frame.ts';
@@ -28,7 +28,7 @@ import { checkQueue } from './shares/workload.ts';
 import { createQueue } from './shares/share-group-setup.ts';
 import { noFaults, type FaultCounts, type SwarmSummary } from './run-statistics.ts';
 import { compactionSettings, createCompacted } from './compacted-topic-workload.ts';
-import { createTable } from './per-replica-compaction-workload.ts';
+import { createTable } from './replication-with-compaction-workload.ts';
 import {
   createTransactionTopics,
   transactionSettings,

@@ -23,7 +23,7 @@ import {
   encodePartitionIdentity,
   SEAL_BYTES,
   type Seal,
-} from '../../storage/segments/entry-group-header.ts';
+} from '../../storage/segments/segment-block-header.ts';
 import { DATA_DIRECTORY } from '../cluster.ts';
 import type { FileNode } from '../file-tree-with-unsynced-changes.ts';
 import type { SimDisk } from '../disk.ts';

@@ -4,7 +4,7 @@ import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
 import type { Simulation } from '../simulation.ts';
 import type { Fleet } from './broker-lifecycle.ts';
 import { GuaranteeViolation } from '../checkers/checker-base-class.ts';
-import type { CommitLedger } from '../checkers/group-offset-monotone.ts';
+import type { CommitLedger } from '../checkers/committed-offset-never-decreases.ts';
 import type { WatchedPartition } from '../checkers/fsynced-log-contents-tracker.ts';
 import type { SwarmChecks } from './checker-setup.ts';
 import type { PartitionHistory } from './client-response-recorder.ts';

@@ -10,10 +10,10 @@ import { runConsumerGroup } from './groups/consumer-group-workload.ts';
 import { changeMembers } from './random-membership-changes.ts';
 import { changeTopics } from './topic-admin-workload.ts';
 import { hasOwnLoad } from './run-plan-from-seed.ts';
-import { RawReader } from './consumers-without-client-library.ts';
-import { writeRaw } from './produce-workload-without-client.ts';
+import { RawReader } from './raw-fetch-request-workload.ts';
+import { writeRaw } from './raw-produce-request-workload.ts';
 import { shareClients } from './shares/workload.ts';
-import { compactTables, writeTable } from './per-replica-compaction-workload.ts';
+import { compactTables, writeTable } from './replication-with-compaction-workload.ts';
 import { transactionClients } from './transactions/workload.ts';
 import { noteBroken, pause, type SwarmWorld } from './shared-simulation-state.ts';
 

@@ -4,7 +4,7 @@
  */
 import { runSwarm, type SwarmRun } from '../randomized-runs/run-simulation.ts';
 import type { SeedResult } from './seed-results-file.ts';
-import { fastTurns, settle } from './v8-microtask-stepper.ts';
+import { fastTurns, settle } from './run-pending-microtasks.ts';
 
 /**
  * One in this many seeds is run twice to check that it is deterministic. The second run processes

@@ -10,7 +10,7 @@ import { DiskFault, type Disk } from '../../platform/disk.ts';
 import { TERM_MAX, term, type Term } from '../../model/branded-id-and-offset-types.ts';
 import { position, type Position } from '../../model/log-position.ts';
 import { LogDamage } from '../log.ts';
-import { PARTITION_IDENTITY_BYTES, isSameIdentity } from '../segments/entry-group-header.ts';
+import { PARTITION_IDENTITY_BYTES, isSameIdentity } from '../segments/segment-block-header.ts';
 
 export const FRAME_OVERHEAD_BYTES = 16;
 export const TEMPORARY_SUFFIX = '.new';

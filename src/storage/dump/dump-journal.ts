@@ -4,9 +4,9 @@ import type { Disk } from '../../platform/disk.ts';
 import { DumpOutput, dumpEntry, dumpRecords } from './format-dump-output.ts';
 import { readWholeFile } from '../disk/checksummed-binary-file.ts';
 import type { JournalItem } from '../journal/journal-format.ts';
-import { decodeBounds } from '../journal/expected-journal-bounds-file.ts';
+import { decodeBounds } from '../journal/detect-missing-journal-files.ts';
 import { frameAfter, journalFileNames, readFrames } from '../journal/journal-reader.ts';
-import { decodePartitionIdentity } from '../segments/entry-group-header.ts';
+import { decodePartitionIdentity } from '../segments/segment-block-header.ts';
 
 export function isJournalFile(name: string): boolean {
   return journalFileNames([name]).length > 0;

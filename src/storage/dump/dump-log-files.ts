@@ -31,13 +31,13 @@ import {
   REWRITE,
   SWAP,
 } from '../log-checkpoint-and-marker-files.ts';
-import { JOURNAL_FILES } from '../journal/expected-journal-bounds-file.ts';
+import { JOURNAL_FILES } from '../journal/detect-missing-journal-files.ts';
 import { SPARE } from '../journal/journal-files.ts';
 import { LogDamage } from '../log.ts';
 import { decodeMeta, HARD_STATE, META_PROPERTIES } from '../meta-properties.ts';
 import { RESERVE } from '../disk/reserved-space.ts';
 import { newestSegmentIn } from '../segments/newest-segment-marker-file.ts';
-import { PARTITION_IDENTITY_BYTES } from '../segments/entry-group-header.ts';
+import { PARTITION_IDENTITY_BYTES } from '../segments/segment-block-header.ts';
 import { decodeSwap } from '../segments/segment-swap-intent-file.ts';
 import { StorageRefused } from '../unusable-directory-error.ts';
 

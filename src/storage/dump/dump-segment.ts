@@ -10,7 +10,7 @@ import {
   walkRuns,
   type SealedRun,
   type RunSource,
-} from '../segments/entry-group-reader.ts';
+} from '../segments/read-segment-blocks.ts';
 import {
   dumpEntry,
   dumpRecords,
@@ -20,7 +20,7 @@ import {
 } from './format-dump-output.ts';
 import { decodeIndexFiles } from '../segments/index-files.ts';
 import { findSeals } from '../recovery/scan-segment.ts';
-import { PARTITION_IDENTITY_BYTES } from '../segments/entry-group-header.ts';
+import { PARTITION_IDENTITY_BYTES } from '../segments/segment-block-header.ts';
 
 export interface SegmentDumpOptions {
   readonly deep: boolean;

@@ -21,7 +21,7 @@ import {
 } from '../../record/batch-header.ts';
 import { iterateRecords } from '../../record/iterate-records.ts';
 import { decodeTransactionMarker, isTransactionMarker } from '../../record/transaction-marker.ts';
-import type { SealedRun } from '../segments/entry-group-reader.ts';
+import type { SealedRun } from '../segments/read-segment-blocks.ts';
 
 export interface DumpLine {
   /**

@@ -12,11 +12,11 @@ import type { Logger } from '../../platform/logger.ts';
 import type { FlushScheduler } from '../disk/flush-scheduler.ts';
 import { removeIfThere } from '../disk/checksummed-binary-file.ts';
 import { isOutOfSpace } from '../disk/free-space-waiter.ts';
-import type { FrameBuilder } from './journal-write-builder.ts';
+import type { FrameBuilder } from './encode-journal-write.ts';
 import { FRAME_HEADER_BYTES, type JournalSalt } from './journal-format.ts';
-import { BoundsFile } from './expected-journal-bounds-file.ts';
+import { BoundsFile } from './detect-missing-journal-files.ts';
 import { journalFileName, type FoundJournal, type JournalFileName } from './journal-reader.ts';
-import { NeededWrites } from './write-reference-counts.ts';
+import { NeededWrites } from './track-oldest-needed-write.ts';
 
 /**
  * Callbacks for the start and the successful end of a journal write. `write` is the write's

@@ -9,14 +9,14 @@ import type { Term } from '../../model/branded-id-and-offset-types.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { position, type Position } from '../../model/log-position.ts';
 import { LogDamage } from '../log.ts';
-import { entryIsIntact, openRun } from '../segments/entry-group-reader.ts';
+import { entryIsIntact, openRun } from '../segments/read-segment-blocks.ts';
 import { StorageRefused } from '../unusable-directory-error.ts';
 import {
   decodeSeal,
   PARTITION_IDENTITY_BYTES,
   SEAL_BYTES,
   SEAL_MAGIC,
-} from '../segments/entry-group-header.ts';
+} from '../segments/segment-block-header.ts';
 
 export const FRAME_HEADER_BYTES = 32;
 /** "FLJF" in ASCII. */

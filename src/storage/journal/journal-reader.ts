@@ -6,14 +6,14 @@
  * damage is ignored only if a later frame records that the damaged frames were no longer needed.
  */
 import { term } from '../../model/branded-id-and-offset-types.ts';
-import { cutEntries } from '../../model/compacted-range-placeholder-entry.ts';
+import { cutEntries } from '../../model/compaction-gap-entry.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { isSamePosition, type Position } from '../../model/log-position.ts';
 import type { Disk } from '../../platform/disk.ts';
 import { readWholeFile } from '../disk/checksummed-binary-file.ts';
 import { LogDamage } from '../log.ts';
 import { StorageRefused } from '../unusable-directory-error.ts';
-import { NO_WRITES, type JournalBounds } from './expected-journal-bounds-file.ts';
+import { NO_WRITES, type JournalBounds } from './detect-missing-journal-files.ts';
 import {
   decodeFrameHeader,
   decodeItems,
@@ -35,7 +35,7 @@ export class JournaledPart {
   /**
    * Identifies the replica that wrote the entries. If a partition is moved off this broker and
    * later moved back, the new replica has a different number. See `sealedReplica` in
-   * entry-group-header.ts.
+   * segment-block-header.ts.
    */
   replica = 0;
 

@@ -5,7 +5,7 @@
 import { invariant } from '../../base/invariant.ts';
 import { term, type Term } from '../../model/branded-id-and-offset-types.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
-import { cutEntries } from '../../model/compacted-range-placeholder-entry.ts';
+import { cutEntries } from '../../model/compaction-gap-entry.ts';
 import {
   isAtOrBefore,
   isBefore,
@@ -18,7 +18,7 @@ import { entryBytesOf } from '../log-write-queue.ts';
 import { LogDamage } from '../log.ts';
 import { isOutOfSpace } from '../disk/free-space-waiter.ts';
 import { encodeRuns } from '../segments/encode-segment-write.ts';
-import type { FrameBuilder } from './journal-write-builder.ts';
+import type { FrameBuilder } from './encode-journal-write.ts';
 import { encodeCut } from './journal-format.ts';
 import type { WriteObserver } from './journal-files.ts';
 import type { JournaledPart } from './journal-reader.ts';

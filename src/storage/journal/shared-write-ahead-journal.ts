@@ -16,10 +16,10 @@ import {
   decodePartitionIdentity,
   SEAL_BYTES,
   sealedReplica,
-} from '../segments/entry-group-header.ts';
+} from '../segments/segment-block-header.ts';
 import { StorageRefused } from '../unusable-directory-error.ts';
-import { FrameBuilder } from './journal-write-builder.ts';
-import { JOURNAL_FILES, readBounds, type JournalBounds } from './expected-journal-bounds-file.ts';
+import { FrameBuilder } from './encode-journal-write.ts';
+import { JOURNAL_FILES, readBounds, type JournalBounds } from './detect-missing-journal-files.ts';
 import { JournalFiles, SPARE, type WriteObserver } from './journal-files.ts';
 import { JournalMember, type JournalLink, type JournalWrite } from './partition-journal.ts';
 import {
@@ -45,7 +45,7 @@ export interface JournalOptions {
   readonly directory: string;
   /**
    * True if recovery should use the file named `journal-files` to detect missing journal files
-   * (expected-journal-bounds-file.ts). Older releases do not update that file, so it is used only
+   * (detect-missing-journal-files.ts). Older releases do not update that file, so it is used only
    * if they cannot open this data directory.
    */
   readonly hasBounds?: boolean;

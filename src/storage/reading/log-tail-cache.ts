@@ -7,7 +7,7 @@
 import { invariant } from '../../base/invariant.ts';
 import type { Offset } from '../../model/branded-id-and-offset-types.ts';
 import { entryBytesOf } from '../log-write-queue.ts';
-import { partOf } from '../../model/compacted-range-placeholder-entry.ts';
+import { partOf } from '../../model/compaction-gap-entry.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { isAtOrBefore, isBefore, isSamePosition, type Position } from '../../model/log-position.ts';
 

@@ -10,7 +10,7 @@
  * attempts, the read rejects with LogDamage of kind `gone`.
  */
 import type { Offset } from '../../model/branded-id-and-offset-types.ts';
-import { partOf } from '../../model/compacted-range-placeholder-entry.ts';
+import { partOf } from '../../model/compaction-gap-entry.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import {
   isAtOrBefore,
@@ -28,7 +28,7 @@ import {
   walkRuns,
   type RunSource,
   type SealedRun,
-} from '../segments/entry-group-reader.ts';
+} from '../segments/read-segment-blocks.ts';
 import { LogDamage } from '../log.ts';
 import type { BatchRange } from './log-tail-cache.ts';
 import type { SegmentFiles } from '../segments/segment-files.ts';

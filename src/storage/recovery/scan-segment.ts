@@ -20,12 +20,12 @@ import {
   walkRuns,
   type SealedRun,
   type RunSource,
-} from '../segments/entry-group-reader.ts';
+} from '../segments/read-segment-blocks.ts';
 import type { SegmentSummary } from '../segments/index-files.ts';
 import { LogDamage } from '../log.ts';
-import { decodeSeal, SEAL_BYTES, SEAL_MAGIC, type Seal } from '../segments/entry-group-header.ts';
+import { decodeSeal, SEAL_BYTES, SEAL_MAGIC, type Seal } from '../segments/segment-block-header.ts';
 import { Segment, segmentName } from '../segments/segment.ts';
-import { LogOutline, type PlacedConfiguration } from '../log-term-and-membership-index.ts';
+import { LogOutline, type PlacedConfiguration } from '../log-terms-and-raft-configurations.ts';
 
 export interface SegmentScan {
   /**

@@ -25,14 +25,14 @@ import {
   type LogStart,
 } from '../log-checkpoint-and-marker-files.ts';
 import { LogDamage } from '../log.ts';
-import { LogOutline } from '../log-term-and-membership-index.ts';
+import { LogOutline } from '../log-terms-and-raft-configurations.ts';
 import type { FilesEnd, JournalMember } from '../journal/partition-journal.ts';
 import type { Configuration } from '../../model/log-entry.ts';
 import type { Disk } from '../../platform/disk.ts';
 import type { Logger } from '../../platform/logger.ts';
 import { highestMarkAfter, scanSegment, type SegmentScan } from './scan-segment.ts';
-import { SEAL_BYTES } from '../segments/entry-group-header.ts';
-import type { RunSource } from '../segments/entry-group-reader.ts';
+import { SEAL_BYTES } from '../segments/segment-block-header.ts';
+import type { RunSource } from '../segments/read-segment-blocks.ts';
 import type { Segment } from '../segments/segment.ts';
 
 /**

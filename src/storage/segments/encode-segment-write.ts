@@ -10,7 +10,7 @@ import type { LogEntry } from '../../model/log-entry.ts';
 import { earlier, isBefore, type Position } from '../../model/log-position.ts';
 import { maxTimestampAt } from '../../record/batch-header.ts';
 import { encodeMarker } from '../../record/raft-control-batch.ts';
-import { encodeSeal, SEAL_BYTES, sealHeader } from './entry-group-header.ts';
+import { encodeSeal, SEAL_BYTES, sealHeader } from './segment-block-header.ts';
 
 /**
  * The size limit of a run (a group of entries that share a header). An entry that would exceed the
@@ -53,7 +53,7 @@ export interface RunContext {
   readonly writtenMs: number;
   /**
    * Identifies the replica that wrote the entries. Used only in the journal (see `replica` in
-   * entry-group-header.ts).
+   * segment-block-header.ts).
    */
   readonly replica?: number;
 }

@@ -1,6 +1,6 @@
 /** Writes the file that is to replace one or more closed segments. The file is created with the first write. */
 import { crc32c } from '../../base/crc32c.ts';
-import { joinGaps } from '../../model/compacted-range-placeholder-entry.ts';
+import { joinGaps } from '../../model/compaction-gap-entry.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { DiskFault, type Disk, type DiskFile } from '../../platform/disk.ts';
 import { entryBytesOf } from '../log-write-queue.ts';

@@ -40,13 +40,13 @@ import {
   type LogStart,
 } from '../log-checkpoint-and-marker-files.ts';
 import type { JournalMember } from '../journal/partition-journal.ts';
-import { LayoutLock } from '../segment-delete-and-replace-lock.ts';
+import { LayoutLock } from '../segment-deletion-lock.ts';
 import type { Compacted, LogSettings, LogRange } from '../log.ts';
 import type { NewestSegment } from './newest-segment-marker-file.ts';
 import { ReadGate } from '../reading/read-write-lock.ts';
 import type { ReadHandles } from '../reading/file-handle-cache.ts';
 import { isOutOfSpace, type SpaceWaiter } from '../disk/free-space-waiter.ts';
-import { SEAL_BYTES } from './entry-group-header.ts';
+import { SEAL_BYTES } from './segment-block-header.ts';
 import {
   dropSwap,
   encodeSwap,
@@ -57,7 +57,7 @@ import {
   type SwapSource,
 } from './segment-swap-intent-file.ts';
 import { Segment } from './segment.ts';
-import { LogOutline } from '../log-term-and-membership-index.ts';
+import { LogOutline } from '../log-terms-and-raft-configurations.ts';
 
 /** The dependencies of a log's segment files. */
 export interface SegmentFilesModules {

@@ -2,7 +2,7 @@
  * Supports truncating a log in the middle of a run, which is a group of entries that share one
  * header (seal) in a segment file.
  */
-import { cutEntries } from '../../model/compacted-range-placeholder-entry.ts';
+import { cutEntries } from '../../model/compaction-gap-entry.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import {
   isAtOrBefore,
@@ -11,7 +11,7 @@ import {
   type Position,
 } from '../../model/log-position.ts';
 import { LogDamage } from '../log.ts';
-import { openRun, walkRuns, type RunSource } from './entry-group-reader.ts';
+import { openRun, walkRuns, type RunSource } from './read-segment-blocks.ts';
 
 export interface SplitRun {
   readonly filePosition: number;

@@ -33,7 +33,7 @@ import {
   type MetaProperties,
 } from '../../../src/storage/meta-properties.ts';
 import { decodeStarts, encodeStarts } from '../../../src/host/files/broker-start-history.ts';
-import { encodePartitionIdentity } from '../../../src/storage/segments/entry-group-header.ts';
+import { encodePartitionIdentity } from '../../../src/storage/segments/segment-block-header.ts';
 import { decodeSwap, encodeSwap } from '../../../src/storage/segments/segment-swap-intent-file.ts';
 import { Segment } from '../../../src/storage/segments/segment.ts';
 import { StorageRefused } from '../../../src/storage/unusable-directory-error.ts';

@@ -14,7 +14,7 @@ import { LogDamage } from '../../../src/storage/log.ts';
 import {
   SEAL_BYTES,
   SEALED_HEADER_BYTES,
-} from '../../../src/storage/segments/entry-group-header.ts';
+} from '../../../src/storage/segments/segment-block-header.ts';
 import type { SegmentedLog } from '../../../src/storage/segmented-log.ts';
 import { StorageRefused } from '../../../src/storage/unusable-directory-error.ts';
 import { EntryMaker } from '../../support/log-entries.ts';

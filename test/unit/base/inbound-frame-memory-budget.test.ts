@@ -8,7 +8,7 @@ import { FrameBudget, type BudgetHolder } from '../../../src/base/inbound-frame-
 import {
   FrameWatch,
   PROGRESS_BYTES_MIN,
-} from '../../../src/base/partial-frame-timeout-and-budget.ts';
+} from '../../../src/base/incomplete-frame-limits.ts';
 
 const MIB = 1024 * 1024;
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { BoundedQueue } from '../../../src/base/bounded-queue.ts';
 import { InvariantViolation, invariant, unreachable } from '../../../src/base/invariant.ts';
 import { SeededRandom } from '../../../src/base/seeded-random.ts';
-import { uniformInteger } from '../../../src/base/uniform-integer.ts';
+import { uniformInteger } from '../../../src/base/uniform-random-integer.ts';
 import { isUuidText, uuidToBytes, uuidToText } from '../../../src/base/kafka-uuid-base64url.ts';
 
 describe('a uuid', () => {

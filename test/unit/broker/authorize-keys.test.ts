@@ -8,7 +8,7 @@ import {
   checkWholeRead,
   checkWrite,
   fetchAllowed,
-} from '../../../src/broker/access-control/authorize-record-keys.ts';
+} from '../../../src/broker/access-control/restrict-access-by-record-key.ts';
 import type { AllowedKeys } from '../../../src/model/token-permission-restrictions.ts';
 import { installCodec } from '../../../src/record/compression.ts';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';

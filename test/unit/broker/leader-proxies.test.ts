@@ -1,7 +1,7 @@
 // Goal: a broker counts as a proxy once it has confirmed that on the current connection, and a
 // broker of an older build does not.
 import { expect, it } from 'vitest';
-import { LeaderProxies } from '../../../src/broker/leaders/track-brokers-that-forward-requests.ts';
+import { LeaderProxies } from '../../../src/broker/leaders/detect-peer-forwarding-support.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { nodeId, type NodeId } from '../../../src/model/branded-id-and-offset-types.ts';
 import { settle } from '../gateway/recording-connection.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { chooseGroup } from '../../../src/cli/sim/select-recorded-partition-to-display.ts';
+import { chooseGroup } from '../../../src/cli/sim/choose-partition-to-replay.ts';
 import { CliError } from '../../../src/cli/cli-error.ts';
 import type { PartitionKey } from '../../../src/model/topic-partition.ts';
 import type { RecordedState } from '../../../src/raft/raft-trace-event-types.ts';

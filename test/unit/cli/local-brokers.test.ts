@@ -10,12 +10,12 @@ import { localConfigs } from '../../../src/cli/local-brokers/derive-broker-confi
 import {
   defaultRack,
   rejectStrandedBrokers,
-} from '../../../src/cli/local-brokers/additional-broker-directory-layout.ts';
+} from '../../../src/cli/local-brokers/data-directories.ts';
 import {
   addressBlocker,
   balancingBlocker,
   joinBlocker,
-} from '../../../src/cli/local-brokers/cluster-join-and-reassignment-checks.ts';
+} from '../../../src/cli/local-brokers/check-preconditions-for-joining.ts';
 import { nextBackoffMs } from '../../../src/cli/local-brokers/supervised-broker.ts';
 import { newId } from '../../../src/cli/generate-kafka-uuid.ts';
 import { readBrokerConfig } from '../../../src/cli/broker/read-broker-config.ts';

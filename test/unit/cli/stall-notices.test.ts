@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import {
   watchOutages,
   watchTransactions,
-} from '../../../src/cli/consume/report-outage-or-open-transaction.ts';
+} from '../../../src/cli/consume/explain-why-consumer-is-stalled.ts';
 import { ManualClock, settle } from '../gateway/recording-connection.ts';
 
 function fixture() {

@@ -1,6 +1,6 @@
 // The building blocks of all clients: retries, events, logging and errors.
 import { describe, expect, it } from 'vitest';
-import { listenForAbort } from '../../../src/base/on-abort.ts';
+import { listenForAbort } from '../../../src/base/abort-signal-listeners.ts';
 import { logLevel } from '../../../src/client/kafkajs-enums.ts';
 import { toKafkaJSError } from '../../../src/client/map-broker-errors-to-kafkajs.ts';
 import * as errors from '../../../src/client/errors.ts';

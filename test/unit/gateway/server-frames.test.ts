@@ -10,7 +10,7 @@ import {
   type GatewayModules,
   type ListenerContext,
 } from '../../../src/gateway/ws/upgrade-handler.ts';
-import { SLICE_PUSHES } from '../../../src/gateway/ws/subscription-fetch-fan-out.ts';
+import { SLICE_PUSHES } from '../../../src/gateway/ws/share-one-fetch-among-subscribers.ts';
 import { ServerConnection } from '../../../src/gateway/ws/broker-side-websocket-connection.ts';
 import { WsConnection } from '../../../src/gateway/ws/ws-connection.ts';
 import { SUBPROTOCOL } from '../../../src/protocol/client-frame.ts';

@@ -1,6 +1,6 @@
 // Goal: equivalent paths have the same view name, so that their watchers share one view.
 import { expect, it } from 'vitest';
-import { viewsOf } from '../../../src/gateway/http/get-routes-for-websocket-subscribers.ts';
+import { viewsOf } from '../../../src/gateway/http/serve-json-api-over-websocket.ts';
 
 const views = viewsOf({ readiness: () => [], metricsText: () => Promise.resolve('') });
 

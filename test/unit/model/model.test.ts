@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { errorDoc } from '../../../src/model/generate-error-reference.ts';
+import { errorDoc } from '../../../src/model/generate-error-docs.ts';
 import {
   BrokerError,
   ERRORS,

@@ -22,7 +22,7 @@ import {
   isLongBefore,
   touch,
   type Touch,
-} from '../../../src/nodejs/detect-stale-file-despite-clock-skew.ts';
+} from '../../../src/nodejs/lock-file-age.ts';
 import { linuxProcesses, type Processes } from '../../../src/nodejs/process-start-time.ts';
 
 const root = mkdtempSync(`${tmpdir()}/flotilla-lock-`);

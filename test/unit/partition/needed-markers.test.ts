@@ -1,6 +1,6 @@
 // Goal: compaction keeps each marker without which a transaction would stay open on some replica, and no others. Method: examples.
 import { expect, test } from 'vitest';
-import { neededMarkers } from '../../../src/partition/transactions/marker-retention.ts';
+import { neededMarkers } from '../../../src/partition/transactions/keep-markers-during-compaction.ts';
 import type { TransactionTable } from '../../../src/partition/transactions/transaction-table.ts';
 
 const MARKERS = [10, 20, 30, 40, 50];

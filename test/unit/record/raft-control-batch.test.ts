@@ -9,7 +9,7 @@ import { nodeId, term, uuid } from '../../../src/model/branded-id-and-offset-typ
 import type {
   GapEntry,
   MarkerEntry,
-} from '../../../src/model/compacted-range-placeholder-entry.ts';
+} from '../../../src/model/compaction-gap-entry.ts';
 import type { ReplicaId } from '../../../src/model/log-entry.ts';
 import { afterMarker, position } from '../../../src/model/log-position.ts';
 import {

@@ -1,7 +1,7 @@
 // The simulator recognizes health reasons by their text, so this test uses the broker's own wording.
 import { expect, test } from 'vitest';
 import { underReplicated } from '../../../src/broker/diagnostics/health/unhealthy-partitions.ts';
-import { toleratedProblemsOf } from '../../../src/sim/randomized-runs/tolerated-corruption-failures.ts';
+import { toleratedProblemsOf } from '../../../src/sim/randomized-runs/expected-errors-after-corruption.ts';
 import { StorageRefused } from '../../../src/storage/unusable-directory-error.ts';
 
 test.each([[[0]], [[0, 1]]])(

@@ -6,14 +6,14 @@ import { term, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
 import type { LogEntry } from '../../../src/model/log-entry.ts';
 import { afterBatch, afterMarker, position } from '../../../src/model/log-position.ts';
 import { concatenate } from '../../../src/sim/concat-and-checksum-bytes.ts';
-import { FrameBuilder } from '../../../src/storage/journal/journal-write-builder.ts';
+import { FrameBuilder } from '../../../src/storage/journal/encode-journal-write.ts';
 import {
   crcOfItems,
   encodeCut,
   encodeFrameHeader,
 } from '../../../src/storage/journal/journal-format.ts';
 import { encodeRuns } from '../../../src/storage/segments/encode-segment-write.ts';
-import { encodePartitionIdentity } from '../../../src/storage/segments/entry-group-header.ts';
+import { encodePartitionIdentity } from '../../../src/storage/segments/segment-block-header.ts';
 import { batchOf } from '../../support/sim-broker.ts';
 
 const identity = encodePartitionIdentity({ topicId: uuid('AAAAAAAAAAAAAAAAAAAABA'), partition: 7 });

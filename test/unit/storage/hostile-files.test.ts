@@ -15,7 +15,7 @@ import {
   encodePartitionIdentity,
   encodeSeal,
   SEAL_BYTES,
-} from '../../../src/storage/segments/entry-group-header.ts';
+} from '../../../src/storage/segments/segment-block-header.ts';
 import { Segment } from '../../../src/storage/segments/segment.ts';
 import { ORIGIN, position } from '../../../src/model/log-position.ts';
 import { term } from '../../../src/model/branded-id-and-offset-types.ts';

@@ -8,7 +8,7 @@ import {
   encodeBounds,
   JOURNAL_FILES,
   NO_WRITES,
-} from '../../../src/storage/journal/expected-journal-bounds-file.ts';
+} from '../../../src/storage/journal/detect-missing-journal-files.ts';
 import { StorageRefused } from '../../../src/storage/unusable-directory-error.ts';
 import { EntryMaker } from '../../support/log-entries.ts';
 import { filesIn, holdWrites, JOURNAL, LOGS, Process } from '../../support/journal-process.ts';

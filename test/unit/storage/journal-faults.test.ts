@@ -4,7 +4,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
 import { position } from '../../../src/model/log-position.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
-import { encodePartitionIdentity } from '../../../src/storage/segments/entry-group-header.ts';
+import { encodePartitionIdentity } from '../../../src/storage/segments/segment-block-header.ts';
 import { StorageRefused } from '../../../src/storage/unusable-directory-error.ts';
 import { EntryMaker, SETTINGS, SILENT } from '../../support/log-entries.ts';
 import { settle } from '../../support/settle.ts';

@@ -6,7 +6,7 @@ import { position } from '../../../src/model/log-position.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
 import { dumpLog } from '../../../src/storage/dump/dump-log-files.ts';
 import { LogDamage } from '../../../src/storage/log.ts';
-import { encodePartitionIdentity } from '../../../src/storage/segments/entry-group-header.ts';
+import { encodePartitionIdentity } from '../../../src/storage/segments/segment-block-header.ts';
 import { StorageRefused } from '../../../src/storage/unusable-directory-error.ts';
 import { EntryMaker, SILENT } from '../../support/log-entries.ts';
 import { settle } from '../../support/settle.ts';

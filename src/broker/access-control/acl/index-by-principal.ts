@@ -1,6 +1,6 @@
 /** Indexes the ACLs in the metadata by principal. The index is rebuilt after each change. */
 import { showUser, WILDCARD, type Acl } from '../../../model/acl.ts';
-import { ACL_KIND, aclOfKey } from './acl-metadata-entries.ts';
+import { ACL_KIND, aclOfKey } from './store-acls-in-metadata.ts';
 import { canonicalAddress } from '../../../model/ip-address.ts';
 import type { Principal } from '../../../model/principal.ts';
 import { ClientRules } from './client-acl-evaluator.ts';

@@ -1,5 +1,5 @@
 /** Collects everything from the cluster that may explain why a group is not consuming. */
-import type { GroupExplanation } from '../../../api/views/groups.ts';
+import type { GroupExplanation } from '../../../api/views/group-description-types.ts';
 import type { JoinedHistory, Leadership } from '../../../api/views/partition-and-group-history.ts';
 import type { TransactionView } from '../../../api/views/open-transaction-response-types.ts';
 import { BrokerError } from '../../../model/errors.ts';

@@ -11,7 +11,7 @@ import type {
   GroupResponseOf,
   OffsetTrail,
 } from '../../../api/group/requests.ts';
-import type { QueueRules } from '../../../api/views/groups.ts';
+import type { QueueRules } from '../../../api/views/group-description-types.ts';
 import { assignedPartitions } from '../../../group/decode-member-metadata.ts';
 import { BrokerError, type ErrorName } from '../../../model/errors.ts';
 import {

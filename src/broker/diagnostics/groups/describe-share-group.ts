@@ -2,7 +2,7 @@
  * Builds the parts of a group's description that only share groups have: the delivery settings, and
  * the records that were delivered but are not finished.
  */
-import type { QueueRules } from '../../../api/views/groups.ts';
+import type { QueueRules } from '../../../api/views/group-description-types.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { GroupConfigEntry } from '../../../model/group-configs.ts';
 import type {

@@ -1,5 +1,5 @@
 /** Logs startup warnings for settings that are valid but may not do what the operator expects. */
-import { ignoredThreads } from '../../../config/ignored-threads-setting-warning.ts';
+import { ignoredThreads } from '../../../config/warn-about-obsolete-threads-setting.ts';
 import { isLoopback } from '../../../config/classify-listener-addresses.ts';
 import { idleProtection } from '../../../config/find-ineffective-security-settings.ts';
 import { listenersOf } from '../../../config/listeners.ts';

@@ -6,7 +6,7 @@ import {
   summarize,
   type LatencySummary,
 } from '../throughput-latency-summary.ts';
-import { Ceil, type CeilShape } from './baseline-replication-pipeline.ts';
+import { Ceil, type CeilShape } from './start-leader-and-followers.ts';
 
 export interface CeilReport extends Omit<CeilShape, 'directory'> {
   readonly inFlight: number;

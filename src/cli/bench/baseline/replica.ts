@@ -1,5 +1,5 @@
 /**
- * One process of the baseline pipeline, forked by baseline-replication-pipeline.ts. A follower verifies, appends and
+ * One process of the baseline pipeline, forked by start-leader-and-followers.ts. A follower verifies, appends and
  * acknowledges frames. The leader also forwards them, and acknowledges to the client once a
  * majority has written the frame. There are no terms, offsets, indexes or retries, so this measures
  * only the cost of moving the bytes.

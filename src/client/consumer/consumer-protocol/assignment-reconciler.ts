@@ -19,7 +19,7 @@ import {
 import type { OwnershipOptions } from '../partition-assignment-interface.ts';
 import { groupByTopic, PartitionMap } from '../topic-partition-map.ts';
 import type { TopicsChange } from '../subscribed-topics.ts';
-import { IncrementalMember, type OwnerEffect } from './membership-effect-executor.ts';
+import { IncrementalMember, type OwnerEffect } from './send-heartbeats.ts';
 import type { Grant } from './membership-state-machine.ts';
 
 /** The state of one group membership, from the join until the member leaves or is fenced. */

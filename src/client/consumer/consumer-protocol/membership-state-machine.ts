@@ -1,6 +1,6 @@
 /**
  * The state machine of a group member with the new consumer protocol (KIP-848). It takes events and
- * returns effects. It does no I/O and has no clock; membership-effect-executor.ts executes the effects.
+ * returns effects. It does no I/O and has no clock; send-heartbeats.ts executes the effects.
  *
  *   outside -> joining -> member -> dropping (fenced: all partitions are lost) -> joining ...
  *

@@ -17,7 +17,7 @@ import type {
   LocalMember,
   LocalMembers,
   MemberSession,
-} from '../../transaction-group-member-interface.ts';
+} from '../../consumer-state-for-transactions.ts';
 import type { Offsets } from '../../types/producer.ts';
 import type { CoordinatorLink } from './coordinator-client.ts';
 

@@ -9,7 +9,7 @@
  */
 import type { ProducerIdentity } from '../../../model/transaction-types.ts';
 import { FlotillaOutcomeUnknown, KafkaJSNonRetriableError } from '../../errors.ts';
-import type { LocalMembers } from '../../transaction-group-member-interface.ts';
+import type { LocalMembers } from '../../consumer-state-for-transactions.ts';
 import type { Transaction } from '../../types/producer.ts';
 import { CheckedSender, type CheckedSenderOptions } from '../validate-and-send-messages.ts';
 import type { RecordSender } from '../partition-and-enqueue-records.ts';

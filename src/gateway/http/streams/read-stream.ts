@@ -1,6 +1,6 @@
 /** Handles GET on a durable stream: a catch-up read, a long poll, or Server-Sent Events. */
 import { StringDecoder } from 'node:string_decoder';
-import { onAbort } from '../../../base/on-abort.ts';
+import { onAbort } from '../../../base/abort-signal-listeners.ts';
 import {
   StreamError,
   type StreamPage,

@@ -1,7 +1,7 @@
 /** Handles POST: writes one batch to each partition, and responds after the commit. */
 import type { BrokerApi, ProduceRequest, TopicDescription } from '../../../api/broker-api.ts';
 import { topicOf } from '../../../broker/access-control/authorizer-types.ts';
-import { checkWrite } from '../../../broker/access-control/authorize-record-keys.ts';
+import { checkWrite } from '../../../broker/access-control/restrict-access-by-record-key.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import { BatchBuilder } from '../../../record/batch-builder.ts';
 import { partitionForKey } from '../../../record/murmur2.ts';

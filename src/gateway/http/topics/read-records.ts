@@ -20,7 +20,7 @@ import { CodecMissing } from '../../../record/compression.ts';
 import { READ_BYTES_MAX } from '../../../record/decompression-budget.ts';
 import { jsonLineOf } from '../../../record/format-record-as-json-line.ts';
 import { iterateRecords, type RecordView } from '../../../record/iterate-records.ts';
-import type { FanOut } from '../../ws/subscription-fetch-fan-out.ts';
+import type { FanOut } from '../../ws/share-one-fetch-among-subscribers.ts';
 import type { Allowance } from '../../ws/limits.ts';
 import { ReadPosition } from '../../ws/subscription-position.ts';
 import { SubscriptionReads } from '../../ws/subscription-fetch-with-acl-check.ts';

@@ -9,7 +9,7 @@ import {
   DUPLICATE_VOTER,
   findVoter,
   rejectOtherCluster,
-} from '../add-remove-raft-voter-responses.ts';
+} from '../raft-voter-request-checks.ts';
 
 export const addRaftVoter: Handler<'AddRaftVoter'> = async ({ body }, at) => {
   const { clusterId, voterId } = body;

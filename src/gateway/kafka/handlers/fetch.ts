@@ -8,7 +8,7 @@
  * contain only changes. From v12 the response reports the diverging epoch and the current leader.
  * From v13 topics are identified by id.
  */
-import type { ReadLimits, ReadOutcome } from '../../../broker/in-process-gateway-api.ts';
+import type { ReadLimits, ReadOutcome } from '../../../broker/local-broker-interface.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { Isolation } from '../../../model/isolation-level.ts';

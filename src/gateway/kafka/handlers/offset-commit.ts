@@ -6,10 +6,10 @@
  * instead, because consumers treat a negative offset as no offset and then apply their own reset
  * policy.
  */
-import type { LocalBroker } from '../../../broker/in-process-gateway-api.ts';
+import type { LocalBroker } from '../../../broker/local-broker-interface.ts';
 import type { OffsetToCommit, PartitionOutcome } from '../../../api/group/requests.ts';
 import { BrokerError, ERRORS } from '../../../model/errors.ts';
-import { byPartition } from '../group-partitions-by-topic.ts';
+import { byPartition } from '../per-topic-partition-lists.ts';
 import type { Handler } from '../handler-types.ts';
 import { groupErrorCode, groupError } from '../error-codes.ts';
 import { identityOf, offsetsOf } from '../group-request-conversion.ts';

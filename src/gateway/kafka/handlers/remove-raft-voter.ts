@@ -9,7 +9,7 @@ import {
   findVoter,
   rejectOtherCluster,
   VOTER_NOT_FOUND,
-} from '../add-remove-raft-voter-responses.ts';
+} from '../raft-voter-request-checks.ts';
 
 export const removeRaftVoter: Handler<'RemoveRaftVoter'> = async ({ body }, at) => {
   const { clusterId, voterId, voterDirectoryId } = body;

@@ -7,7 +7,7 @@ import { LOG_SUFFIX } from '../../../storage/recovery/finish-log-reset-or-segmen
 import { endOffsetOf } from '../../../storage/reading/find-record-by-timestamp.ts';
 import { DATA_DIRECTORY } from '../../cluster.ts';
 import type { SimRandom } from '../../sim-random.ts';
-import { toleratedProblemsOf } from '../tolerated-corruption-failures.ts';
+import { toleratedProblemsOf } from '../expected-errors-after-corruption.ts';
 import { damageTargets, type DamageTarget } from '../select-disk-bytes-to-corrupt.ts';
 import type { DamagedBroker } from '../broker-with-disk-corruption.ts';
 import { TABLE } from '../run-plan-from-seed.ts';

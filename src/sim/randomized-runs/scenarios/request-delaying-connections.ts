@@ -4,7 +4,7 @@
  */
 import type { ApiName, RequestDraft, ResponseBody } from '../../../protocol/kafka/api-registry.ts';
 import { hostOf } from '../../cluster.ts';
-import { KAFKA_PORT } from '../../broker-client-listeners.ts';
+import { KAFKA_PORT } from '../../simulated-client-listeners.ts';
 import { RawKafkaClient } from '../../raw-kafka-client.ts';
 import type { SimRandom } from '../../sim-random.ts';
 import { pause, within, type SwarmWorld } from '../shared-simulation-state.ts';

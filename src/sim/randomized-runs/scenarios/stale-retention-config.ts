@@ -9,7 +9,7 @@ import type { WatchedPartition } from '../../checkers/fsynced-log-contents-track
 import { hostOf } from '../../cluster.ts';
 import type { SimRandom } from '../../sim-random.ts';
 import { RECONFIGURED } from '../run-plan-from-seed.ts';
-import { readReplicas } from '../per-replica-compaction-workload.ts';
+import { readReplicas } from '../replication-with-compaction-workload.ts';
 import { pause, type SwarmWorld } from '../shared-simulation-state.ts';
 import { attempt, moveLeader } from './ignore-timeouts-and-retriable-errors.ts';
 import type { Scenario } from './fault-scenario-interface.ts';

@@ -12,7 +12,7 @@ import { BatchBuilder } from '../../../record/batch-builder.ts';
 import type { TransactionalProducer } from '../../../api/transaction/requests.ts';
 import type { LedgerEntry } from '../../checkers/transactions/transaction-history.ts';
 import type { SimRandom } from '../../sim-random.ts';
-import type { TableRecord } from '../write-once-then-delete-keys.ts';
+import type { TableRecord } from '../generate-short-lived-keys.ts';
 import { BALANCES } from '../run-plan-from-seed.ts';
 import { pause, type SwarmWorld } from '../shared-simulation-state.ts';
 import { Caller, type Call, type Result } from './request-sender.ts';

@@ -2,7 +2,7 @@
  * A shorthand for ACLs: `allow User:alice read topic orders*`. A trailing star means a prefix, and
  * a star alone is the wildcard.
  */
-import { aclEntry } from '../../../../src/broker/access-control/acl/acl-metadata-entries.ts';
+import { aclEntry } from '../../../../src/broker/access-control/acl/store-acls-in-metadata.ts';
 import type { EntrySource } from '../../../../src/broker/access-control/acl/index-by-principal.ts';
 import { WILDCARD, type Acl } from '../../../../src/model/acl.ts';
 import { newVersion } from '../../../support/new-version.ts';

@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { GroupLagView } from '../../../../src/broker/groups/group-lag-metrics.ts';
 import type { GroupRouter } from '../../../../src/broker/groups/group-router.ts';
-import type { LogEnds } from '../../../../src/broker/replicas/log-offset-cache.ts';
+import type { LogEnds } from '../../../../src/broker/replicas/high-watermark-and-log-start-cache.ts';
 import { GroupImage } from '../../../../src/group/consumer-offsets-image.ts';
 import {
   encodeOffsetKey,

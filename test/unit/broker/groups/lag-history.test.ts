@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import type { GroupShard } from '../../../../src/broker/groups/offsets-partition-coordinator.ts';
 import { LagHistory } from '../../../../src/broker/groups/lag-history.ts';
 import type { ActiveGroupCoordinator } from '../../../../src/broker/groups/active-group-coordinator.ts';
-import type { LogEnd } from '../../../../src/broker/replicas/log-offset-cache.ts';
+import type { LogEnd } from '../../../../src/broker/replicas/high-watermark-and-log-start-cache.ts';
 import { GroupImage } from '../../../../src/group/consumer-offsets-image.ts';
 import {
   encodeOffsetKey,

@@ -10,7 +10,7 @@ import {
 import {
   changeOfQuotas,
   readQuotas,
-} from '../../../../src/broker/access-control/quotas/quota-metadata-entries.ts';
+} from '../../../../src/broker/access-control/quotas/store-quotas-in-metadata.ts';
 import type { QuotaChange } from '../../../../src/model/quotas.ts';
 import { ManualClock } from '../../gateway/recording-connection.ts';
 import { newVersion } from '../../../support/new-version.ts';

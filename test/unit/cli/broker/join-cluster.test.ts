@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { listBrokers } from '../../../../src/broker/admin-operation-registry.ts';
 import { joinCluster } from '../../../../src/cli/broker/join-cluster.ts';
-import { defaultRack } from '../../../../src/cli/local-brokers/additional-broker-directory-layout.ts';
+import { defaultRack } from '../../../../src/cli/local-brokers/data-directories.ts';
 import { resolveBrokerConfig } from '../../../../src/config/broker-config.ts';
 import { METADATA_LEVEL } from '../../../../src/metadata/metadata-feature-level.ts';
 import { nodeId, uuid } from '../../../../src/model/branded-id-and-offset-types.ts';

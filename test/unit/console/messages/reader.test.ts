@@ -9,7 +9,7 @@ import { exportLines } from '../../../../src/console/messages/reader/export-json
 import {
   MessageWindow,
   WINDOW_ROWS_MAX,
-} from '../../../../src/console/messages/reader/sliding-record-window.ts';
+} from '../../../../src/console/messages/reader/paginate-records.ts';
 import { findPositions } from '../../../../src/console/messages/reader/resolve-start-offsets.ts';
 import type { Row } from '../../../../src/console/messages/reader/decode-records-to-rows.ts';
 import { parseJsonRecord } from '../../../../src/gateway/parse-json-record-line.ts';

@@ -10,7 +10,7 @@ import {
   arc,
   layOutRing,
   pointOfMessage,
-} from '../../../../src/console/raft-diagram/ring-layout.ts';
+} from '../../../../src/console/raft-diagram/arrange-nodes-in-circle.ts';
 import {
   describeMessage,
   describeServer,

@@ -10,8 +10,8 @@ import {
   type WebSocketClient,
 } from '../../../../src/gateway/kafka/kafka-over-websocket-router.ts';
 import type { PassedClient } from '../../../../src/host/peers/handshake-frame-codec.ts';
-import { Tunnel } from '../../../../src/host/peers/client-connection-tunnel.ts';
-import type { AcceptTunnel } from '../../../../src/host/peers/client-tunnel-registry.ts';
+import { Tunnel } from '../../../../src/host/peers/proxied-client-connection.ts';
+import type { AcceptTunnel } from '../../../../src/host/peers/proxied-connection-registry.ts';
 import { nodeId } from '../../../../src/model/branded-id-and-offset-types.ts';
 import {
   decodeResponse,

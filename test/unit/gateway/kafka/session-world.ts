@@ -1,9 +1,9 @@
 /** A Kafka session under test, with a fake broker and a client that sends and receives frames. */
-import type { LocalBroker, OwnReplicas } from '../../../../src/broker/in-process-gateway-api.ts';
+import type { LocalBroker, OwnReplicas } from '../../../../src/broker/local-broker-interface.ts';
 import { ResponseMemory } from '../../../../src/gateway/kafka/fetch-memory-limit.ts';
 import { byAddress } from '../../../../src/gateway/kafka/advertised-brokers.ts';
 import { FetchSessions } from '../../../../src/gateway/kafka/fetch-session-cache.ts';
-import { LateRequests } from '../../../../src/gateway/kafka/stale-transaction-request-guard.ts';
+import { LateRequests } from '../../../../src/gateway/kafka/reject-stale-transaction-requests.ts';
 import { KAFKA_LIMITS, type KafkaLimits } from '../../../../src/gateway/kafka/limits.ts';
 import { createKafkaMeter } from '../../../../src/gateway/kafka/listener-metrics.ts';
 import { KafkaSession } from '../../../../src/gateway/kafka/session.ts';

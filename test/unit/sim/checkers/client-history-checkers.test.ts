@@ -9,8 +9,8 @@ import { GroupDeliversAll } from '../../../../src/sim/checkers/group-receives-ev
 import {
   CommitLedger,
   GroupOffsetMonotone,
-} from '../../../../src/sim/checkers/group-offset-monotone.ts';
-import { HighWatermarkMonotone } from '../../../../src/sim/checkers/high-watermark-monotone.ts';
+} from '../../../../src/sim/checkers/committed-offset-never-decreases.ts';
+import { HighWatermarkMonotone } from '../../../../src/sim/checkers/high-watermark-never-decreases.ts';
 import { LivenessAfterHeal } from '../../../../src/sim/checkers/liveness-after-heal.ts';
 import { NoDuplicate } from '../../../../src/sim/checkers/no-duplicate-or-reordered-records.ts';
 import { NoPhantomRead } from '../../../../src/sim/checkers/no-phantom-read.ts';

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { Tally } from '../../../../src/sim/checkers/checker-base-class.ts';
 import { ConfigChangeHolds } from '../../../../src/sim/checkers/no-deletion-after-cleanup-disabled.ts';
-import { RackSpread } from '../../../../src/sim/checkers/rack-spread.ts';
+import { RackSpread } from '../../../../src/sim/checkers/replicas-are-spread-across-racks.ts';
 
 describe('the ConfigChangeHolds checker', () => {
   const recordAt = (offset: number) => ({ offset, key: 'k', value: `v${offset}` });

@@ -1,0 +1,579 @@
+/**
+ * A complete broker without its listeners. `server.ts` puts it behind HTTP and WebSocket, the
+ * simulator runs many of them, and `flotilla/testing` starts it in-process. All access to the
+ * outside world is injected as a module.
+ */
+import { METADATA_TOPIC } from '../model/topic-partition.ts';
+import type { BrokerConfig } from '../config/resolved-config.ts';
+import { Host, type HostLimits } from '../host/multi-raft-host.ts';
+import { exclusion } from '../host/peers/detect-stale-or-duplicate-broker.ts';
+import type { MetadataContext } from '../metadata/controller-handler-types.ts';
+import type { ReplicaWatcher } from '../partition/replica-options.ts';
+import type { Clock } from '../platform/clock.ts';
+import type { Disk } from '../platform/disk.ts';
+import type { Logger } from '../platform/logger.ts';
+import type { Meter } from '../platform/metrics.ts';
+import type { Address, Network } from '../platform/network.ts';
+import type { Random } from '../platform/random.ts';
+import type { MetaProperties } from '../storage/meta-properties.ts';
+import { StorageRefused } from '../storage/unusable-directory-error.ts';
+import { handleForwarded } from './forwarded-request-codec.ts';
+import { Assignment } from './replicas/replica-reconciler.ts';
+import { Audit } from './access-control/audit.ts';
+import { authorizerFor, type AclAuthorizer } from './access-control/acl/acl-authorizer.ts';
+import { BackgroundTasks } from './background-tasks.ts';
+import { Broker } from './broker.ts';
+import { brokersInLog } from './metadata/find-broker-addresses-at-startup.ts';
+import { LogCleaning } from './replicas/retention-and-compaction.ts';
+import { DeletedLeaderships } from './leaders/prune-deleted-topics-from-leader-map.ts';
+import { fetchFromOtherReplicas } from './replicas/fetch-damaged-entries-from-peers.ts';
+import type { Endpoint } from './advertised-addresses.ts';
+import type { MemberParts } from './cluster-formation/broker-dependencies.ts';
+import {
+  bootstrapConfiguration,
+  peerAddressOf,
+  voterAddress,
+} from './metadata/read-brokers-from-meta-properties.ts';
+import { hostGroups } from './groups/create-group-services.ts';
+import { BrokerHistory } from './diagnostics/history/broker-event-history.ts';
+import { hostOptions } from './replicas/multi-raft-host-options-from-config.ts';
+import type { GroupRouter } from './groups/group-router.ts';
+import { LeaderLookup } from './leaders/leader-lookup.ts';
+import { MetadataAdmin } from './metadata/controller-client.ts';
+import {
+  METADATA_LOG,
+  METADATA_PARTITION,
+  MetadataPartition,
+} from './metadata/metadata-partition.ts';
+import {
+  observeFetches,
+  observeHost,
+  observeReplicas,
+  observeUnhealthyPartitions,
+} from './metrics.ts';
+import {
+  PartitionService,
+  serviceLimitsOf,
+  type FetchObserver,
+} from './replicas/leader-produce-and-fetch.ts';
+import { readinessOf } from './diagnostics/health/readiness.ts';
+import { ClockJumps } from './replicas/retention-clock-jump-guard.ts';
+import type { ProgramView } from './admin-operations/operation-context.ts';
+import { TopicSettings } from './metadata/effective-topic-settings.ts';
+import { MetadataUsers } from './access-control/users/metadata-credential-lookup.ts';
+import { Registration } from './metadata/broker-registration.ts';
+import { WantedPartitions } from './replicas/assigned-partitions.ts';
+import { ClientQuotas } from './access-control/quotas/client-quotas.ts';
+import { RecentTraffic } from './diagnostics/traffic/per-second-traffic-counters.ts';
+import { ProducerIds } from './metadata/producer-id-block-allocator.ts';
+import { Schedulers } from './scheduled-records/run-schedulers-on-partition-leaders.ts';
+import { hostShares } from './share/create-share-services.ts';
+import type { ShareRouter } from './share/share-group-request-router.ts';
+import {
+  STREAM_TUNING,
+  type StreamTuning,
+} from './durable-streams/stream-dependencies-and-settings.ts';
+import { Streams } from './durable-streams/durable-streams-service.ts';
+import { hostTransactions } from './transactions/create-transaction-services.ts';
+import type { Admit } from './transactions/transaction-verifier.ts';
+import type { TransactionRouter } from './transactions/transaction-router.ts';
+import type { Replica } from '../partition/replica.ts';
+import {
+  UNREACHABLE_REMOTE_LOG,
+  type ArchiveHost,
+  type CreateArchive,
+} from './archive/archiver-interface.ts';
+
+export interface BrokerNodeModules {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly disk: Disk;
+  readonly network: Network;
+  readonly logger: Logger;
+  readonly meter: Meter;
+  /** Used by a simulation to see what every replica does. */
+  readonly watcher?: ReplicaWatcher<Replica> | undefined;
+  readonly program?: ProgramView;
+  /** Creates the archive (tiered storage). Required if `remote.storage.url` is set. */
+  readonly createArchive?: CreateArchive | undefined;
+}
+
+/**
+ * Internal limits. They are not exposed as settings, because only the simulator has a reason to
+ * change them.
+ */
+export interface BrokerNodeLimits {
+  readonly host?: Partial<HostLimits>;
+  readonly metadataSegmentBytes?: number;
+  /** The pause between two compaction passes over one log. */
+  readonly swapIntervalMs?: number;
+  readonly streams?: Partial<StreamTuning>;
+}
+
+const RESIGN_MS_MAX = 300;
+/**
+ * The default pause between two compaction passes over one log, which lets other logs be compacted
+ * too.
+ */
+const SWAP_INTERVAL_MS = 1000;
+
+interface BrokerNodeParts {
+  readonly host: Host;
+  readonly history: BrokerHistory;
+  readonly traffic: RecentTraffic;
+  readonly skippedTime: ClockJumps;
+  readonly swapIntervalMs: number;
+  readonly streamTuning: StreamTuning;
+}
+
+export class BrokerNode {
+  readonly broker: Broker;
+  /** The authorizer that the gateways apply to their clients. */
+  readonly authorizer: AclAuthorizer;
+  /** The audit log, to which the gateways report logins. */
+  readonly audit: Audit;
+  /** The users that can log in with a password. */
+  readonly users: MetadataUsers;
+  /** Client quotas and their current usage. */
+  readonly quotas: ClientQuotas;
+  /** Durable streams, which the HTTP listener serves. */
+  readonly streams: Streams;
+  private readonly tasks: BackgroundTasks;
+  private readonly config: BrokerConfig;
+  private readonly meta: MetaProperties;
+  private readonly modules: BrokerNodeModules;
+  private readonly host: Host;
+  private readonly metadata: MetadataPartition;
+  private readonly admin: MetadataAdmin;
+  private readonly settings: TopicSettings;
+  private readonly wanted: WantedPartitions;
+  private readonly assignment: Assignment;
+  private readonly lookup: LeaderLookup;
+  private readonly groups: GroupRouter;
+  private readonly transactions: TransactionRouter;
+  private readonly shares: ShareRouter;
+  private readonly schedulers: Schedulers;
+  private readonly admit: Admit = async (query) =>
+    (await this.transactions.route({ ...query, kind: 'admit' })).transactionNumber;
+  private readonly history: BrokerHistory;
+  private readonly skippedTime: ClockJumps;
+  private readonly cleaning: LogCleaning;
+  private readonly archive: ArchiveHost | undefined;
+  private readonly registration: Registration;
+  private stopped = false;
+  private exclusion: string | undefined;
+  /**
+   * Resolves with the reason if this broker is excluded from the cluster. The broker has stopped by
+   * then.
+   */
+  readonly excluded: Promise<StorageRefused>;
+
+  private constructor(
+    config: BrokerConfig,
+    meta: MetaProperties,
+    { host, history, traffic, skippedTime, swapIntervalMs, streamTuning }: BrokerNodeParts,
+    modules: BrokerNodeModules,
+  ) {
+    const { clock, logger } = modules;
+    this.history = history;
+    this.skippedTime = skippedTime;
+    this.config = config;
+    this.meta = meta;
+    this.modules = modules;
+    this.host = host;
+    this.lookup = new LeaderLookup(host.leadership, clock, (key) => host.failures.of(key));
+    this.metadata = new MetadataPartition(clock, () => this.metadataContext());
+    this.audit = new Audit(modules);
+    this.quotas = new ClientQuotas(() => this.metadata.image, clock);
+    this.authorizer = authorizerFor(config, () => this.metadata.image, this.audit);
+    this.settings = new TopicSettings(this.metadata, config);
+    this.admin = new MetadataAdmin(
+      {
+        self: meta.nodeId,
+        leaderWaitMs: 2 * config.raftElectionTimeoutMaxMs,
+        autoCreatesTopics: config.autoCreateTopicsEnable,
+      },
+      { metadata: this.metadata, lookup: this.lookup, host, random: modules.random },
+    );
+    this.wanted = new WantedPartitions(meta.nodeId, {
+      topics: () => this.metadata.image.topics,
+      logSettings: (topicId) => this.settings.logSettings(topicId),
+      groupState: (id, replica) => this.groups.runtime.stateMachine(id, replica),
+      transactionState: (id, replica) => this.transactions.runtime.stateMachine(id, replica),
+    });
+    this.assignment = new Assignment(host, modules, {
+      wanted: () => this.wanted.all,
+      metadata: () => this.metadata.span,
+      hasTopic: (topicId) => this.metadata.image.topicById(topicId) !== undefined,
+    });
+    this.groups = this.hostGroups();
+    const producerIds = new ProducerIds(() => this.admin.allocateProducerIds());
+    this.transactions = this.hostTransactions(producerIds);
+    const fetches = observeFetches(modules.meter, traffic);
+    this.shares = this.hostShares(fetches);
+    this.schedulers = this.hostSchedulers(producerIds);
+    this.streams = this.hostStreams(streamTuning);
+    this.tasks = this.backgroundTasks();
+    this.users = new MetadataUsers({
+      image: () => this.metadata.image,
+      caughtUp: () => this.broker.own.metadataCaughtUp(),
+      randomBytes: (length) => modules.random.bytes(length),
+    });
+    this.broker = new Broker(
+      {
+        self: meta.nodeId,
+        clusterId: meta.clusterId,
+        tickMs: config.raftTickMs,
+        leaderWaitMs: config.raftElectionTimeoutMaxMs,
+        transferMsMax: 2 * config.raftElectionTimeoutMaxMs,
+        restartCommand: config.restartCommand,
+        dataDirectory: config.dataDir,
+      },
+      {
+        config,
+        clock,
+        host,
+        metadata: this.metadata,
+        lookup: this.lookup,
+        settings: this.settings,
+        admin: this.admin,
+        groups: this.groups,
+        transactions: this.transactions,
+        shares: this.shares,
+        scheduling: this.schedulers,
+        archive: () => this.archive,
+        streams: this.streams.host,
+        streamService: this.streams,
+        producerIds,
+        balance: this.tasks.balance,
+        history,
+        traffic,
+        authorizer: this.authorizer,
+        random: modules.random,
+        program: modules.program,
+        readiness: () => this.readiness(),
+        hasModernGroups: () => this.registration.hasModernGroups,
+        partitions: new PartitionService(clock, serviceLimitsOf(config), fetches, this.admit),
+      },
+    );
+    this.registration = new Registration(config, meta, {
+      clock,
+      peers: host.peers,
+      admin: this.admin,
+      image: () => this.metadata.image,
+      metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
+      caughtUp: () => {
+        this.tasks.caughtUp();
+        this.assignment.caughtUp();
+      },
+    });
+    this.cleaning = new LogCleaning(config, swapIntervalMs, {
+      ...modules,
+      host,
+      skippedTime,
+      settings: this.settings,
+    });
+    this.archive = this.hostArchive();
+    this.excluded = host.excluded.then(async (rejection) => {
+      const canRejoin = rejection.cause === 'removed' && config.seeds.length > 0;
+      const error = canRejoin
+        ? new StorageRefused(
+            `Broker ${meta.nodeId} was removed from the cluster, which no longer uses its data; to add it again as a new broker, empty ${config.dataDir} (in Kubernetes, delete this pod's claim and then the pod).`,
+          )
+        : exclusion(rejection, config.dataDir);
+      this.exclusion = error.message;
+      logger.error('broker-excluded', { reason: error.message });
+      await this.stop();
+      return error;
+    });
+  }
+
+  private backgroundTasks(): BackgroundTasks {
+    const { config, meta, host, admin } = this;
+    return new BackgroundTasks(meta.nodeId, config, {
+      ...this.modules,
+      host,
+      admin,
+      metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
+      canLead: async (peer) => (await this.broker.metadataFaultOf(peer)) === undefined,
+      deleteThere: (peer, tp, before) => this.broker.deleteRecordsThere(peer, tp, before),
+      image: () => this.metadata.image,
+      describe: async (tp) => {
+        // Send ListOffsets first, because it makes the leader confirm its leadership. Otherwise the
+        // description could come from a leader that has lost its majority and has not noticed yet.
+        await this.broker.listOffsets({ ...tp, at: { kind: 'latest' } });
+        return this.broker.describePartition(tp);
+      },
+    });
+  }
+
+  private hostArchive(): ArchiveHost | undefined {
+    const { config, host, broker, admin, settings } = this;
+    const archive = this.modules.createArchive?.({
+      ...this.modules,
+      clusterId: this.meta.clusterId,
+      nodeId: this.meta.nodeId,
+      config,
+      host,
+      broker,
+      admin,
+      settings,
+      image: () => this.metadata.image,
+      metadataCaughtUp: () => broker.own.metadataCaughtUp(),
+      skippedSince: this.skippedTime.since,
+    });
+    host.remoteLogOf = (replica) => {
+      const { topicId } = replica.options.id;
+      if (settings.hasRemoteLog(topicId)) {
+        return archive?.remoteLogOf(replica) ?? UNREACHABLE_REMOTE_LOG;
+      }
+      // A tiered topic keeps older records only in the archive, so only the archive knows where its
+      // partitions start. After a restart, this broker's metadata may be too old to show that a
+      // topic is tiered. So until the broker has caught up, it treats every topic that has an
+      // archive as possibly tiered.
+      const mayBeTiered = !this.registration.isCaughtUp && settings.archive(topicId) !== undefined;
+      return mayBeTiered ? archive?.remoteLogOf(replica) : undefined;
+    };
+    return archive;
+  }
+
+  private hostGroups(): GroupRouter {
+    const { config, meta, host, metadata, lookup, admin } = this;
+    return hostGroups(
+      { self: meta.nodeId, config, brokersExpected: meta.voters.length },
+      {
+        ...this.modules,
+        host,
+        metadata,
+        lookup,
+        admin,
+        skippedSince: this.skippedTime.since,
+        admit: this.admit,
+        remember: (event) => this.history.rememberGroup(event),
+        listOffsets: (request) => this.broker.listOffsets(request),
+        offsetAt: async (tp, kind) => {
+          const { offset } = await this.broker.listOffsets({ ...tp, at: { kind } });
+          return offset;
+        },
+      },
+    );
+  }
+
+  private hostTransactions(producerIds: ProducerIds): TransactionRouter {
+    const { config, meta, host, metadata, lookup, admin, groups } = this;
+    return hostTransactions(
+      { self: meta.nodeId, config, brokersExpected: meta.voters.length },
+      {
+        ...this.modules,
+        host,
+        metadata,
+        lookup,
+        admin,
+        groups,
+        skippedSince: this.skippedTime.since,
+        takeProducerId: () => producerIds.take(),
+        metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
+      },
+    );
+  }
+
+  private hostShares(fetches: FetchObserver): ShareRouter {
+    const { config, meta, host, metadata, lookup, groups } = this;
+    return hostShares(meta.nodeId, config, {
+      ...this.modules,
+      host,
+      metadata,
+      lookup,
+      groups,
+      fetches,
+      broker: () => this.broker,
+      replicaOf: (tp) => this.broker.own.replicaOf(tp),
+      metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
+    });
+  }
+
+  private hostSchedulers(producerIds: ProducerIds): Schedulers {
+    const { config, meta, host, metadata, lookup, admin } = this;
+    return new Schedulers(config, meta.voters.length, {
+      ...this.modules,
+      host,
+      metadata,
+      lookup,
+      admin,
+      takeProducerId: () => producerIds.take(),
+      metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
+      askBroker: (to, query, requested) => this.broker.askBroker(to, query, requested),
+    });
+  }
+
+  private hostStreams(tuning: StreamTuning): Streams {
+    const { config, meta, host, metadata, admin, settings } = this;
+    return new Streams({
+      ...this.modules,
+      config,
+      host,
+      metadata,
+      admin,
+      settings,
+      tuning,
+      brokersExpected: meta.voters.length,
+      skippedSince: this.skippedTime.since,
+      broker: () => this.broker,
+      metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
+      askBroker: (to, query, requested) => this.broker.askBroker(to, query, requested),
+    });
+  }
+
+  /**
+   * The data directory must be formatted and locked. Resolves once the broker takes part in
+   * elections.
+   */
+  static async start(
+    config: BrokerConfig,
+    meta: MetaProperties,
+    modules: BrokerNodeModules,
+    limits: BrokerNodeLimits = {},
+  ): Promise<BrokerNode> {
+    const traffic = new RecentTraffic(modules.clock);
+    const observer = observeReplicas(modules.meter, traffic);
+    const options = hostOptions(config, meta, limits.host);
+    const skippedTime = await ClockJumps.open(config.dataDir, modules);
+    const history = new BrokerHistory(config.dataDir, modules);
+    const watcher = history.replicas;
+    const { swapIntervalMs = SWAP_INTERVAL_MS } = limits;
+    const streamTuning = { ...STREAM_TUNING, ...limits.streams };
+    const parts = { history, traffic, skippedTime, swapIntervalMs, streamTuning };
+    const host = await Host.start(options, { ...modules, observer, watcher });
+    try {
+      observeHost(modules.meter, host);
+      history.record('broker-started');
+      const node = new BrokerNode(config, meta, { ...parts, host }, modules);
+      observeUnhealthyPartitions(modules.meter, host, () => node.metadata.image);
+      await node.join(limits.metadataSegmentBytes ?? METADATA_LOG.segmentBytes);
+      return node;
+    } catch (error) {
+      await host.stop();
+      await history.close();
+      throw error;
+    }
+  }
+
+  private async join(metadataSegmentBytes: number): Promise<void> {
+    const { host, metadata } = this;
+    host.peers.onOpened((peer) => this.tasks.peerOpened(peer));
+    host.fetchFromOtherReplicas = (...missing) => fetchFromOtherReplicas(host, ...missing);
+    host.placement = {
+      replicasOf: ({ topicId, partition }) =>
+        metadata.image.topicById(topicId)?.partitions[partition] ?? [],
+      caughtUp: () => this.broker.own.metadataCaughtUp(),
+    };
+    host.peers.onRequest((_from, request) => handleForwarded(this.broker.forwarded, request));
+    host.peers.set(this.meta.voters.map(voterAddress));
+    metadata.onChange(() => this.metadataChanged());
+    const deleted = new DeletedLeaderships(host.leadership);
+    metadata.onDeleted((topic) => deleted.add(topic));
+    const replica = await host.addReplica({
+      id: METADATA_PARTITION,
+      topic: METADATA_TOPIC,
+      configuration: bootstrapConfiguration(this.meta),
+      settings: { ...METADATA_LOG, segmentBytes: metadataSegmentBytes },
+      stateMachine: metadata,
+      opened: (opened) => metadata.attach(opened),
+    });
+    if (replica !== undefined) await this.discoverBrokersOf(replica);
+    // Also try the broker addresses from `meta.properties`, which may be newer than the ones in the
+    // metadata log.
+    for (const { nodeId, host: name, port } of this.meta.others ?? [])
+      host.peers.suggest(nodeId, { host: name, port });
+    host.run();
+    this.metadataChanged();
+    this.cleaning.start();
+    this.archive?.start();
+    this.tasks.start();
+  }
+
+  /**
+   * Reads broker addresses from the metadata log, including entries that are not applied yet. They
+   * help to find a leader, but a failure to read them must not prevent startup.
+   */
+  private async discoverBrokersOf(replica: Replica): Promise<void> {
+    try {
+      this.host.peers.set((await brokersInLog(replica)).map(peerAddressOf));
+    } catch (error) {
+      this.modules.logger.warn('brokers-not-read', { reason: String(error) });
+    }
+  }
+
+  get peerAddress(): Address {
+    return this.host.peers.address;
+  }
+
+  get replicas(): Host {
+    return this.host;
+  }
+
+  get memberParts(): MemberParts {
+    const { config, meta, host, admin, metadata, broker } = this;
+    const { clock, logger } = this.modules;
+    const caughtUp = () => broker.own.metadataCaughtUp();
+    const isRegistered = () => this.registration.isDone;
+    return { config, meta, clock, logger, host, admin, metadata, broker, caughtUp, isRegistered };
+  }
+
+  /**
+   * Registers this broker's addresses with the cluster, retrying until the metadata contains them.
+   */
+  register(endpoint: Endpoint): void {
+    this.registration.register(endpoint);
+  }
+
+  /** Why this broker is not ready, one sentence per reason. Empty if it is ready. */
+  readiness(): readonly string[] {
+    const { host, lookup, wanted } = this;
+    const { isDone: isRegistered } = this.registration;
+    if (this.exclusion !== undefined) return [this.exclusion];
+    const callsPlain = this.config.peerSsl === 'off';
+    return readinessOf({ host, lookup, wanted, isRegistered, callsPlain });
+  }
+
+  /** Transfers leaderships, then stops. Acknowledged writes are already on disk. */
+  async stop(): Promise<void> {
+    if (this.stopped) return;
+    this.stopped = true;
+    this.cleaning.stop();
+    this.archive?.stop();
+    this.tasks.stop();
+    this.registration.stop();
+    this.audit.stop();
+    this.history.record('broker-stopping');
+    await this.host.resign(RESIGN_MS_MAX);
+    this.shares.stop();
+    this.schedulers.stop();
+    this.streams.host.stop();
+    await this.assignment.stop();
+    await this.host.stop();
+    await this.history.close();
+    await this.skippedTime.close();
+  }
+
+  private metadataContext(): MetadataContext {
+    const away = this.metadata.image.brokers.filter(
+      ({ nodeId }) => !this.host.peers.isConnected(nodeId),
+    );
+    return {
+      config: this.config,
+      unreachable: new Set(away.map(({ nodeId }) => nodeId)),
+      metadataMembers: this.metadata.members,
+    };
+  }
+
+  private metadataChanged(): void {
+    this.host.peers.set(this.metadata.image.brokers.map(peerAddressOf));
+    this.users.metadataChanged();
+    this.groups.metadataChanged();
+    this.assignment.update();
+    this.tasks.metadataChanged();
+    this.schedulers.metadataChanged();
+    this.streams.host.metadataChanged();
+  }
+}

@@ -1,0 +1,92 @@
+/**
+ * Relays a client's connection through this broker to another broker that the client asked for.
+ * Bytes pass unchanged in both directions. If one side stops reading, the relay pauses the other
+ * side, without affecting other clients. A client that stops reading for too long is disconnected.
+ */
+import type { Clock } from '../../platform/clock.ts';
+import type { Tunnel } from '../../host/peers/proxied-client-connection.ts';
+import { CLOSE } from '../websocket-close-codes.ts';
+import type { SessionConnection } from '../connection-with-close-code.ts';
+import { SlowReaderWatch } from '../slow-reader-detector.ts';
+
+export interface RelayOptions {
+  readonly stallMsMax: number;
+  /**
+   * Resolves when the tunnel to the other broker is open. Rejects if that broker is unreachable.
+   */
+  readonly opened: Promise<void>;
+}
+
+/** Joins two connections. When one closes, so does the other. */
+export class Relay {
+  private readonly client: SessionConnection;
+  private readonly tunnel: Tunnel;
+  private readonly stallMsMax: number;
+  private readonly stall: SlowReaderWatch;
+
+  constructor(
+    client: SessionConnection,
+    tunnel: Tunnel,
+    { clock, stallMsMax, opened }: RelayOptions & { readonly clock: Clock },
+  ) {
+    this.client = client;
+    this.tunnel = tunnel;
+    this.stall = new SlowReaderWatch(clock, {
+      // A number that grows as long as the client keeps reading. If the connection does not count
+      // the bytes read, use the negated size of its send buffer. While the client is behind, the
+      // relay adds nothing to that buffer, so every read makes the buffer smaller.
+      takenBytes: () => client.takenBytes ?? -client.bufferedBytes,
+      giveUp: (reason) => this.end(reason, CLOSE.tryAgainLater),
+    });
+    this.stallMsMax = stallMsMax;
+    this.join();
+    client.pause();
+    opened.then(
+      () => client.resume(),
+      // Ignore the error. The tunnel has closed, and its close handler has already closed the
+      // client's connection.
+      () => undefined,
+    );
+  }
+
+  /** Asks the other broker to finish the requests in flight and then close the tunnel. */
+  drain(): void {
+    this.tunnel.drain();
+  }
+
+  stop(): void {
+    this.end('the broker is stopping', CLOSE.goingAway);
+  }
+
+  private join(): void {
+    const { client, tunnel } = this;
+    client.handle({
+      frame: (message) => {
+        if (!tunnel.send([message])) client.pause();
+      },
+      drained: () => {
+        this.stall.stop();
+        tunnel.resume();
+      },
+      closed: (reason) => {
+        this.stall.stop();
+        tunnel.close(reason);
+      },
+    });
+    tunnel.handle({
+      frame: (bytes) => {
+        if (client.send([bytes])) return;
+        tunnel.pause();
+        this.stall.start(this.stallMsMax);
+      },
+      drained: () => client.resume(),
+      closed: (reason) => this.end(reason, tunnel.closeCode ?? CLOSE.tryAgainLater),
+    });
+  }
+
+  private end(reason: string, code: number): void {
+    this.stall.stop();
+    this.client.close(reason, code);
+    this.tunnel.close(reason, code);
+  }
+}

@@ -1,0 +1,65 @@
+/**
+ * Determines which transaction markers compaction must keep.
+ *
+ * A replica rebuilds its transaction state by loading a snapshot and replaying the log after it.
+ * Suppose that the snapshot shows an open transaction of producer P. If compaction had removed all
+ * of P's later markers, that transaction would stay open forever. So one later marker of P must be
+ * kept.
+ *
+ * Any later marker of P will do. A marker is removed only after its batches have been rewritten as
+ * non-transactional on every replica, so the outcome no longer depends on the marker.
+ *
+ * A new replica can get its snapshot from one leader and its log from another. So each replica
+ * keeps the markers that any replica's snapshot needs (host/minimum-compacted-offset-of-replicas.ts).
+ */
+import type { ProducerTable } from '../idempotent-producer-state-table.ts';
+import type { TransactionTable } from './transaction-table.ts';
+
+export type IsMarkerNeeded = (producerId: number, markerOffset: number) => boolean;
+
+/**
+ * Each log stores a snapshot of its producer state at its start (its base). This type describes a
+ * transaction that is still open in that snapshot.
+ */
+export interface OpenInBase {
+  readonly producerId: number;
+  /**
+   * The end offset of the producer state snapshot. The transaction's commit or abort marker is at
+   * this offset or later.
+   */
+  readonly tableEnd: number;
+}
+
+export function openIn({ transactions, committedTo }: ProducerTable): OpenInBase[] {
+  return Array.from(transactions.open.keys(), (producerId) => ({
+    producerId,
+    tableEnd: committedTo,
+  }));
+}
+
+/**
+ * Returns a function that decides whether a transaction marker must be kept. Call it for the
+ * markers in log order.
+ */
+export function neededMarkers(
+  current: TransactionTable,
+  openInBases: readonly OpenInBase[],
+): IsMarkerNeeded {
+  const last = new Set<number>(Array.from(current.markers.values(), ({ offset }) => offset));
+  const tableEnds = new Map<number, number[]>();
+  for (const { producerId, tableEnd } of openInBases) {
+    tableEnds.set(producerId, [...(tableEnds.get(producerId) ?? []), tableEnd]);
+  }
+  const firstMarkers = new Set<number>();
+  return (producerId, markerOffset) => {
+    const ends = tableEnds.get(producerId);
+    if (ends?.some((end) => end <= markerOffset) === true) {
+      firstMarkers.add(markerOffset);
+      tableEnds.set(
+        producerId,
+        ends.filter((end) => end > markerOffset),
+      );
+    }
+    return firstMarkers.has(markerOffset) || last.has(markerOffset);
+  };
+}

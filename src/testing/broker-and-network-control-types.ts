@@ -1,0 +1,29 @@
+/**
+ * The interfaces through which a test cluster controls each broker and the network links between
+ * them.
+ */
+import type { BrokerNode } from '../broker/create-broker.ts';
+import type { PowerCut } from '../sim/file-tree-with-unsynced-changes.ts';
+
+/** Controls the broker with one id across restarts. Each start creates a new broker instance. */
+export interface Slot {
+  readonly id: number;
+  readonly url: string;
+  readonly isRunning: boolean;
+  /** The running broker instance. Undefined while the broker is down. */
+  readonly node: BrokerNode | undefined;
+  /** The delay added to each disk sync. It persists across restarts. */
+  syncDelayMs: number;
+  start(): Promise<void>;
+  kill(): Promise<void>;
+  stop(): Promise<void>;
+  crash(cut: PowerCut): Promise<void>;
+}
+
+/** The links between the brokers, by their ids. */
+export interface Links {
+  /** Cuts this direction only. */
+  cut(from: number, to: number): void;
+  isCut(from: number, to: number): boolean;
+  heal(): void;
+}

@@ -1,0 +1,55 @@
+// Goal: the phases of a batch are consecutive and add up, whichever replica is the slowest.
+import { expect, test } from 'vitest';
+import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
+import { position } from '../../../src/model/log-position.ts';
+import {
+  Uncommitted,
+  type CommitPhases,
+} from '../../../src/partition/track-uncommitted-batches.ts';
+
+function measured() {
+  const seen: CommitPhases[] = [];
+  const clock = { nowMs: 0, monotonic: () => clock.nowMs };
+  const committedAfter = (phases: CommitPhases) => void seen.push(phases);
+  const batches = new Uncommitted(100, {
+    clock,
+    observer: { committedAfter },
+    log: { unsyncedBytes: 0 },
+  });
+  return { clock, batches, seen };
+}
+
+const at = (nextOffset: number) => position(offset(nextOffset), 0);
+
+test('the queue, sync and replication times of a batch add up to its commit latency when the leader syncs before the followers', () => {
+  const { clock, batches, seen } = measured();
+  batches.add(at(1), 10);
+  clock.nowMs = 5000;
+  batches.writing(at(1));
+  clock.nowMs = 6000;
+  batches.synced(at(1));
+  clock.nowMs = 10_000;
+  batches.committed(at(1));
+  expect(seen).toEqual([{ queue: 5, sync: 1, replicate: 4, total: 10 }]);
+  expect(batches.queueLength.length).toBe(0);
+});
+
+test('the queue, sync and replication times of a batch add up to its commit latency when the followers sync before the leader', () => {
+  const { clock, batches, seen } = measured();
+  batches.add(at(1), 10);
+  batches.add(at(2), 10);
+  clock.nowMs = 2000;
+  batches.writing(at(1));
+  clock.nowMs = 3000;
+  batches.committed(at(2));
+  expect(seen).toEqual([
+    { queue: 2, sync: 1, replicate: 0, total: 3 },
+    { queue: 3, sync: 0, replicate: 0, total: 3 },
+  ]);
+  // A late sync of these batches must not be attributed to other batches.
+  batches.synced(at(2));
+  batches.add(at(3), 10);
+  clock.nowMs = 4000;
+  batches.committed(at(3));
+  expect(seen[2]).toEqual({ queue: 1, sync: 0, replicate: 0, total: 1 });
+});
