@@ -45,7 +45,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
       'isCompacted && !part.isIntact',
       'false',
     ],
-    'does not keep a deleted key',
+    'drops a deleted key even if its',
   ),
   'upload-races-compaction': mutant(
     'compaction continues while the whole log is uploaded',
@@ -81,7 +81,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
       'if (current === undefined) return 0;',
       'if (current === undefined) return Infinity;',
     ],
-    'neither delays fetches from other partitions',
+    'does not delay a fetch from another',
   ),
   'restore-newest-offsets': mutant(
     'a restore gives a group offsets whose results are not in the archive',
@@ -153,13 +153,13 @@ export const ARCHIVE_MUTANTS: Mutants = {
       'from.nextOffset >= update.next.end',
       'from.nextOffset >= 0',
     ],
-    'counts a record only once',
+    'deletes archived records according to DeleteRecords, retention',
   ),
   'delete-records-skips-archive': mutant(
     'DeleteRecords leaves the records readable in the archive',
     'deleted-records-return',
     ['broker/replicas/delete-records.ts', 'await remoteLog?.deleteBefore(committed);', ''],
-    'counts a record only once',
+    'deletes archived records according to DeleteRecords, retention',
   ),
   'deleted-topic-purged-at-once': mutant(
     'the objects of a deleted topic are removed without a grace period',
@@ -169,7 +169,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
       'ageOf(sinceMs) < limits.keepMs',
       'ageOf(sinceMs) < 0',
     ],
-    'waits for a grace period before it deletes',
+    'keeps a deleted topic restorable for a',
   ),
   'unknown-prefix-deleted': mutant(
     'the controller deletes the objects under a key prefix just because no topic has that id',
@@ -184,7 +184,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
         if (id.length === 22 && !isKnown) await store.delete(key);
       }`,
     ],
-    'never deletes objects under an unknown key prefix',
+    'keeps a deleted topic restorable for a',
   ),
   'archive-counts-skipped-time': mutant(
     'retention deletes archived records early after the wall clock jumps ahead',
@@ -226,7 +226,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
       'result.batches.length > 0 || !isDownloading(replica!, read.offset)',
       'true',
     ],
-    'neither delays fetches from other partitions',
+    'does not delay a fetch from another',
   ),
   'unread-block-evicted': mutant(
     'the cache evicts a block before its reader has read it',
@@ -283,6 +283,6 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'a restore fills the disks with the history of a tiered topic',
     'full-disk',
     ['broker/broker.ts', 'archive()?.throttleImport(replica);', ''],
-    'the restore pauses while uploads fail',
+    'that is being restored under a new',
   ),
 };

@@ -427,7 +427,7 @@ export const BROKER_MUTANTS: Mutants = {
     finders: [
       tests(
         'unit/client/cluster/broker-connections-and-metadata.test.ts',
-        'aborted is still pending',
+        'is reopened even if a connection attempt',
       ),
     ],
   },
@@ -443,7 +443,7 @@ export const BROKER_MUTANTS: Mutants = {
     ],
     finders: [
       { kind: 'swarm', seedsMax: 3, firstSeed: 5 },
-      tests('sim/addresses.test.ts', 'formatted with the correct addresses'),
+      tests('sim/addresses.test.ts', 'does not stop brokers from reconnecting if'),
     ],
   },
   'lost-mark-is-none': {
@@ -460,7 +460,7 @@ export const BROKER_MUTANTS: Mutants = {
       {
         kind: 'tests',
         file: 'sim/moves.test.ts',
-        title: 'keeps its records and can form a majority',
+        title: 'a reassigned replica keeps its records even',
       },
     ],
   },
@@ -486,7 +486,7 @@ export const BROKER_MUTANTS: Mutants = {
         replace: '',
       },
     ],
-    finders: [tests('sim/subscriptions.test.ts', 'has used up its flow control credit')],
+    finders: [tests('sim/subscriptions.test.ts', 'a subscription that is paused by flow')],
   },
   'stuck-writes-count': {
     what: 'writes that a leader without a majority cannot commit block all other requests',
@@ -498,6 +498,6 @@ export const BROKER_MUTANTS: Mutants = {
         replace: '[...this.writes()].filter((write) => isStuck(write) && write.frameBytes < 0)',
       },
     ],
-    finders: [tests('unit/gateway/in-flight.test.ts', 'cut off')],
+    finders: [tests('unit/gateway/in-flight.test.ts', 'stop counting a produce request after it')],
   },
 };

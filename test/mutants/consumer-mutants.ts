@@ -70,7 +70,7 @@ export const CONSUMER_MUTANTS: Mutants = {
       'if (generationId < epoch && hasHadAll) return member;',
       '',
     ),
-    finders: [unit('heartbeat', 'a commit is accepted if its member epoch is between'), SWARM],
+    finders: [unit('heartbeat', 'a commit with an old member epoch'), SWARM],
   },
   'first-members-get-extra': {
     what: 'the assignor always gives the extra partitions to the first members, so it moves partitions in a balanced group (KAFKA-18688)',
@@ -96,7 +96,7 @@ export const CONSUMER_MUTANTS: Mutants = {
       'if (assignment.length === 0) return { topics: [], hasUserData: false };',
       '',
     ),
-    finders: [unit('conversion', 'even if the group is between JoinGroup and SyncGroup')],
+    finders: [unit('conversion', 'between JoinGroup and SyncGroup does not give')],
   },
   'classic-owner-never-released': {
     what: 'a static member cannot switch to the new protocol, because its classic instance never leaves the group (KAFKA-17228)',

@@ -50,7 +50,7 @@ export const FORMATION_MUTANTS: Mutants = {
           "const directoryId = config.advertisedHost === undefined ? await pendingDirectoryId(dataDir, modules) : uuid(config.advertisedHost.padEnd(22, 'A'));",
       },
     ],
-    finders: [scenario('lost its disk before it ever started')],
+    finders: [scenario('assigns a new id to one of')],
   },
   'stale-cluster-adopted': {
     what: 'a seed broker that was counted as empty still acts on a response from before it was counted',
@@ -62,6 +62,6 @@ export const FORMATION_MUTANTS: Mutants = {
         replace: '',
       },
     ],
-    finders: [scenario('act late on its outdated status response')],
+    finders: [scenario('succeeds even if the first broker is')],
   },
 };

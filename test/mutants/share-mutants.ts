@@ -67,7 +67,7 @@ export const SHARE_MUTANTS: Mutants = {
       },
     ],
     finders: [
-      tests('unit/share/partition-delivery-tracker.test.ts', 'one state for each offset'),
+      tests('unit/share/partition-delivery-tracker.test.ts', 'the delivery tracker agrees with a simple'),
       SWARM,
     ],
   },

@@ -134,7 +134,7 @@ export const STORAGE_MUTANTS: Mutants = {
       {
         kind: 'tests',
         file: 'unit/storage/acknowledged-data.test.ts',
-        title: 'keeps its entries in the journal until',
+        title: 'loses no entries if the sync of',
       },
     ],
   },
@@ -255,7 +255,7 @@ export const STORAGE_MUTANTS: Mutants = {
           'const limit = later(committed, this.synced);\n      const count = segmentsToDrop(',
       },
     ],
-    finders: [{ kind: 'tests', file: 'unit/storage/segmented-log.test.ts', title: 'retention' }],
+    finders: [{ kind: 'tests', file: 'unit/storage/segmented-log.test.ts', title: 'retention|leaves the log start unchanged when old' }],
   },
   'failed-cut-ignored': {
     what: 'a truncation that fails is not noticed',
@@ -273,7 +273,7 @@ export const STORAGE_MUTANTS: Mutants = {
       {
         kind: 'tests',
         file: 'unit/storage/segmented-log.test.ts',
-        title: 'while the log is truncated to the end of an earlier write',
+        title: 'during a truncation makes the log report',
       },
     ],
   },

@@ -38,7 +38,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
         replace: '',
       },
     ],
-    finders: [traps('when the abort marker reaches the partition leader')],
+    finders: [traps('if the transaction is aborted while the')],
   },
   'admission-outlives-marker': {
     what: 'a producer may keep writing after its marker without verification by the coordinator',
@@ -63,7 +63,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
           'last !== undefined && table.openOf(marker.producerId) === undefined && marker.transactionNumber <= last.transactionNumber',
       },
     ],
-    finders: [traps('whether the marker is written to a data partition')],
+    finders: [traps('in a data partition or in __consumer_offsets')],
   },
   'late-marker-in-group': {
     what: 'a duplicate transaction marker commits or aborts the pending offsets of the next transaction',
@@ -75,7 +75,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
         replace: '',
       },
     ],
-    finders: [traps('whether the marker is written to a data partition')],
+    finders: [traps('in a data partition or in __consumer_offsets')],
   },
   'late-end': {
     what: 'an EndTxn on an old connection ends the next transaction',
