@@ -95,7 +95,7 @@ function nameOfSources(): string {
     const { mtimeMs, size } = statSync(join(ROOT, 'src', name));
     hash.update(`${name} ${mtimeMs} ${size}\n`);
   }
-  hash.update(String(statSync(join(ROOT, 'package.json')).mtimeMs));
+  hash.update(`${changedAt('config/tooling')} ${changedAt('package.json')}`);
   return hash.digest('hex').slice(0, 16);
 }
 
