@@ -92,7 +92,7 @@ function chunkGroups(dist, entries) {
       priority: 1,
     },
     // `resumable-stream` shares only these modules with the client, and must not load the rest of it.
-    { name: 'async', test: /[\\/](?:platform[\\/]async|base[\\/]on-abort)\.js$/, priority: 1 },
+    { name: 'async', test: /(?:sleep-timeout-backoff|abort-signal-listeners)\.js$/, priority: 1 },
     { name: CLIENT_CHUNK, test: (id) => id.startsWith(client) && !entries.includes(id) },
   ];
 }

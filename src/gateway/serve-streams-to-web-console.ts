@@ -3,7 +3,10 @@
  * for streams, because that API does not support SCRAM logins.
  */
 import { topicOf } from '../broker/access-control/authorizer-types.ts';
-import { keyFilter, keyNotAllowed } from '../broker/access-control/restrict-access-by-record-key.ts';
+import {
+  keyFilter,
+  keyNotAllowed,
+} from '../broker/access-control/restrict-access-by-record-key.ts';
 import {
   StreamError,
   type StreamService,

@@ -52,6 +52,16 @@ it('the CommonJS build contains no import(), because Jest rejects it', () => {
   expect(files.filter(hasImport)).toEqual([]);
 });
 
+it('flotilla/resumable-stream does not load the Kafka client', async () => {
+  const library = join(built, 'dist/library');
+  const loadedBy = async (entry: string): Promise<string> => {
+    const script = `require('./${entry}.cjs'); console.log(Object.keys(require.cache).join('\\n'))`;
+    return (await promisify(execFile)(process.execPath, ['-e', script], { cwd: library })).stdout;
+  };
+  expect(await loadedBy('client')).toContain('shared-client');
+  expect(await loadedBy('resumable-stream')).not.toContain('shared-client');
+});
+
 it('the full package stays within its size limit', () => {
   const sizes = manifest.files
     .filter((path) => !path.startsWith('!'))

@@ -40,21 +40,13 @@ export const ARCHIVE_MUTANTS: Mutants = {
   'archive-misses-tombstone': mutant(
     'the archive of a compacted topic is extended although compaction has overtaken it',
     'skipped-record',
-    [
-      'broker/archive/partition-upload-cycle.ts',
-      'isCompacted && !part.isIntact',
-      'false',
-    ],
+    ['broker/archive/partition-upload-cycle.ts', 'isCompacted && !part.isIntact', 'false'],
     'drops a deleted key even if its',
   ),
   'upload-races-compaction': mutant(
     'compaction continues while the whole log is uploaded',
     'skipped-record',
-    [
-      'broker/archive/partition-upload-cycle.ts',
-      'replica.compaction.isPaused = true;',
-      '',
-    ],
+    ['broker/archive/partition-upload-cycle.ts', 'replica.compaction.isPaused = true;', ''],
     'pauses compaction',
   ),
   'diverged-head-forgotten': mutant(

@@ -52,7 +52,13 @@ export const COMPACTION_MUTANTS: Mutants = {
         replace: '',
       },
     ],
-    finders: [{ kind: 'tests', file: 'sim/tombstones.test.ts', title: 'after two brokers are restored from backups' }],
+    finders: [
+      {
+        kind: 'tests',
+        file: 'sim/tombstones.test.ts',
+        title: 'after two brokers are restored from backups',
+      },
+    ],
   },
   'repaired-counts-as-compacted': {
     what: 'a log counts as compacted where it was repaired from another replica',
@@ -64,7 +70,13 @@ export const COMPACTION_MUTANTS: Mutants = {
         replace: 'restoring: () => Promise.resolve(),',
       },
     ],
-    finders: [{ kind: 'tests', file: 'sim/tombstones.test.ts', title: 'a deleted key does not reappear when' }],
+    finders: [
+      {
+        kind: 'tests',
+        file: 'sim/tombstones.test.ts',
+        title: 'a deleted key does not reappear when',
+      },
+    ],
   },
   'deletion-gone-early': {
     what: 'an expired tombstone is removed although another replica has an older record for the key',

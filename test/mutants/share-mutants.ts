@@ -67,7 +67,10 @@ export const SHARE_MUTANTS: Mutants = {
       },
     ],
     finders: [
-      tests('unit/share/partition-delivery-tracker.test.ts', 'the delivery tracker agrees with a simple'),
+      tests(
+        'unit/share/partition-delivery-tracker.test.ts',
+        'the delivery tracker agrees with a simple',
+      ),
       SWARM,
     ],
   },

@@ -255,7 +255,13 @@ export const STORAGE_MUTANTS: Mutants = {
           'const limit = later(committed, this.synced);\n      const count = segmentsToDrop(',
       },
     ],
-    finders: [{ kind: 'tests', file: 'unit/storage/segmented-log.test.ts', title: 'retention|leaves the log start unchanged when old' }],
+    finders: [
+      {
+        kind: 'tests',
+        file: 'unit/storage/segmented-log.test.ts',
+        title: 'retention|leaves the log start unchanged when old',
+      },
+    ],
   },
   'failed-cut-ignored': {
     what: 'a truncation that fails is not noticed',

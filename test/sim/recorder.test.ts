@@ -3,7 +3,11 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { RecordedEvent, RecordedState } from '../../src/raft/raft-trace-event-types.ts';
 import { SimCluster } from '../../src/sim/cluster.ts';
-import { around, highlights, remarkable } from '../../src/sim/recorder/extract-events-from-recording.ts';
+import {
+  around,
+  highlights,
+  remarkable,
+} from '../../src/sim/recorder/extract-events-from-recording.ts';
 import { GroupRecorder } from '../../src/sim/recorder/raft-group-recorder.ts';
 import type { RecordedGroup } from '../../src/sim/recorder/raft-group-event-buffer.ts';
 import { Simulation } from '../../src/sim/simulation.ts';

@@ -132,26 +132,28 @@ describe('a share group worker with short jobs', () => {
     }));
 
   // Slow handlers leave prefetched records at the stop. Fast ones leave a fetch in flight.
-  it.each([0, 1])('does not increase the delivery count of prefetched records when it stops (jobs of %i ms)', (ms) =>
-    withQueue(async (world) => {
-      await world.send(...numbered(ms > 0 ? 500 : 2000));
-      const jobs: SharedMessage[] = [];
-      for (let round = 0; round < 6; round += 1) {
-        const worker = await world.worker({ concurrency: 2 }, { brokers: [1 + (round % 3)] });
-        const enough = jobs.length + 30 + 7 * round;
-        await new Promise<void>((resolve) => {
-          void worker.run((job) => {
-            if (jobs.push(job) === enough) resolve();
-            return ms > 0 && world.cluster.sleep(ms);
+  it.each([0, 1])(
+    'does not increase the delivery count of prefetched records when it stops (jobs of %i ms)',
+    (ms) =>
+      withQueue(async (world) => {
+        await world.send(...numbered(ms > 0 ? 500 : 2000));
+        const jobs: SharedMessage[] = [];
+        for (let round = 0; round < 6; round += 1) {
+          const worker = await world.worker({ concurrency: 2 }, { brokers: [1 + (round % 3)] });
+          const enough = jobs.length + 30 + 7 * round;
+          await new Promise<void>((resolve) => {
+            void worker.run((job) => {
+              if (jobs.push(job) === enough) resolve();
+              return ms > 0 && world.cluster.sleep(ms);
+            });
           });
-        });
-        await world.cluster.sleep(round);
-        await worker.stop();
-      }
-      expect(jobs.filter(({ attempt }) => attempt > 1)).toHaveLength(0);
-      expect(new Set(jobs.map(({ offset }) => offset)).size).toBe(jobs.length);
-      expect(await repeated(world)).toEqual([]);
-    }, THREE),
+          await world.cluster.sleep(round);
+          await worker.stop();
+        }
+        expect(jobs.filter(({ attempt }) => attempt > 1)).toHaveLength(0);
+        expect(new Set(jobs.map(({ offset }) => offset)).size).toBe(jobs.length);
+        expect(await repeated(world)).toEqual([]);
+      }, THREE),
   );
 
   it('dead-letters only the job that repeatedly crashes the worker, and not the jobs fetched with it', () =>

@@ -10,7 +10,10 @@ import { BrokerError } from '../../src/model/errors.ts';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';
 import { Tally } from '../../src/sim/checkers/checker-base-class.ts';
-import { CommitLedger, GroupOffsetMonotone } from '../../src/sim/checkers/committed-offset-never-decreases.ts';
+import {
+  CommitLedger,
+  GroupOffsetMonotone,
+} from '../../src/sim/checkers/committed-offset-never-decreases.ts';
 import { hostOf, SimCluster } from '../../src/sim/cluster.ts';
 import type { SimRandom } from '../../src/sim/sim-random.ts';
 import { Simulation } from '../../src/sim/simulation.ts';

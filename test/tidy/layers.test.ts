@@ -138,12 +138,9 @@ describe('the layer check', () => {
     ['src/sim/a.ts', 'src/client/b.ts', undefined],
     ['src/sim/a.ts', 'src/broker/b.ts', undefined],
     ['src/raft/a.ts', 'src/raft/b.ts', undefined],
-  ])(
-    'classifies an import from %s to %s (expected violation: %s)',
-    (from, to, verdict) => {
-      expect(fault({ from, to }, table)).toBe(verdict);
-    },
-  );
+  ])('classifies an import from %s to %s (expected violation: %s)', (from, to, verdict) => {
+    expect(fault({ from, to }, table)).toBe(verdict);
+  });
 
   it.each(['client', 'console'])(
     'confirms that client-side code imports no broker code, directly or indirectly (here the %s folder)',

@@ -5,7 +5,14 @@
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
 import type { flotilla } from '../../protocol/generated/group.js';
-import { groupIdText, instanceOf, list, numberIn, text, textIn } from './size-checked-field-codecs.ts';
+import {
+  groupIdText,
+  instanceOf,
+  list,
+  numberIn,
+  text,
+  textIn,
+} from './size-checked-field-codecs.ts';
 import type { Maybe } from '../wire/protobuf-field-conversions.ts';
 import type {
   AssignedTopic,

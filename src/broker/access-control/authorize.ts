@@ -21,7 +21,12 @@ import type { BrokerApi, ShareApi, TopicDescription } from '../../api/broker-api
 import type { AuditDetails } from './audit.ts';
 import { checkDeadLetterChange } from './authorize-dead-letter-config-change.ts';
 import { authorizeGroupRequest, authorizeLocalGroupRequest } from './authorize-group.ts';
-import { checkWholeRead, checkWrite, fetchAllowed, fetchWhole } from './restrict-access-by-record-key.ts';
+import {
+  checkWholeRead,
+  checkWrite,
+  fetchAllowed,
+  fetchWhole,
+} from './restrict-access-by-record-key.ts';
 import { authorizeShareRequest } from './authorize-share-group-requests.ts';
 import { authorizeTransactionRequest } from './authorize-transaction.ts';
 import type {

@@ -1,9 +1,5 @@
 /** The operations of `flotilla archive reset`. */
-import {
-  jsonEntry,
-  OWNERSHIP,
-  ownershipOf,
-} from '../../metadata/archive-and-restore-state.ts';
+import { jsonEntry, OWNERSHIP, ownershipOf } from '../../metadata/archive-and-restore-state.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { partitionRequest } from '../../api/wire/broker-api-request-codec.ts';

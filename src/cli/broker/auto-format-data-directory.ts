@@ -114,7 +114,8 @@ async function withVoters(
   const mayFormat = async (meta: MetaProperties): Promise<boolean> => {
     if (isAlone) return true;
     const { whileEmpty } = await import('./serve-probes-before-formatting.ts');
-    const { checkVoters } = await import('../../broker/cluster-formation/prevent-split-brain-after-disk-loss.ts');
+    const { checkVoters } =
+      await import('../../broker/cluster-formation/prevent-split-brain-after-disk-loss.ts');
     return whileEmpty(config, stop, (modules) => checkVoters(config, meta, modules));
   };
   // Lock the directory, because two containers may start with the same new volume.

@@ -223,8 +223,7 @@ async function run(
 ): Promise<void> {
   const { brokers = 1, localBroker } = options;
   if (localBroker === undefined) {
-    const { rejectStrandedBrokers } =
-      await import('../local-brokers/data-directories.ts');
+    const { rejectStrandedBrokers } = await import('../local-brokers/data-directories.ts');
     await rejectStrandedBrokers(config.dataDir, brokers);
   }
   if (brokers === 1) return serve(config, signal);

@@ -3,7 +3,10 @@
  * unchanged.
  */
 import { ACL_KIND, aclOfKey } from '../../broker/access-control/acl/store-acls-in-metadata.ts';
-import { quotaKey, readQuotas } from '../../broker/access-control/quotas/store-quotas-in-metadata.ts';
+import {
+  quotaKey,
+  readQuotas,
+} from '../../broker/access-control/quotas/store-quotas-in-metadata.ts';
 import {
   findCredential,
   listUsers as usersIn,

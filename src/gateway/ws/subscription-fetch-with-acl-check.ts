@@ -5,7 +5,10 @@
  */
 import type { FetchRequest, FetchResult } from '../../api/broker-api.ts';
 import { topicOf, type Access } from '../../broker/access-control/authorizer-types.ts';
-import { allowedPart, keepKeys } from '../../broker/access-control/restrict-access-by-record-key.ts';
+import {
+  allowedPart,
+  keepKeys,
+} from '../../broker/access-control/restrict-access-by-record-key.ts';
 import type { KeyPattern } from '../../record/filter-batch-by-key.ts';
 import type { FanOut, FetchReceiver } from './share-one-fetch-among-subscribers.ts';
 

@@ -7,7 +7,10 @@ import { ORIGIN } from '../../model/log-position.ts';
 import { partitionKey, type PartitionKey } from '../../model/topic-partition.ts';
 import type { Disk } from '../../platform/disk.ts';
 import { SILENT_LOGGER } from '../../platform/logger.ts';
-import { truncateAfterGaps, type FilesEnd } from '../../storage/journal/repair-journal-from-hot-backup.ts';
+import {
+  truncateAfterGaps,
+  type FilesEnd,
+} from '../../storage/journal/repair-journal-from-hot-backup.ts';
 import { JOURNAL } from '../../storage/journal/shared-write-ahead-journal.ts';
 import { readBounds } from '../../storage/journal/detect-missing-journal-files.ts';
 import { LogDamage } from '../../storage/log.ts';

@@ -2,7 +2,10 @@
  * Fuzzes cluster admin requests, which any WebSocket client can send
  * (broker/admin-operations/decode-and-run-admin-operation.ts).
  */
-import { aclEntry, aclOfKey } from '../../../src/broker/access-control/acl/store-acls-in-metadata.ts';
+import {
+  aclEntry,
+  aclOfKey,
+} from '../../../src/broker/access-control/acl/store-acls-in-metadata.ts';
 import * as operations from '../../../src/broker/admin-operation-registry.ts';
 import type { Operation } from '../../../src/broker/admin-operations/define-admin-operation.ts';
 import { readOperation } from '../../../src/broker/admin-operations/decode-and-run-admin-operation.ts';

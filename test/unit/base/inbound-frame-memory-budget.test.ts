@@ -5,10 +5,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FrameAssembler, frameHeader } from '../../../src/base/frame-assembler.ts';
 import { FrameBudget, type BudgetHolder } from '../../../src/base/inbound-frame-memory-budget.ts';
-import {
-  FrameWatch,
-  PROGRESS_BYTES_MIN,
-} from '../../../src/base/incomplete-frame-limits.ts';
+import { FrameWatch, PROGRESS_BYTES_MIN } from '../../../src/base/incomplete-frame-limits.ts';
 
 const MIB = 1024 * 1024;
 

@@ -26,9 +26,6 @@ test("suggested commands set environment variables in the syntax of the platform
 test.each([
   ["a'; echo b; '", `'a'"'"'; echo b; '"'"''`],
   ['a’; echo b; ‘', `'a'"’"'; echo b; '"‘"''`],
-])(
-  'the name %s is quoted safely for both a POSIX shell and PowerShell',
-  (name, word) => {
-    expect(shellWord(name)).toBe(word);
-  },
-);
+])('the name %s is quoted safely for both a POSIX shell and PowerShell', (name, word) => {
+  expect(shellWord(name)).toBe(word);
+});

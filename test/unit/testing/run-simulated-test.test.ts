@@ -170,7 +170,10 @@ describe('a failing test', () => {
     [{ seed: -1 }, /seed cannot be -1/],
     [{ runs: 0 }, /cannot be 0 runs/],
     [{ brokers: 99 }, /cannot have 99 brokers/],
-  ])('names the invalid option if it was started with the simulation options %j', async (options, text) => {
-    await expect(simulate(options, async () => {})).rejects.toThrow(text);
-  });
+  ])(
+    'names the invalid option if it was started with the simulation options %j',
+    async (options, text) => {
+      await expect(simulate(options, async () => {})).rejects.toThrow(text);
+    },
+  );
 });

@@ -5,7 +5,10 @@
  * permission for that topic and that key to use the stream.
  */
 import { topicOf } from '../../../broker/access-control/authorizer-types.ts';
-import { keyFilter, keyNotAllowed } from '../../../broker/access-control/restrict-access-by-record-key.ts';
+import {
+  keyFilter,
+  keyNotAllowed,
+} from '../../../broker/access-control/restrict-access-by-record-key.ts';
 import type {
   StreamInfo,
   StreamService,

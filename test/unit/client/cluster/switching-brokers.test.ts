@@ -79,24 +79,21 @@ describe('after the client switches brokers, the old connection', () => {
     ['when a waiting request gets its response', 'JoinGroup', 5000, 5000],
     ['at the latest when that should have come', 'JoinGroup', 90_000, REQUEST_TIMEOUT_MS],
     ['soon with a write in flight, for which others wait', 'Produce', 5000, 1000],
-  ])(
-    'is closed %s',
-    async (_, api, answerMs, closedMs) => {
-      const left = cluster.currentConnection()!;
-      const startedMs = world.sim.now;
-      let tookMs: number | undefined;
-      void left.closed.then(() => (tookMs = world.sim.now - startedMs));
-      void cluster.send(api, left, () => world.pause(answerMs));
-      beCutOff();
-      await pause(closedMs - 5);
-      expect({ tookMs, to: world.connectedTo }).toEqual({
-        tookMs: undefined,
-        to: ['b1', 'b2'],
-      });
-      await pause(100);
-      expect(tookMs).toBeGreaterThanOrEqual(closedMs);
-    },
-  );
+  ])('is closed %s', async (_, api, answerMs, closedMs) => {
+    const left = cluster.currentConnection()!;
+    const startedMs = world.sim.now;
+    let tookMs: number | undefined;
+    void left.closed.then(() => (tookMs = world.sim.now - startedMs));
+    void cluster.send(api, left, () => world.pause(answerMs));
+    beCutOff();
+    await pause(closedMs - 5);
+    expect({ tookMs, to: world.connectedTo }).toEqual({
+      tookMs: undefined,
+      to: ['b1', 'b2'],
+    });
+    await pause(100);
+    expect(tookMs).toBeGreaterThanOrEqual(closedMs);
+  });
 
   it('closes when the client disconnects, even if a request is still in flight', async () => {
     const left = cluster.currentConnection()!;

@@ -5,7 +5,10 @@ import { term } from '../../../../src/model/branded-id-and-offset-types.ts';
 import type { HardState, LogBase, TermRun } from '../../../../src/model/log-entry.ts';
 import { ORIGIN, position, type Position } from '../../../../src/model/log-position.ts';
 import { GuaranteeViolation, Tally } from '../../../../src/sim/checkers/checker-base-class.ts';
-import { CommittedRuns, type LogView } from '../../../../src/sim/checkers/terms-of-committed-entries.ts';
+import {
+  CommittedRuns,
+  type LogView,
+} from '../../../../src/sim/checkers/terms-of-committed-entries.ts';
 import { CoreInvariants } from '../../../../src/sim/checkers/raft-core-invariants.ts';
 import { ElectionSafety } from '../../../../src/sim/checkers/election-safety.ts';
 import { LeaderAppendOnly } from '../../../../src/sim/checkers/leader-append-only.ts';
