@@ -13,7 +13,8 @@ export interface ArchiveStatus {
    */
   readonly catalogAgeMs?: number | undefined;
   /**
-   * The most important archiving problem. Its text is worded to follow "Broker N" in a sentence.
+   * The most important archiving problem. Its text has no subject ("cannot use the archive..."),
+   * because the health check puts "Broker N" in front of it.
    */
   readonly problem?: ArchiveProblem | undefined;
 }

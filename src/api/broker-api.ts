@@ -84,7 +84,8 @@ export interface BrokerApi {
    */
   findCoordinator(groupId: string): Promise<BrokerDescription>;
   /**
-   * Runs the request on the coordinator of the transactional id. `list` involves all coordinators.
+   * Runs the request on the coordinator of its transactional id. A `list` request goes to all
+   * coordinators.
    */
   transaction<Kind extends TransactionRequestKind>(
     request: TransactionRequestOf<Kind>,
@@ -192,7 +193,8 @@ export interface ProduceRequest extends TopicPartition {
   readonly records: Uint8Array;
   readonly timeoutMs: number;
   /**
-   * If true, the receipt includes a latency breakdown, and an error reports how far the batch got.
+   * Enables tracing of this request. On success, the response includes a latency breakdown. On
+   * failure, the error says which step of the produce path the batch reached.
    */
   readonly trace?: boolean | undefined;
   /**

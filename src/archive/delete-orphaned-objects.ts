@@ -14,9 +14,10 @@ export interface SweepResult {
 }
 
 /**
- * Deletes the archived objects that `head`, the partition's manifest, does not reference. Each
- * object is tagged with a manifest version, and objects that are newer than `head` are kept. It is
- * therefore safe to pass an outdated manifest: any object that has been added since then is newer.
+ * Deletes the archived objects that are not listed in `head`, the partition's manifest.
+ *
+ * Each object is tagged with the manifest version for which it was uploaded. Objects with a higher
+ * version than `head` are kept, so it is safe to pass an outdated manifest.
  */
 export async function sweep(
   stored: StoredPartition,

@@ -15,8 +15,8 @@ type Kind = 'head' | 'page' | 'catalog';
 const FORMAT = 1;
 
 /**
- * Thrown for a document that a newer version wrote. The document is not damaged, and must be left
- * unchanged.
+ * Thrown for a file that a newer Flotilla version wrote in a newer format. The file is not damaged,
+ * and must be left unchanged.
  */
 export class NewerFormat extends Error {
   override readonly name = 'NewerFormat';

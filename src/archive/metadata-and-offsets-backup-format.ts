@@ -20,9 +20,12 @@ const GROUP = z.object({
 const CONTENT = z.object({
   groups: z.array(GROUP),
   /**
-   * The high watermarks of the archived topics, taken after the group offsets were read. Null means
-   * that the partition had no leader. A restore looks for a catalog whose high watermarks the
-   * archive has reached, so that no group offset points beyond the restored records.
+   * The high watermark of each partition of the archived topics, or null if the partition had no
+   * leader.
+   *
+   * They are read after the group offsets. A restore prefers a catalog for which the archive has
+   * all records up to these high watermarks. That way, no group offset points beyond the restored
+   * records.
    */
   ends: z.array(z.object({ topicId: z.string(), offsets: z.array(count.nullable()) })),
 });

@@ -6,9 +6,10 @@ import type { Random } from '../platform/random.ts';
 export const OWNER = 'owner';
 export const HEAD = 'head';
 /**
- * Matches the name of an object in a partition's archive: VERSION-RANDOM. VERSION is the version of
- * the partition's manifest that first listed the object. Objects that hold older parts of the
- * manifest (pages) are named the same way.
+ * Matches an object name in a partition's archive. The name has the form VERSION-RANDOM, where
+ * VERSION is the first version of the partition's manifest that listed the object.
+ *
+ * Older parts of the manifest are stored as separate objects, whose names have the same form.
  */
 export const OBJECT_NAME = /^(\d{1,15})-[\w-]{22}$/;
 

@@ -1,14 +1,17 @@
 /**
- * Updates a partition's manifest (its head), which lists the partition's objects in the archive.
- * Several brokers might update it at once, and their requests might arrive late. Three rules make
- * that safe without a clock:
+ * Updates a partition's manifest, which lists the partition's objects in the archive. The code
+ * calls the manifest the "head".
+ *
+ * Several brokers might update the manifest at once, and their requests might be delayed. Three
+ * rules make that safe:
  *
  * 1. The manifest is replaced only if it has not changed since it was read.
- * 2. An object is uploaded for one manifest version, and only that version may add it.
- * 3. An object is deleted only after a manifest that omits it is known to be stored.
+ * 2. An object can be added to the manifest only by the update that uploaded it.
+ * 3. An object is deleted only after a manifest without it is known to be stored.
  *
- * Because of rule 2, a failed update is never reused. Its write might still have succeeded, so its
- * objects are left for the periodic cleanup (delete-orphaned-objects.ts).
+ * After a failed update, the caller must start a new update and upload its objects again (rule 2).
+ * The old objects are not deleted right away, because the manifest might have been stored despite
+ * the error. The periodic cleanup handles them (delete-orphaned-objects.ts).
  */
 import type { Random } from '../platform/random.ts';
 import {
@@ -27,8 +30,8 @@ export interface HeadUpdateModules {
   readonly stored: StoredPartition;
   readonly random: Pick<Random, 'bytes'>;
   /**
-   * The number of archived objects per page. A page is a separate object that holds part of the
-   * archive's object list.
+   * How many archived objects one page lists. When a manifest grows long, parts of its object list
+   * are moved into separate files, which are called pages.
    */
   readonly pageObjects: number;
 }
@@ -38,8 +41,8 @@ type Fields = { -readonly [Name in keyof Omit<Head, 'version' | 'entries'>]: Hea
 export class HeadUpdate {
   readonly next: Fields;
   /**
-   * The archived objects and pages (parts of the object list) that the archive no longer references
-   * after this update. Delete them after the commit.
+   * The names of the objects that this update removes from the manifest, including pages (objects
+   * that list other objects). Delete them only after the new manifest has been stored.
    */
   readonly obsolete: string[] = [];
   entries: HeadEntry[];
@@ -70,9 +73,9 @@ export class HeadUpdate {
 
   /** Removes all objects, so that the log can be uploaded again from `start`. */
   clear(start: number): void {
-    // An entry can be a page, which is a file that lists further objects. Pages are not read here,
-    // because one might be damaged. The objects that they list are left for
-    // delete-orphaned-objects.ts to remove.
+    // Mark only the manifest's own entries for deletion. Some entries are pages, which are files
+    // that list more objects. A page might be damaged, so it is not read here. The periodic cleanup
+    // deletes the objects that it lists (delete-orphaned-objects.ts).
     for (const { name } of this.entries) this.obsolete.push(name);
     this.entries = [];
     Object.assign(this.next, { start, end: start, term: 0 });

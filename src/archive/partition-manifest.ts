@@ -1,7 +1,7 @@
 /**
- * A partition's head is its manifest in the archive, and the only record of which data has been
- * archived. It lists the partition's objects in offset order, and is changed only by conditional
- * writes.
+ * The manifest of an archived partition, which the code calls its "head". It lists the partition's
+ * objects in offset order, and is the only source of truth for what has been archived. It is
+ * changed only by conditional writes.
  */
 import { z } from 'zod';
 import { decodeDocument, encodeDocument } from './manifest-and-catalog-file-format.ts';
@@ -65,13 +65,14 @@ const HEAD = z
      */
     isTiered: z.boolean(),
     /**
-     * True if the partition's log turned out to have a different history than the archive. It is
+     * True if the archive was found to contain records that do not match the partition's log. It is
      * cleared only when the partition's archive is reset.
      */
     hasDiverged: z.boolean(),
     /**
-     * The archived objects, and the pages that list older objects, in offset order. Any offsets
-     * between two consecutive entries have no records.
+     * The partition's archived data, in offset order. Each entry is either an object with records,
+     * or a "page", which is a separate list of older objects. Any offset gap between two entries
+     * contains no records.
      */
     entries: z.array(z.discriminatedUnion('kind', [OBJECT, PAGE])).readonly(),
   })

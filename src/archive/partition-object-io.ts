@@ -60,9 +60,9 @@ export class StoredPartition {
   }
 
   /**
-   * Writes a marker object which records that the partition has a head (its manifest in the
-   * archive). Without the marker, a partition whose objects were all deleted would look like one
-   * that has not been archived yet.
+   * Writes a marker object to record that this partition has been archived. If all of the
+   * partition's other objects are lost later, the marker shows that data is missing. Without it,
+   * the partition would look as if it had never been archived.
    */
   async writeMarker(): Promise<void> {
     await this.store.put(this.markerKey, [MARKER]);
@@ -79,11 +79,11 @@ export class StoredPartition {
   }
 
   /**
-   * Replaces the partition's manifest (the "head") with an empty one. This works even if the
-   * current manifest is missing or corrupt.
+   * Replaces the partition's manifest (the "head") with an empty one, even if the current manifest
+   * is missing or corrupt.
    *
-   * Each archived object carries a manifest version. The new manifest's version is higher than all
-   * of those, so the next cleanup deletes every object as unreferenced.
+   * The next cleanup should then delete all of the partition's archived objects. Cleanup skips any
+   * object with a higher version than the manifest, so the new manifest gets the highest version.
    */
   async resetHead(versionMin: number): Promise<StoredHead | undefined> {
     const found = await this.store.get(this.prefix + HEAD);

@@ -61,8 +61,9 @@ export class ByteWriter {
   /** Writes a safe integer as a zigzag varint, the encoding of record fields. */
   varint(value: number): this {
     invariant(Number.isSafeInteger(value), 'a varint holds a safe integer');
-    // Zigzag encoding doubles the value, which could exceed the safe integer range. So the sign bit
-    // is added to the first byte separately, and the arithmetic uses only the undoubled magnitude.
+    // Zigzag encoding doubles the magnitude and stores the sign in the lowest bit. Doubling a large
+    // value would exceed the safe integer range. So only the lowest six bits are doubled, to form
+    // the first byte, and the other bytes come directly from the remaining bits.
     const half = value >= 0 ? value : -value - 1;
     let byte = (half % 0x40) * 2 + (value < 0 ? 1 : 0);
     let rest = Math.floor(half / 0x40);

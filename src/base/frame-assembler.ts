@@ -29,7 +29,7 @@ const FRAME_BUFFER_BYTES_MIN = 64 * 1024;
 const TRUSTED_BYTES_MAX = 4 * 1024 * 1024;
 
 export function frameHeader(bodyBytes: number): Uint8Array {
-  // Written manually, because creating a DataView for four bytes is slower.
+  // Set the four bytes one by one, because that is faster than creating a DataView.
   const header = new Uint8Array(FRAME_HEADER_BYTES);
   header[0] = bodyBytes >>> 24;
   header[1] = bodyBytes >>> 16;
@@ -103,9 +103,12 @@ export class FrameAssembler {
   }
 
   /**
-   * Returns the buffer into which the next bytes of the stream should be read: the rest of a large
-   * frame whose header has arrived. After reading into it, call `filled` with the byte count before
-   * pushing anything else. If this returns undefined, read into any buffer and call `push`.
+   * Lets the caller read a large frame directly into the frame's own buffer. Once the header of a
+   * large frame has arrived, this returns the unfilled part of that buffer. Read into it, and then
+   * call `filled` with the number of bytes read before you call `push` again.
+   *
+   * Returns undefined if no large frame is being received. In that case, read into any buffer and
+   * call `push`.
    */
   room(): Uint8Array | undefined {
     const { declared } = this;
@@ -248,7 +251,7 @@ export class FrameAssembler {
   }
 }
 
-/** Returns the end offset of the copy in `target`. */
+/** Copies `source` into `target` at `at`, and returns the position after the copied bytes. */
 function copy(source: Uint8Array, target: Uint8Array, at: number): number {
   target.set(source, at);
   return at + source.length;

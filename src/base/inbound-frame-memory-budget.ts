@@ -12,7 +12,10 @@ export interface BudgetHolder {
 export class FrameBudget {
   private readonly bytesMax: number;
   private used = 0;
-  /** The bytes that each connection (holder) has buffered, oldest first. */
+  /**
+   * The number of bytes that each connection has buffered for its incomplete frame. The connection
+   * with the oldest frame comes first.
+   */
   private readonly held = new Map<BudgetHolder, number>();
   private readonly waiting = new Set<BudgetHolder>();
 

@@ -8,9 +8,9 @@ const KIB = 1024;
  */
 const SMALL_FRAME_BYTES = 2 * KIB * KIB;
 /**
- * The minimum number of bytes of a partial frame that must arrive within each `frameMsMax` period.
- * Otherwise the frame counts as stuck, so that a client cannot keep it open by sending one byte per
- * second.
+ * While a frame is being received, at least this many bytes must arrive every `frameMsMax`
+ * milliseconds, or the frame is considered stuck. This prevents a client from keeping a frame
+ * incomplete by sending one byte per second.
  */
 export const PROGRESS_BYTES_MIN = 256 * KIB;
 
@@ -34,8 +34,8 @@ export interface FrameWatchModules {
 }
 
 /**
- * Checks that the incoming frame makes progress, and pauses it while other large frames have used
- * up the memory budget.
+ * Watches a partly received frame and reports it as stuck if its bytes arrive too slowly. It also
+ * pauses the reading of a large frame while the shared memory budget is used up.
  */
 export class FrameWatch implements BudgetHolder {
   private readonly options: FrameWatchOptions;
@@ -49,8 +49,8 @@ export class FrameWatch implements BudgetHolder {
   }
 
   /**
-   * Updates the timeout and the memory reservation of the partly received frame. Call this after
-   * every received chunk, and when reading pauses or resumes.
+   * Updates the receive timeout and the reserved memory for a frame that has only partly arrived.
+   * Call this after every received chunk, and when reading pauses or resumes.
    *
    * Returns false if there is not enough memory for the frame. The caller must then stop reading
    * until the `goOn` callback is called.

@@ -28,8 +28,8 @@ export class SipHash implements KeyedHash {
    * Hashes `bytes` from `start` to `end`, and stores the result in `hash`.
    *
    * Each 64-bit word of SipHash's state is split into two 32-bit variables, such as `v0l` (low) and
-   * `v0h` (high). To keep these variables in CPU registers, a single loop runs both the input
-   * blocks and the two finalization steps.
+   * `v0h` (high). The whole algorithm, including finalization, is written as one loop so that these
+   * variables can stay in CPU registers.
    */
   of(bytes: Uint8Array, start: number, end: number): void {
     const { key, hash } = this;

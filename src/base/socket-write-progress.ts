@@ -1,6 +1,7 @@
 /**
- * The internal handle of a Node socket. Node's own socket timeout also reads this handle to see
- * whether a write is progressing. For a TLS socket, that progress is visible only on `_parent`.
+ * The internal handle of a Node socket, which shows how far a write has progressed. Node's own
+ * socket timeout uses it for the same purpose. For a TLS socket, the progress is on the underlying
+ * handle, `_parent`.
  */
 interface Handle {
   readonly bytesWritten?: number;
@@ -14,8 +15,9 @@ export interface WritingSocket {
 }
 
 /**
- * The bytes that the network has accepted so far. The socket itself counts a large write only when
- * it is complete.
+ * Returns how many bytes the socket has passed to the kernel so far, including the part of a large
+ * write that has already been sent. The socket's public counters do not show the progress of an
+ * unfinished write.
  */
 export function takenBytesOf(socket: WritingSocket): number {
   const { _handle: own } = socket;

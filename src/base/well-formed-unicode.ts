@@ -1,8 +1,8 @@
 const LONE_SURROGATE = /\p{Surrogate}/u;
 
 /**
- * True if the text has no lone surrogates. Two different well-formed strings never encode to the
- * same UTF-8 bytes.
+ * True if the text has no lone surrogates. UTF-8 encoding replaces every lone surrogate with
+ * U+FFFD, so two different strings that contain them could encode to the same bytes.
  */
 export function isWellFormed(text: string): boolean {
   return !LONE_SURROGATE.test(text);

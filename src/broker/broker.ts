@@ -356,9 +356,8 @@ export class Broker implements LocalBroker {
   async describePartition(tp: TopicPartition): Promise<api.PartitionDescription> {
     const { id, replicas } = this.places.locate(tp);
     const row = this.modules.host.leadership.get(partitionKey(id));
-    // Query the leader first, because its response is the most informative one. A broker limits how
-    // many forwarded requests it has pending, so the requests to the other replicas might be
-    // rejected.
+    // Query the leader first, because its response matters most. This broker limits its pending
+    // requests to other brokers, so the later queries might be rejected.
     const requested = new Map<NodeId, Promise<api.ReplicaDescription>>();
     const isLeader = (nodeId: NodeId): number => Number(nodeId === row?.leader);
     for (const nodeId of replicas.toSorted((a, b) => isLeader(b) - isLeader(a))) {
@@ -444,9 +443,9 @@ export class Broker implements LocalBroker {
     try {
       const metadata = { topic: METADATA_TOPIC, partition: 0 };
       const { role, fault } = await this.stateOfReplica(nodeId, metadata);
-      // The message below advises a restart. Leave that advice out if the fault already names its
-      // own repair command (`npx flotilla ...`). That is the case for a log that was corrupt at
-      // startup, which a restart would not fix.
+      // Advise a restart, unless the fault message already suggests a repair command (`npx flotilla
+      // ...`). For example, a log that was corrupt at startup needs that command, and a restart
+      // would not help.
       if (role !== 'failed' || fault?.includes('npx flotilla') !== false) return fault;
       return `it no longer receives metadata updates, so it hands its partitions to other brokers: ${fault}; start it again`;
     } catch (error) {

@@ -66,17 +66,20 @@ export interface ForwardedOperations {
    */
   group(partition: number, request: Uint8Array, call?: string): Promise<Uint8Array>;
   /**
-   * A request to the coordinator of a `__transaction_state` partition, encoded by the codec in
-   * transaction/. A request to write a transaction marker carries its target partition in the
-   * encoded bytes.
+   * Sends an encoded request to the transaction coordinator for `partition` of
+   * `__transaction_state`. The same call also carries requests to write a transaction marker. Those
+   * name their own target partition, and pass 0 as `partition`.
    */
   transaction(partition: number, request: Uint8Array): Promise<Uint8Array>;
   /**
-   * A call to the leader of share partitions. Request and response are encoded by
+   * A share group request to a partition leader. The request and response are encoded by
    * share/forward-to-partition-leader.ts.
    */
   share(call: Uint8Array): Promise<Uint8Array>;
-  /** Reports that the client of the group request with this call id has disconnected. */
+  /**
+   * Tells the coordinator that a client disconnected while waiting for a forwarded group request.
+   * `call` is the id that was passed to `group` with that request.
+   */
   callEnded(call: string): Promise<void>;
   /**
    * Deletes records from the receiver's replica, whether it leads or not. Returns the new log start

@@ -104,7 +104,7 @@ export interface OwnReplicas extends ShareApi {
   endOfEpoch(request: TopicPartition & LeaderCheck, epoch: number): Promise<EpochEnd | undefined>;
   /** Returns the new log start offset once all reachable replicas have applied it. */
   deleteRecords(request: DeleteRecordsRequest): Promise<Offset>;
-  /** The producers whose last batch is committed. */
+  /** Describes the partition's idempotent producers that have at least one committed batch. */
   describeProducers(tp: TopicPartition): Promise<readonly KnownSequence[]>;
   /** Describes the logs of all local replicas, both leaders and followers. */
   describeLogs(): LogDirectory;

@@ -92,8 +92,8 @@ export async function buildProgram(first?: string): Promise<Command> {
 }
 
 /**
- * Returns the command that shows help for the subcommand in the CLI arguments (`words`), such as
- * `npx flotilla doctor --help`.
+ * Returns the help command to suggest for the CLI arguments in `words`. For example, if the user
+ * ran `doctor`, the result is `npx flotilla doctor --help`.
  */
 export function helpCommandFor(program: Command, words: readonly string[]): string {
   const path = ['npx flotilla'];

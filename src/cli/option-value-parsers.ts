@@ -8,8 +8,8 @@ import { NODE_ID_MAX } from '../model/branded-id-and-offset-types.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
 
 /**
- * A maximum of this value or higher is effectively unlimited, so the error message mentions only
- * the minimum.
+ * If an option's upper bound is at least this high, the option counts as unlimited. Its error
+ * message then says "1 or more" rather than "from 1 to 2147483647".
  */
 const NO_LIMIT = 0x7fff_ffff;
 

@@ -28,7 +28,10 @@ export function addReadingOptions(command: Command): Command {
   return addFormatOption(addBrokerOption(command));
 }
 
-/** JSON output contains `rows` unchanged, so that its field names match those of the API. */
+/**
+ * Prints the rows as a table or as JSON. The JSON contains the rows unchanged, so that its field
+ * names match those of the API.
+ */
 export async function printRows<Row>(
   format: OutputFormat,
   columns: readonly Column<Row>[],

@@ -32,7 +32,10 @@ export interface Watch {
   readonly close: () => void;
 }
 
-/** The connection's methods for subscribing to a JSON view and for unsubscribing from it. */
+/**
+ * The connection's methods for subscribing to changes of an HTTP API endpoint, and for
+ * unsubscribing.
+ */
 export interface WatchRequests {
   /**
    * Sends the request before it returns. Throws if the request cannot be sent, for example because

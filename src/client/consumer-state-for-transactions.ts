@@ -10,9 +10,11 @@ import type { Positions } from './consumer/processed-and-committed-offsets.ts';
 export interface LocalMembers {
   readonly running: Set<LocalMember>;
   /**
-   * For each open transaction, the consumer group sessions that have been active since the
-   * transaction began. A transaction uses its map to detect that a rebalance revoked a partition
-   * whose records it may have processed.
+   * One map per open transaction. The map lists every group session that this client's consumers
+   * have had since the transaction began.
+   *
+   * Suppose that a rebalance revokes a partition while the transaction is processing records from
+   * it. The transaction detects this from the earlier session in its map.
    */
   readonly histories: Set<Map<MemberSession, LocalMember>>;
   /** Whether the Kafka object has created a transactional producer. */
@@ -51,9 +53,12 @@ export interface MemberSession {
   readonly positions: Pick<Positions, 'lend' | 'takeBack'>;
   readonly committer: Pick<Committer, 'settled' | 'soon'>;
   /**
-   * True if the member lost only some partitions, and had committed everything that it processed
-   * from them. An open transaction can then still send offsets for the member's other partitions.
-   * `owns` is true only for the lost partitions.
+   * Set on a copy of the session that records a revocation. In that copy, `owns` returns true only
+   * for the revoked partitions.
+   *
+   * The flag is true if the member had committed every record that it processed from those
+   * partitions. An open transaction can then still send offsets for the partitions that the member
+   * keeps.
    */
   readonly isPartialRevocation?: boolean;
   owns(tp: TopicPartition): boolean;
@@ -68,11 +73,12 @@ export interface MemberSession {
 }
 
 /**
- * Returns the message handlers that are still running on the partition, in any of this client's
- * consumers in the group.
+ * Returns the message handlers that this client's consumers in the group are still running on the
+ * partition.
  *
- * The partition's new owner waits for these handlers before it starts. Otherwise its `sendOffsets`
- * calls would be rejected, because a transaction cannot tell them from the calls of an old handler.
+ * After a rebalance, the partition's new owner must wait for these handlers to finish. A
+ * transaction cannot tell which handler calls `sendOffsets`. So while an old handler is running,
+ * the transaction rejects every call for the partition, even from the new owner.
  */
 export function handlersInGroup(
   { running, hasTransactions }: LocalMembers,

@@ -1,7 +1,9 @@
 /**
- * `flotilla/client/core`, for pages where bundle size matters: one connection, batches and records.
- * It neither retries nor reconnects. For that, and for the kafkajs API, use `flotilla/client/light`
- * or `flotilla/client`.
+ * The entry point `flotilla/client/core`: a minimal client for web pages that need a small bundle.
+ * It provides a single connection, and functions that encode and decode record batches.
+ *
+ * It neither retries nor reconnects. Applications that need retries, reconnects or the kafkajs API
+ * should use `flotilla/client/light` or `flotilla/client`.
  */
 import { installBrowserCodecs } from './browser/browser-codecs.ts';
 import type { Bytes } from './types/bytes.ts';

@@ -49,7 +49,8 @@ export class EventEmitter<Payloads extends object> {
     }
     const listeners = this.listeners.get(type) ?? new Set();
     this.listeners.set(type, listeners);
-    // The same function may be registered twice, and each registration is removed separately.
+    // Wrap the listener, so that registering the same function twice creates two entries that can
+    // be removed separately.
     const entry: Listener = (event) => listener(event);
     listeners.add(entry);
     return () => void listeners.delete(entry);

@@ -9,8 +9,8 @@ interface LoggerOptions {
 }
 
 /**
- * Creates the root logger; `namespace` creates a child logger. A level that is set later applies to
- * all loggers without their own level.
+ * Creates the root logger, whose `namespace` method creates child loggers. `setLogLevel` affects
+ * every logger that was created without its own level.
  */
 export function createLogger({ level, logCreator, clock }: LoggerOptions): Logger {
   const write = logCreator(level);

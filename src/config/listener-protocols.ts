@@ -47,7 +47,9 @@ export function refuseOpenByMistake(config: BrokerConfig, listeners: readonly Li
   const open = listeners.filter(
     ({ name }) => !protocols.has(name) && !isProtected(MEANINGS.get(name)),
   );
-  // A loopback listener such as TLS_PROXY may intentionally be plaintext behind a local proxy.
+  // Reject a plaintext listener whose name suggests that it is secure. Loopback listeners are
+  // exempt, because one named TLS_PROXY, for example, might sit behind a local proxy that
+  // terminates TLS.
   const named = open.find(({ name, host }) => SOUNDS_PROTECTED.test(name) && !isLoopback(host));
   if (named !== undefined) {
     throw fault(

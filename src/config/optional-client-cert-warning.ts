@@ -10,9 +10,8 @@ import { superUsersOf } from './super-users.ts';
 import type { BrokerConfig } from './resolved-config.ts';
 
 /**
- * Returns the names of the SSL listeners on which a client certificate is optional. No warning is
- * needed if the operator has explicitly configured anonymous access, so the list is empty in that
- * case.
+ * Returns the names of the listeners to warn about: the SSL listeners on which a client certificate
+ * is optional. Returns an empty list if the operator has explicitly configured anonymous access.
  */
 export function listenersOfSilentClients(config: BrokerConfig): readonly string[] {
   const { anonymousAccess, sslClientAuth, superUsers } = config;

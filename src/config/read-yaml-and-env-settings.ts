@@ -173,8 +173,9 @@ function rejectProperties(text: string, file: string): void {
   const properties = lines.flatMap((line, at) => {
     const [, name = '', value] = PROPERTY.exec(line) ?? [];
     const isKnown = Object.hasOwn(SETTINGS, name);
-    // Skip unknown names without a dot, because such a line may be part of a private key or a
-    // password. Every Kafka setting that Flotilla does not support has a dot in its name.
+    // The error message lists the property names, so it must not treat part of a password or
+    // private key as a name. Skip continuation lines, and unknown names that contain no dot. This
+    // omits no real setting, because every unsupported Kafka setting has a dot in its name.
     if (CONTINUED.test(lines[at - 1] ?? '') || !(isKnown || name.includes('.'))) return [];
     return [{ name, label: `${oneLine(name)} (${file}:${at + 1})`, value, isKnown }];
   });

@@ -118,7 +118,7 @@ export function showValue(value: unknown): string {
 
 export type SettingKind = 'integer' | 'number' | 'boolean' | 'array' | 'string';
 
-/** Whether every value fits into 32 bits. */
+/** True if the schema allows only integers, and its maximum fits into an int32. */
 export function isInt32(schema: z.ZodType): boolean {
   const { type, maximum = Infinity } = jsonSchema(schema);
   return type === 'integer' && maximum < 2 ** 31;

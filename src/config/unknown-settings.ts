@@ -10,7 +10,8 @@ export interface UnknownSetting {
   /** The setting's name in dotted form, such as `broker.rack`. */
   readonly name: string;
   /**
-   * How the message refers to the setting: by name with file and line, or by environment variable.
+   * The text that identifies the setting in the error message, such as `broker.rack
+   * (broker.properties:12)` or the name of an environment variable.
    */
   readonly label: string;
   readonly value: unknown;
@@ -29,8 +30,8 @@ const YAML: Notation = { nameOf: (setting) => setting, separator: ': ' };
 const LISTED_MAX = 50;
 
 /**
- * Returns one line of advice for all unknown names. It quotes no values, because they may be
- * passwords.
+ * Returns a single-line message that explains how to fix each unknown setting. The message does not
+ * quote the settings' values, because they might be passwords.
  */
 export function adviceOn(
   unknown: readonly UnknownSetting[],

@@ -31,8 +31,8 @@ export function checkSasl(config: BrokerConfig, listeners: readonly ProtectedLis
 const HTTP = /^http:\/\/(?:\[([0-9a-f:]+)\]|([^/:?#@\s]+))(?::\d+)?(?:\/\S*)?$/i;
 
 /**
- * The keys must come from a secure source, because an attacker who can replace them in transit can
- * forge tokens.
+ * Checks that the JWKS URL is HTTPS, a local file, or HTTP on a loopback address. Anyone who could
+ * replace the signing keys in transit could forge tokens.
  */
 function checkUrl({ saslOauthbearerJwksEndpointUrl: url = '', origins }: BrokerConfig): void {
   const name = 'sasl.oauthbearer.jwks.endpoint.url';

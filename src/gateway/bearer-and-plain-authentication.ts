@@ -26,7 +26,7 @@ export function bearer(token: string): Credentials {
   return { mechanism: 'OAUTHBEARER', message };
 }
 
-/** The only message of PLAIN (RFC 4616). */
+/** Builds the credentials for SASL PLAIN (RFC 4616), which needs only one message. */
 export function plain(user: string, password: string): Credentials {
   return { mechanism: 'PLAIN', message: encoder.encode(`\u0000${user}\u0000${password}`) };
 }

@@ -1,7 +1,7 @@
 /**
- * Makes the console read-only when `console.writes` is off. The console is recognized by the client
- * name in its hello, which any program could omit, so this only prevents mistakes and is not a
- * security boundary. Permissions provide that (broker/access-control/authorize.ts).
+ * Makes the console read-only when `console.writes` is off. The broker recognizes the console by
+ * the client name in its handshake, and any program can send a different name. So this only
+ * prevents mistakes. For security, use permissions (broker/access-control/authorize.ts).
  */
 import type { BrokerApi, ShareApi } from '../api/broker-api.ts';
 import { definitionOf } from '../broker/admin-operations/define-admin-operation.ts';

@@ -4,8 +4,8 @@ export class ByteBudget {
   private used = 0;
   private waiting = new Set<() => void>();
   /**
-   * One callback for each session that is using part of the budget. When the budget runs out and a
-   * session has to wait, all of these callbacks are called.
+   * The callbacks that notify the sessions holding bytes when the budget is exhausted and another
+   * session starts to wait.
    */
   private readonly holders = new Set<() => void>();
 

@@ -66,8 +66,8 @@ export class Throttle {
   }
 
   /**
-   * Returns the most that a single response to this client is allowed to count against the quota
-   * `limit`. For `consumer_byte_rate`, for example, this is the maximum response size in bytes.
+   * Returns the maximum size of one response under the client's quota `limit`. For example, with a
+   * quota of 1 MB/s and a maximum throttle time of 10 s, the result is 10 MB.
    */
   atOnce(clientId: string, limit: QuotaLimit): number {
     const { quotas } = this.modules;

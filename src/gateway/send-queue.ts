@@ -32,10 +32,10 @@ interface OutboxOwner {
 }
 
 /**
- * The stall timeout (`stallMsMax`) is multiplied by this factor when only subscription pushes are
- * waiting to be sent. The kernel and proxies may buffer several megabytes, and they accept no more
- * data until the client has read much of it. A client that is still reading can therefore appear to
- * be stalled.
+ * Multiplies the stall timeout (`stallMsMax`) when the only unsent data is records for
+ * subscriptions. The kernel and proxies can buffer several megabytes of those records, and accept
+ * no more until the client has read a large part. During that time, the client looks stalled even
+ * though it is reading.
  */
 const PUSH_TIMEOUT_FACTOR = 4;
 

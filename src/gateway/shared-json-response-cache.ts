@@ -22,7 +22,7 @@ export interface Viewer {
 
 /** Provides views, which are the JSON responses of the HTTP API. */
 export interface ViewSource {
-  /** Normalizes a path, so that equivalent paths have the same name. */
+  /** Returns the canonical form of a path, so that equivalent paths share one cached response. */
   nameOf(path: string): string;
   /** Returns the JSON that `GET name` responds with. Rejects with a BrokerError. */
   show(name: string, viewer: Viewer): Promise<string>;
@@ -91,11 +91,11 @@ export class SharedViews {
   }
 
   /**
-   * Keeps a cached API response (`view`) in memory for one client, until `letGo` is called. Call
-   * this right after `getView` has returned the response.
+   * Keeps a cached response in memory for one client, until `letGo` is called. Call this right
+   * after `getView`.
    *
-   * If the cache is full, this throws a BrokerError, unless another client is already keeping the
-   * same response.
+   * Throws a BrokerError if the cache is full. A response that another client is already keeping is
+   * always accepted, because it needs no extra memory.
    */
   keep(view: View): void {
     const isOnlyLatest = (this.holders.get(view) ?? 0) <= 1;

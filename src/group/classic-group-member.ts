@@ -40,7 +40,10 @@ export class Member {
   /** The size of this member's entry in the group metadata record, excluding its assignment. */
   neededBytes = 0;
   waiting: WaitingRequest | undefined;
-  /** True while the client does not know its member id, so it can neither heartbeat nor rejoin. */
+  /**
+   * True until the client has been told its member id. Without that id, the client cannot send a
+   * heartbeat or rejoin.
+   */
   isNew = false;
   /**
    * True if the connection broke while the member's JoinGroup request was waiting for its response.
@@ -129,7 +132,10 @@ export class Member {
     return this.waiting?.kind === 'join';
   }
 
-  /** True if the member was restored from a record that omitted its subscription to save space. */
+  /**
+   * True if the member's subscription is unknown. This happens when the member is loaded from
+   * __consumer_offsets, where subscriptions are sometimes omitted to save space.
+   */
   get lacksSubscription(): boolean {
     return (
       this.hasUnknownProtocols && this.protocols.every(({ metadata }) => metadata.length === 0)

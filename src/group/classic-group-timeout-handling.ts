@@ -50,8 +50,8 @@ export function afterEnd({ connection }: Pick<Member, 'connection'>): string {
 }
 
 /**
- * Removes the members that joined but did not send SyncGroup in time. If the group leader is one of
- * them, the group has no assignment.
+ * Removes the members that joined but did not send SyncGroup in time, and starts a rebalance. If no
+ * member is late, the group becomes stable.
  */
 function syncTimedOut(step: CoordinatorStep, group: Group): void {
   const late = group.members.filter((member) => member.awaitsSync);

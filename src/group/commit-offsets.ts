@@ -20,18 +20,18 @@ import { recordBytes, type CoordinatorStep } from './coordinator-state-and-pendi
 
 const INT32_MAX = 0x7fff_ffff;
 /**
- * Once the coordinator's state reaches its size limit, it rejects offsets for new partitions. It
- * still accepts longer metadata for existing partitions, until the state reaches this multiple of
- * the limit.
+ * How far the coordinator's state can grow, as a multiple of its size limit. Above the limit, only
+ * existing offsets can be updated. Above this multiple, an update is also rejected if it makes the
+ * offset's metadata longer.
  */
 const GROWTH_MAX = 2;
 /**
- * How long the coordinator skips writing an offset that has not changed. If 1% of the retention
- * time is shorter, that applies instead. Skipping matters because Java consumers commit even their
- * idle partitions every few seconds.
+ * If a client commits the same offset again within this time, the coordinator does not write a new
+ * record. Java consumers commit every few seconds, even for idle partitions. The time is capped at
+ * 1% of the offset retention time.
  *
- * The offset must still be rewritten occasionally. Otherwise it could expire while in use, and a
- * client that only commits would no longer show up as a reader.
+ * An unchanged offset must still be rewritten occasionally. Otherwise it could expire while in use,
+ * and a client that commits without joining the group would appear inactive.
  */
 const SAME_FOR_MS = 30_000;
 
@@ -165,8 +165,8 @@ function groupOf(step: CoordinatorStep, { groupId, generationId }: Commit): Grou
 
 function checkMayCommit(step: CoordinatorStep, group: Group, request: CommitOffsetsRequest): void {
   const { generationId, memberId, groupInstanceId } = request;
-  // A client that is not a member may commit only while the group is empty. A classic group with no
-  // members still does not count as empty while it is waiting for a member to join.
+  // A client that is not a member is allowed to commit only while the group is empty. Empty means
+  // that the group has no members and no rebalance is in progress.
   if (generationId < 0 && group.isEmpty) return;
   if (generationId < 0 && memberId === '' && groupInstanceId === undefined) {
     throw new BrokerError(
@@ -176,8 +176,8 @@ function checkMayCommit(step: CoordinatorStep, group: Group, request: CommitOffs
   }
   if (group.consumers) {
     const consumer = checkConsumerCommit(group.consumers, request, false);
-    // As in a classic group, a commit counts as a heartbeat, because kafkajs sends no heartbeats
-    // while its handler runs.
+    // If the member uses the classic protocol, count its commit as a heartbeat. kafkajs sends no
+    // heartbeats while its handler runs.
     if (consumer.isClassic) group.consumers.markAlive(consumer, step.nowMs);
     return;
   }
@@ -206,8 +206,8 @@ function faultOf(
 }
 
 /**
- * True if this commit repeats the stored offset, leader epoch and metadata, and the stored record
- * is recent enough that it need not be written again (see `SAME_FOR_MS`).
+ * True if this commit does not need to be written. That is the case if the same offset, leader
+ * epoch and metadata were stored recently (see `SAME_FOR_MS`).
  */
 function isSame(step: CoordinatorStep, before: RecordedOffset, committed: OffsetToCommit): boolean {
   const { offset, leaderEpoch, metadata } = committed;

@@ -185,7 +185,7 @@ export class GroupImage {
     return copy;
   }
 
-  /** The total size of the records that are needed to rebuild this state. */
+  /** The total size of the `__consumer_offsets` records that are needed to rebuild this image. */
   get sizeBytes(): number {
     return this.size + this.pending.sizeBytes + this.consumers.sizeBytes + this.shares.sizeBytes;
   }

@@ -43,15 +43,15 @@ export interface RecordedMember {
   readonly rebalanceTimeoutMs: number;
   readonly sessionTimeoutMs: number;
   /**
-   * The member's encoded assignment. If all members have an empty one, this normally means that the
-   * group leader has not sent the assignments yet. If the leader did send an empty assignment for
-   * every member, the generation is stored without its `leader` field to show that.
+   * The member's encoded subscription (its JoinGroup metadata for the group's protocol). It is
+   * empty if it was left out to save space, which is done only for dynamic members.
    */
   readonly subscription: Uint8Array;
   /**
-   * The member's encoded assignment. If the record has a `leader` and this field is empty for every
-   * member, the leader has not sent the assignments yet. If the record has no `leader`, the leader
-   * did send them, and all of them were empty.
+   * The member's encoded assignment. It is empty until the group leader has sent the assignments.
+   *
+   * The leader can also send an empty assignment for every member. To distinguish that case, the
+   * generation is then stored without its `leader` field.
    */
   readonly assignment: Uint8Array;
 }
@@ -64,8 +64,9 @@ export interface RecordedGeneration {
   /**
    * The member id of the group leader.
    *
-   * It is left out on purpose if the group is stable and every assignment is empty. Otherwise that
-   * state would look the same as a group that is still waiting for the leader's assignments.
+   * A record with a leader and only empty assignments means that the group is still waiting for the
+   * leader's assignments. So if the leader really did assign nothing to every member, this field is
+   * omitted to tell the two cases apart.
    */
   readonly leader?: string;
   /** When the group entered this state. For an empty group, when its last member left. */
@@ -87,8 +88,8 @@ const GENERATION_KEY_VERSION = 2;
 const GENERATION_VALUE_VERSION = 3;
 
 /**
- * The fixed size of a member: four string lengths, two timeouts, and the lengths of two byte
- * fields.
+ * The number of bytes that the fixed-size fields of one group member take in a record: four string
+ * lengths, two timeouts and two byte array lengths.
  */
 const MEMBER_FIELDS_BYTES = 24;
 

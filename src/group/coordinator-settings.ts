@@ -29,8 +29,8 @@ export interface GroupSettings {
    */
   readonly batchBytesMax: number;
   /**
-   * The maximum size of all group and offset records of one coordinator, which must fit in a
-   * snapshot.
+   * The maximum total size of one coordinator's group and offset records. The limit exists because
+   * all of these records must fit in one snapshot.
    */
   readonly stateBytesMax: number;
 }

@@ -28,8 +28,8 @@ import type {
 import type { GroupSettings } from './coordinator-settings.ts';
 
 /**
- * The wall-clock time at which the partition was added to its topic. 0 if that was long ago, or if
- * the partition does not exist.
+ * Returns the wall-clock time at which a partition was added to its topic. Returns 0 if that time
+ * was not recorded, or if the partition does not exist.
  */
 export type PartitionAge = (topic: string, partition: number) => number;
 
@@ -42,8 +42,8 @@ export interface CoordinatorState {
   /** The groups' state as it will be once all pending writes are committed. */
   readonly ahead: GroupImage;
   /**
-   * The time at which each offset in `ahead` was last committed again with an unchanged value. The
-   * coordinator writes no record for such a commit, so the time is kept only here.
+   * When a client commits the same offset again, the coordinator can skip writing a record. This
+   * map holds the time of the last skipped commit for each offset.
    */
   readonly repeatedAtMs: WeakMap<RecordedOffset, number>;
   readonly groups: Map<string, Group>;
@@ -152,7 +152,10 @@ export class CoordinatorStep implements Outcome {
     return group;
   }
 
-  /** Returns the `Group` that holds the offsets of a group that uses the new consumer protocol. */
+  /**
+   * Returns the `Group` object for a KIP-848 consumer group. Every group has such an object for its
+   * offsets, whichever protocol it uses.
+   */
   offsetsGroupOf({ id }: { readonly id: string }): Group {
     return this.state.groups.get(id)!;
   }

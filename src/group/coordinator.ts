@@ -57,15 +57,18 @@ import {
 import { checkGroupId, checkJoin } from './validate-requests.ts';
 
 /**
- * The requests that the coordinator handles. Read-only requests are not included: offset fetches
- * are served from the state replayed from the log (fetch-offsets.ts), and `inspect` requests are
- * served by `signsOf`.
+ * The requests that the coordinator handles. Two read-only requests bypass it. Offset fetches are
+ * served from the state replayed from the log (fetch-offsets.ts). `inspect` requests get their
+ * diagnostic details about members by calling `signsOf` directly.
  */
 export type CoordinatorRequest =
   | Exclude<GroupRequest, { kind: 'fetch-offsets' | 'inspect' | 'consumer-heartbeat' }>
   | GuardedHeartbeat
   | AdmittedCommit
-  /** Writes a transaction marker. The response is an offset commit response with no partitions. */
+  /**
+   * Writes a transaction marker. This request has no response type of its own, so the coordinator
+   * returns an empty offset commit response.
+   */
   | { readonly kind: 'end-transaction'; readonly marker: TransactionMarker };
 
 export interface AssignedPartition extends TopicPartition {
@@ -208,9 +211,9 @@ export class GroupCoordinator {
       if (groupId === undefined) break;
       const group = step.group(groupId);
       if (group?.consumers) {
-        // Limit the number of these groups per tick. The loop normally stops once enough records
-        // have been written, but such a group can scan all its partitions without writing any
-        // record.
+        // Count each group that uses the new consumer protocol toward the limit for this tick. The
+        // loop's other limits depend on how many records have been written. They are not enough
+        // here, because such a group can scan all its partitions without writing anything.
         woken += 1;
         wakeConsumers(step, group.consumers);
       }
@@ -227,7 +230,10 @@ export class GroupCoordinator {
     return this.finish(step);
   }
 
-  /** When `tick` is next due, possibly in the past. Any call to the coordinator may change it. */
+  /**
+   * Returns the time at which `tick` should next be called. That time can be in the past, and it
+   * can change after any call to the coordinator.
+   */
   nextDeadlineMs(): number {
     if (this.tasks.length > 0) return 0;
     return Math.min(
@@ -255,8 +261,8 @@ export class GroupCoordinator {
   }
 
   /**
-   * Call this when topics were created, deleted or given more partitions. The next ticks handle the
-   * change.
+   * Call this when topics were created, deleted or given more partitions. It only schedules a check
+   * of the topics, which a later call to `tick` performs.
    */
   topicsChanged(nowMs: number): void {
     this.topicsCheckAtMs = Math.min(this.topicsCheckAtMs, nowMs + TOPICS_SETTLE_MS);

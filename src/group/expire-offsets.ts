@@ -38,11 +38,11 @@ export function expireOffsets(step: CoordinatorStep, group: Group): boolean {
 
 /**
  * Warns that an empty group's committed offsets are about to expire. The warning comes one day
- * before the first offset expires. If the retention time is less than two days, it comes halfway
- * through the retention time.
+ * before the first offset expires. If the retention time is less than two days, the warning comes
+ * halfway through the retention time.
  *
- * An offset is never deleted before the warning. If it has already expired by then, it is kept
- * until the next retention check.
+ * No offset is deleted without a warning. If an offset has already expired when the warning is
+ * issued, the offset is kept until the next retention check.
  */
 function announce(
   step: CoordinatorStep,

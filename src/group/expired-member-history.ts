@@ -1,7 +1,7 @@
 /**
- * Remembers the members that a group removed because they timed out. If such a member later sends
- * another request, its process and network were working. The diagnostics can then report that its
- * message handler was too slow.
+ * Remembers the members that a group removed because they timed out. If such a member sends another
+ * request later, it evidently had not crashed. The diagnostics then report a slow message handler
+ * as the likely cause of the timeout.
  */
 import type { Member } from './classic-group-member.ts';
 

@@ -1,15 +1,15 @@
 /**
- * The active coordinator's view of one group: its members, their timeouts, and its phase.
+ * The coordinator's in-memory state of one group: its members, their timeouts, and its phase.
  *
  *   Empty -> PreparingRebalance -> CompletingRebalance -> Stable
- *     ^              | ^ ^                  |               |
- *     +--------------+ | +------------------+---------------+
- *      nobody joined   |   a member joins, leaves or changes
- *                      +-- from Empty it waits for more members (group.initial.rebalance.delay.ms)
  *
- * PreparingRebalance waits for every member to join, and CompletingRebalance waits for the leader's
- * assignment. This class only holds state: rebalance.ts and the request handlers make the decisions
- * and write the records.
+ * PreparingRebalance waits for every member to join, and goes back to Empty if nobody does. A group
+ * that was Empty also waits for more members (`group.initial.rebalance.delay.ms`).
+ * CompletingRebalance waits for the leader's assignment. When a member joins, leaves or changes,
+ * the last two phases go back to PreparingRebalance.
+ *
+ * This class only holds state. rebalance.ts and the request handlers make the decisions and write
+ * the records.
  */
 import { invariant } from '../base/invariant.ts';
 import { BrokerError } from '../model/errors.ts';
@@ -47,8 +47,8 @@ export interface PastAssignment {
   /** The assignment bytes that the leader sent for each member, or undefined if unknown. */
   readonly assignments?: readonly Uint8Array[];
   /**
-   * The creation time of each assigned topic, or undefined if unknown. A different time means that
-   * the topic was recreated under the same name.
+   * The creation time of each assigned topic when the assignment was made, or undefined if unknown.
+   * If a topic's current creation time differs, the topic has been recreated since then.
    */
   readonly madeAtMs?: ReadonlyMap<string, number>;
   /**
@@ -100,7 +100,8 @@ export class Group {
   past: PastAssignment | undefined;
   /**
    * The group's state under the new consumer protocol (KIP-848), or undefined for a classic group.
-   * While it is set, it holds all members, and the classic `phase` is Empty.
+   * When this field is set, all members are stored in it, and the classic protocol's `phase` stays
+   * Empty.
    */
   consumers: ConsumerGroup | undefined;
   /** When the group was created, or 0 if that was before this coordinator became active. */
@@ -290,8 +291,9 @@ export class Group {
   }
 
   /**
-   * Shortens the session timeout of a member whose connection has closed. A client that reconnects
-   * does not heartbeat right away, so the new timeout allows for at least two heartbeat intervals.
+   * Shortens the session timeout of a member whose connection has closed. The member still gets at
+   * least two heartbeat intervals, because a client does not heartbeat right after it reconnects.
+   *
    * A static member keeps its full session timeout, so that it has time to restart.
    */
   expectReturn(member: Member, nowMs: number): void {
@@ -333,8 +335,9 @@ export class Group {
   }
 
   /**
-   * False if the member is the group leader and the coordinator lacks the subscription of some
-   * member. The leader needs all subscriptions, so it has to wait until those members rejoin.
+   * Whether this member's JoinGroup can be answered without waiting for the others. The group
+   * leader's response must list every member's subscription. So the leader has to wait if the
+   * coordinator is missing a subscription, which it gets only when that member rejoins.
    */
   canRespondImmediately(member: Member): boolean {
     return this.leader !== member.memberId || !this.members.some((one) => one.lacksSubscription);

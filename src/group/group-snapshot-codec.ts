@@ -17,8 +17,9 @@ import {
 const { GroupSnapshot } = flotilla.group.v1;
 
 /**
- * The snapshot format version that cannot store transaction state. Older brokers can read only this
- * version. That is enough, because a cluster that contains such a broker has no transactions.
+ * The format version of a snapshot that has only classic groups and no transaction state. Older
+ * brokers can read only this version. That is safe, because a cluster with such a broker has no
+ * transactions.
  */
 const PLAIN_VERSION = 1;
 const TRANSACTIONS_VERSION = 2;

@@ -18,9 +18,9 @@ import { checkJoin } from './validate-requests.ts';
  */
 const NEW_MEMBER_JOIN_TIMEOUT_MS = 300_000;
 /**
- * The size limits on subscriptions are higher by this factor for existing members than for new
- * members. A member's subscription grows once it lists the partitions that the member owns, and
- * rejecting the rejoin would be a fatal error for the client.
+ * A rejoining member can exceed the subscription size limits by this factor. Its subscription is
+ * larger than when it first joined, because it also lists the partitions that the member owns.
+ * Rejecting that rejoin would be a fatal error for the client.
  */
 const GROWTH = 3 / 2;
 
@@ -137,9 +137,9 @@ function rejoin(
   const member = group.existingMember(request);
   const { kind } = group.phase;
   const isUnchanged = areSameProtocols(member.protocols, request.protocols);
-  // A rejoin with unchanged protocols is usually a retry after a lost JoinGroup response. The
-  // exception is the leader of a stable group, which rejoins to request a rebalance, for example
-  // because the topic metadata has changed.
+  // A member that rejoins with unchanged protocols has usually just missed its JoinGroup response,
+  // so no rebalance is needed. However, if the leader of a stable group rejoins, it is requesting a
+  // rebalance, for example because the topic metadata has changed.
   const mayLead = group.leader === undefined || group.leader === member.memberId;
   const isRetry = kind === 'CompletingRebalance' || (kind === 'Stable' && !mayLead);
   if (isRetry && isUnchanged && group.canRespondImmediately(member)) {
@@ -201,8 +201,8 @@ function requireSharedProtocol(
  * all members support that protocol too.
  */
 function requestProtocols(step: CoordinatorStep, group: Group): void {
-  // Only dynamic members are asked for their protocols. A static member might be offline, and the
-  // rebalance would then have to wait for it.
+  // Start a rebalance only if the protocols of a dynamic member are unknown. Static members do not
+  // count, because they might be offline, and the rebalance would have to wait for them.
   const isAnswering = (one: Member) => one.hasUnknownProtocols && one.groupInstanceId === undefined;
   if (!group.members.some(isAnswering)) return;
   if (group.phase.kind !== 'PreparingRebalance') {

@@ -29,9 +29,12 @@ export function signsOf(group: Group): MemberSigns[] {
 }
 
 /**
- * Handles the end of a member's connection. The member stays in the group, because its client may
- * reconnect. If the client is of a kind that reconnects immediately, its session is shortened, so
- * that the group soon reassigns the partitions of a killed process.
+ * Handles the end of a member's connection. The member stays in the group, because its client might
+ * reconnect.
+ *
+ * Some clients always reconnect immediately (`returnsSoon`). If such a client does not come back,
+ * its process was probably killed. So its session is shortened, and the group can reassign its
+ * partitions sooner.
  */
 export function clientOfMemberGone(
   step: CoordinatorStep,

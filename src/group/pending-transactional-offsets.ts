@@ -62,8 +62,8 @@ export class PendingOffsets {
   }
 
   /**
-   * Yields the offsets in an order that reproduces the same state when they are added to an empty
-   * `PendingOffsets`.
+   * Yields all pending offsets. Adding them to an empty `PendingOffsets` in this order restores
+   * them exactly.
    */
   *all(): Generator<PendingOffset, void, undefined> {
     for (const ofGroup of this.groups.values()) for (const some of ofGroup.values()) yield* some;

@@ -201,8 +201,8 @@ export function removeMember(
  * the group unless it is a new dynamic member that never received its member id.
  */
 export function clientGone(step: CoordinatorStep, group: Group, member: Member): void {
-  // Only a dynamic member is flagged as having lost its connection during the join. A static member
-  // may just be restarting, and stays in the group until its session expires.
+  // If a dynamic member disconnects during JoinGroup, set `hasLostJoin`, which caps its session
+  // timeout. A static member keeps its full session timeout, because it might just be restarting.
   member.hasLostJoin = member.isJoining && member.groupInstanceId === undefined;
   member.waiting = undefined;
   if (!member.isNew || member.groupInstanceId !== undefined) {

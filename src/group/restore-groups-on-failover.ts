@@ -11,7 +11,7 @@ import type { RecordedGeneration } from './consumer-offsets-record-codec.ts';
 
 /**
  * Restores the groups from the replayed state (`image`) when a new coordinator takes over. Each
- * member has one session timeout to contact it.
+ * member gets a full session timeout to contact the new coordinator.
  */
 export function restoreGroups(
   image: GroupImage,
@@ -69,10 +69,11 @@ function pastAssignmentOf(
   }
   if (members.length === 0) return { atMs, isOver: true };
   // The group is between JoinGroup and SyncGroup, so the log does not contain its previous
-  // assignment. The coordinator needs one to detect newly added partitions
-  // (start-new-partitions-at-earliest.ts).
+  // assignment. The coordinator compares each new assignment with the previous one to detect added
+  // partitions (start-new-partitions-at-earliest.ts).
   //
-  // In the first generation, there is no previous assignment. In a later generation, use an empty
-  // one, so that the partitions that triggered this rebalance still count as new.
+  // A group in its first generation never had an assignment, so return undefined. For a later
+  // generation, return an empty assignment. Suppose that an added partition triggered this
+  // rebalance. That partition is missing from the empty assignment, so it is still detected as new.
   return generationId === 1 ? undefined : { assignments: [], atMs, isOver: true };
 }

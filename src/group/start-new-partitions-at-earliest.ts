@@ -65,19 +65,19 @@ export function datesOfTopics(
 
 /** Returns a cutoff time. A partition that was added after this time counts as new to the group. */
 function beganMs({ assignments, atMs, isOver }: PastAssignment, isRead: boolean, dateMs: number) {
-  // The previous assignment can be unknown, for example after a coordinator failover of an empty
-  // group. In that case, assume that the group knew about every partition that existed at `atMs`.
+  // The previous assignment can be unknown, for example if the coordinator failed over while the
+  // group was empty. In that case, only partitions added after `atMs` count as new.
   if (assignments === undefined) return atMs;
-  // Move the cutoff back by the time that a consumer may need to discover a new partition. The
-  // consumers may have missed a partition that was added during that time, so it still counts as
-  // new.
+  // A consumer can take up to 10 minutes to discover a new partition, so make the cutoff that much
+  // earlier. For example, a partition that was added at 11:55 might be missing from an assignment
+  // made at 12:00. It must still count as new.
   return (isOver || isRead ? atMs : dateMs) - NOTICE_MS_MAX;
 }
 
 /**
- * Handles a group that has manually set offsets but has never had members, and so has no previous
- * assignment. Its latest offset commit is used as the time of the previous assignment. Returns
- * undefined if the group has no offsets.
+ * Builds a substitute for the previous assignment of a group that has never had members, but whose
+ * offsets were set manually. The substitute has the time of the group's latest offset commit.
+ * Returns undefined if the group has no offsets.
  */
 function pastAssignmentFromOffsets(
   step: CoordinatorStep,

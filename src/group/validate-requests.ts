@@ -34,8 +34,8 @@ const NAME_LENGTH_MAX = 255;
 const PROTOCOLS_MAX = 100;
 
 /**
- * Validates a JoinGroup request. Its fields are limited in length because they are stored in
- * records and become part of the member id.
+ * Validates a JoinGroup request. The lengths of its fields are limited, because the coordinator
+ * stores them in its log, and builds the member id from some of them.
  */
 export function checkJoin(request: JoinGroupRequest, settings: GroupSettings): void {
   checkGroupId(request.groupId, true);

@@ -1,7 +1,9 @@
 /**
- * Builds the list of idle heartbeats for one broker. An idle heartbeat is the compact heartbeat of
- * a Raft group that has nothing to replicate. Each Raft group keeps its slot in the list, so a list
- * differs from the previous one only where something changed, and the receiver can skip the rest.
+ * Batches the heartbeats of idle Raft groups, which have nothing to replicate, into one list for a
+ * peer broker.
+ *
+ * Each group keeps the same slot in every list. The receiver can therefore compare a list with the
+ * previous one and process only the slots that changed.
  */
 import type { Term } from '../model/branded-id-and-offset-types.ts';
 import type { PartitionKey } from '../model/topic-partition.ts';
@@ -19,9 +21,9 @@ interface Sender {
 export interface HeartbeatList {
   readonly bytes: Uint8Array;
   /**
-   * The replicas that added a heartbeat to this list, keyed by slot. They are still active, so each
-   * must be told whether the follower accepted its heartbeat. The other slots repeat earlier
-   * heartbeats of replicas that have gone idle.
+   * The replicas that supplied a fresh heartbeat for this list, keyed by slot. Each of them must be
+   * told whether the follower accepted its heartbeat. Replicas that are quiesced (no longer ticked)
+   * are not included, because their previous heartbeat is simply repeated.
    */
   readonly awake: ReadonlyMap<number, Sender>;
 }
@@ -33,8 +35,8 @@ export class HeartbeatSender {
   private readonly free: number[] = [];
   private added = new Map<number, Sender>();
   /**
-   * The slots that `list` must check for a missing heartbeat. They belong to replicas that added a
-   * heartbeat to the previous list, or that have stopped being quiesced (idle) since then.
+   * The slots of the replicas that were recently active. An active replica must add a heartbeat in
+   * every interval. If it has not done so and has not gone idle, `list` frees its slot.
    */
   private unsettled = new Set<number>();
 
@@ -54,8 +56,8 @@ export class HeartbeatSender {
   }
 
   /**
-   * Called when a quiesced (idle) replica wakes up. From now on it must add its heartbeat every
-   * time the list of heartbeats is built, or it loses its slot in that list.
+   * Called when a quiesced (idle) replica becomes active. An active replica keeps its slot in the
+   * heartbeat list only as long as it calls `add` in every heartbeat interval.
    */
   woken(key: PartitionKey): void {
     const place = this.slots.get(key);

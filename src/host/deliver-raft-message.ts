@@ -1,6 +1,6 @@
 /**
- * Delivers a Raft message to a replica. If the sender's replica was re-created, a response counts
- * only if it comes from the replica that the Raft configuration lists.
+ * Delivers a Raft message to a replica. A Raft response is dropped if it comes from an older or
+ * newer replica on the sending broker than the one that the Raft configuration lists.
  */
 import type { NodeId } from '../model/branded-id-and-offset-types.ts';
 import type { Configuration, ReplicaId } from '../model/log-entry.ts';
@@ -9,10 +9,13 @@ import type { Replica } from '../partition/replica.ts';
 import type { RaftItem } from './wire/inter-broker-message-types.ts';
 
 /**
- * Suppose that a broker's replica is removed or loses its log, and the broker then gets a new
- * replica of the same partition (model/derive-id-for-recreated-replica.ts). The Raft core identifies
- * peers by node id, so it cannot tell the two apart. This function keeps the votes and
- * acknowledgments of one replica from counting for the other.
+ * Passes a message to the Raft core, unless it is a response from a replica that the configuration
+ * does not list.
+ *
+ * Suppose that a broker loses its replica and then gets a new replica of the same partition
+ * (model/derive-id-for-recreated-replica.ts). Both have the same node id, so the Raft core cannot
+ * tell them apart. Without this check, it could count one replica's vote or acknowledgment for the
+ * other.
  */
 export function deliver(replica: Replica, from: NodeId, item: RaftItem): void {
   const { message, generation = 0 } = item;

@@ -29,8 +29,8 @@ export interface HeartbeatsModules {
   readonly wake: () => void;
   readonly replica: (key: PartitionKey) => Replica | undefined;
   /**
-   * True if someone is watching the partition's Raft messages live, in which case each of its idle
-   * heartbeats is sent as a separate message.
+   * True if a console user is viewing the partition's Raft messages live. Such a partition is never
+   * quiesced.
    */
   readonly isWatched: (key: PartitionKey) => boolean;
   readonly send: (to: NodeId, item: HeartbeatItem) => void;
@@ -68,12 +68,11 @@ export class Heartbeats {
   private readonly followers = new Map<NodeId, Follower>();
   private readonly leaders = new Map<NodeId, HeartbeatReceiver>();
   /**
-   * The acknowledgments that this broker has postponed. Each leader sends the heartbeats of its
-   * idle partitions as one numbered list, and this map holds the number to acknowledge for each
-   * leader.
+   * For each leader broker, the sequence number of the heartbeat list that this broker has not
+   * acknowledged yet.
    *
-   * If this broker accepts every heartbeat in a list, the acknowledgment is not urgent, so it goes
-   * out with this broker's own next heartbeats.
+   * If this broker accepts all heartbeats in a list, the acknowledgment is not urgent. It is
+   * delayed and sent together with this broker's own next heartbeats.
    */
   private readonly deferredAcks = new Map<NodeId, number>();
   private sequence = 0;
@@ -142,10 +141,12 @@ export class Heartbeats {
     }
     const { sequence, beats } = item;
     const refused = leader.received(beats, this.modules.ticks());
-    // If all heartbeats were accepted, the response can wait until this broker sends its own
-    // heartbeats. But if the previous response to this leader is still waiting, respond now. That
-    // happens when the leader has a shorter heartbeat interval than this broker, and waiting any
-    // longer could make this broker look unresponsive.
+    // The response is normally delayed until this broker sends its own heartbeats. Respond
+    // immediately in two cases:
+    //
+    // - A heartbeat was rejected.
+    // - The previous response to this leader has not been sent yet. That happens if the leader has
+    // a shorter heartbeat interval, and a further delay could make this broker look unresponsive.
     const mayWait = refused === undefined && !this.deferredAcks.has(from);
     if (mayWait) this.deferredAcks.set(from, sequence);
     else this.answer(from, sequence, refused);

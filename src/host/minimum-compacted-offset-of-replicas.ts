@@ -36,9 +36,10 @@ export interface CleanEndRequest {
   /** The offset up to which all replicas have been compacted, as far as the leader knows. */
   readonly everywhere: Offset;
   /**
-   * The transactions whose commit or abort markers must be kept, even below the offset
-   * `everywhere`. They are still open in the producer state snapshot that some replica stores at
-   * its log start.
+   * Transactions for which compaction must keep a commit or abort marker, even below the offset
+   * `everywhere`. Each replica stores a snapshot of the producer state at its log start. If any
+   * replica's snapshot shows a transaction as open, a marker is still needed to end that
+   * transaction.
    */
   readonly openInBases: readonly OpenInBase[];
 }
@@ -216,8 +217,8 @@ export class CleanEnds {
 
   private close(replica: Replica): void {
     this.ledgers.delete(replica.key);
-    // Keep the compacted offset, but clear `waitsFor` (the replica that is holding up compaction),
-    // because only the leader tracks that.
+    // Reset `cleanEverywhere` to just its offset. Its other field, `waitsFor`, names the replica
+    // that is holding up compaction, and only an active leader keeps that up to date.
     const { offset: everywhere } = replica.compaction.cleanEverywhere;
     replica.compaction.cleanEverywhere = { offset: everywhere };
   }
@@ -272,10 +273,13 @@ export class CleanEnds {
   }
 
   /**
-   * Returns the lowest compacted offset (`cleanEnd`) that any replica reported in the last two
-   * polling rounds. Replicas respond at different times, so one round does not show that all of
-   * them were at that offset at the same moment. Two rounds do, because a replica's offset never
-   * decreases while its `life` id stays the same.
+   * Returns an offset up to which all replicas were compacted at the same moment. It is the lowest
+   * `cleanEnd` reported in the last two polling rounds.
+   *
+   * One round is not enough, because the replicas respond at different times. But a replica's
+   * `cleanEnd` decreases only if the replica is reopened or reset, which changes its `life` id. So
+   * if each replica reports the same `life` in both rounds, all of them were at or above this
+   * offset between the rounds. Otherwise this returns 0.
    */
   private confirmed({ replica, before, answers }: Ledger): number {
     const ends = this.membersOf(replica).map((member) => {
@@ -354,15 +358,14 @@ function learn({ compaction }: Replica, reached: Offset, openInBases: readonly O
 }
 
 /**
- * Returns the transactions whose commit or abort markers must survive compaction, even though all
- * replicas are compacted up to `reached`.
+ * Returns the transactions whose commit or abort markers compaction must keep.
  *
- * Each replica stores a producer state snapshot at its log start. If a transaction is open in that
- * snapshot, the replica needs a marker in the log to end the transaction. Only snapshots that end
- * before `reached` matter here (`tableEnd` is where a snapshot ends).
+ * Each replica stores a snapshot of its producer state at its log start. If a transaction is still
+ * open in that snapshot, the replica needs the marker to learn that the transaction has ended.
  *
- * Future snapshots can be ignored. Each will either be a copy of one that a replica has already
- * reported, or cover the log up to `reached`.
+ * Markers are removed only below the offset `reached`. A snapshot taken at `reached` or later needs
+ * none of those markers, so it is ignored (`tableEnd` is the snapshot's offset). A future snapshot
+ * will either be such a snapshot or a copy of one that is already reported.
  */
 function openBelow(reached: Offset, { before, answers }: Ledger): OpenInBase[] {
   const open = [...before.values(), ...answers.values()]

@@ -63,9 +63,9 @@ export interface HostModules {
  */
 const SILENT_ELECTIONS_MAX = 5;
 /**
- * A broker multiplies its election timeouts by this factor if its replica of the metadata partition
- * has failed. Other brokers then campaign first, so this broker becomes leader only if no other
- * replica has all records.
+ * If a broker's replica of the metadata partition has failed, the broker multiplies the election
+ * timeouts of its other replicas by this factor. Other brokers then start elections first. So this
+ * broker normally becomes a partition's leader only if no other replica has all of the records.
  */
 const ELECTION_TIMEOUT_FACTOR = 4;
 /**
@@ -396,8 +396,9 @@ export class Host {
   }
 
   /**
-   * Finds the replicas that are still on disk from an earlier process but are no longer assigned to
-   * this broker. `wanted` is the broker's assignment according to up-to-date metadata.
+   * Finds leftover replicas, which are still on disk from before a restart but are no longer
+   * assigned to this broker. `wanted` lists the broker's assigned partitions, and must come from
+   * up-to-date metadata.
    */
   replicasLeft(wanted: ReadonlyMap<PartitionKey, PartitionSpec>): Promise<readonly ReplicaName[]> {
     const { replicas, failures } = this;
@@ -407,9 +408,10 @@ export class Host {
   }
 
   /**
-   * Drops the remaining state of a deleted partition once the metadata log no longer mentions it,
-   * because the partition can then never be opened again. `start` and `end` are the start and end
-   * offsets of the metadata log.
+   * Forgets the deleted partitions that the metadata log no longer mentions. They are remembered
+   * only so that a replay of that log does not reopen them.
+   *
+   * `start` and `end` are the start and end offsets of the metadata log.
    */
   async forgetDeleted(
     { start, end }: { readonly start: number; readonly end: number },

@@ -50,8 +50,8 @@ export interface HostLimits {
   readonly peerBufferedBytesMax: number;
   readonly peerFrameBytesMax: number;
   /**
-   * The size limit of a whole frame sent to another broker. The host drops a longer frame instead
-   * of sending it, because the other broker would reject it. Default: no limit.
+   * The hard limit on the size of a frame sent to another broker, including the frame header. A
+   * larger frame is dropped, because the other broker would reject it. Default: no limit.
    */
   readonly peerWholeBytesMax?: number;
   readonly forwardedMax: number;
@@ -59,7 +59,8 @@ export interface HostLimits {
   readonly tunnelsMax: number;
   readonly snapshotEveryBytes: number;
   /**
-   * The maximum number of log bytes replayed at startup to rebuild the idempotent producer state.
+   * How many bytes are appended to a log between two checkpoints of its producer state. This limits
+   * how much of the log must be replayed at startup.
    */
   readonly producerCheckpointBytes: number;
   /**

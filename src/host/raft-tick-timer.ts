@@ -71,8 +71,9 @@ export class Ticker {
   }
 
   /**
-   * Counts only the ticks that the timer was set for, even if it fires late. If the extra time were
-   * counted, a stalled process or a busy event loop could trigger an election.
+   * Advances the tick count by the number of ticks that the timer was set for, even if the timer
+   * fires late. If the delay counted too, a paused process or a busy event loop could make election
+   * timeouts expire.
    */
   private fire(): void {
     const { heartbeatTicks } = this.options;

@@ -1,7 +1,8 @@
 /**
  * Receives the heartbeats of idle Raft groups from one other broker, which sends them together in
- * one list. Nearly every heartbeat is identical to the one in the previous list. If its replica is
- * also still idle (idle-replica-quiescence.ts), the heartbeat is accepted without being decoded.
+ * one list. Most heartbeats do not change from one list to the next. An unchanged heartbeat is
+ * accepted without being decoded, as long as the local replica is still idle
+ * (idle-replica-quiescence.ts).
  */
 import type { PartitionKey } from '../model/topic-partition.ts';
 import {
@@ -72,8 +73,8 @@ export class HeartbeatReceiver {
   }
 
   /**
-   * Called when an idle replica becomes active again. Removes the replica from `quiesced`, because
-   * heartbeats are not delivered to the replicas in that list.
+   * Called when an idle replica becomes active again. Removes the replica from `quiesced`, so that
+   * it receives every heartbeat again.
    */
   woken(key: PartitionKey): void {
     const place = this.slots.get(key);

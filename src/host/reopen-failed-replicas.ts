@@ -1,7 +1,9 @@
 /**
- * Reopens, with backoff, replicas whose log could not be opened or has failed since. The cause may
- * be transient: a cable, a disk controller, a struggling machine. Reopening runs the same recovery
- * as a broker start, so nothing depends on pages that the kernel may have dropped.
+ * Reopens a replica whose log failed or could not be opened, and retries with backoff. The cause
+ * might be transient, such as a faulty cable or disk controller, or an overloaded machine.
+ *
+ * Reopening runs the same log recovery as a broker start. So the replica does not rely on unsynced
+ * data, which the kernel might have dropped from the page cache.
  */
 import { messageOf } from '../base/error-message.ts';
 import { partitionKey, type PartitionKey } from '../model/topic-partition.ts';
@@ -114,8 +116,8 @@ export class Reopening {
     try {
       // Write the term and vote again, because the reopened replica assumes that they are durable.
       //
-      // On a full disk, this write blocks until there is space. `giveUp` waits for anything that
-      // runs inside `withFiles`, so the write stays outside it.
+      // Do not wrap this write in `withFiles`. On a full disk, the write blocks until there is
+      // space. `giveUp` waits for whatever `withFiles` is running, so it would block too.
       const last = wanted() && hardState.read(key);
       if (last !== undefined) await hardState.write(key, last);
       const spec = wanted();

@@ -141,9 +141,10 @@ export class ReplicaLogs {
     const { directory, generation } = place;
     const log = await this.openLog(spec, place, logger);
     try {
-      // Remove this partition's journal entries that lie beyond the end of the log. Suppose that
-      // the log failed during a write and is being reopened without a broker restart. The failed
-      // write might have reached the journal even though the reopened log does not contain it.
+      // Remove this partition's entries from the journal (the shared write-ahead log) if they lie
+      // beyond the end of the partition's log. Such entries can exist when a log is reopened after
+      // a failed write, without a broker restart: the write might have reached the journal but not
+      // the log.
       await this.journal.member(encodePartitionIdentity(spec.id), generation).cut(log.lastPosition);
       if (place.isSuccessor) await mark();
       if (spec.stateMachine !== undefined) return { log, producers: undefined };
@@ -192,9 +193,9 @@ export class ReplicaLogs {
     logger: Logger,
   ): Promise<SegmentedLog> {
     const { clock, disk, reserve } = this.modules;
-    // Close any cached file handles for this directory first. A read that was still in flight when
-    // an earlier log was deleted might have cached a handle. The new log can have a file with the
-    // same name, and must not read it through that handle.
+    // Close any cached file handles for this directory first. If an earlier log was deleted during
+    // a read, that read might have left a handle in the cache. The new log can reuse the file name,
+    // and would then read the deleted file through that handle.
     await this.readHandles.forgetDirectory(directory);
     return SegmentedLog.open({
       disk: isMetadataPartition ? reserve.priorityDisk : disk,

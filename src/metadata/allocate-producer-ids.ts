@@ -10,8 +10,8 @@ import type { MetadataRequestOf } from './controller-requests.ts';
 const BLOCK_SIZE = 1000;
 
 /**
- * Allocates a block of producer ids that a broker hands out by itself, so that a new producer
- * rarely needs a metadata record.
+ * Allocates a block of producer ids to a broker. The broker assigns these ids to new producers
+ * without writing to the metadata log for each one.
  */
 export function allocateProducerIds(
   image: MetadataImage,

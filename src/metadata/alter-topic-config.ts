@@ -7,7 +7,10 @@ import { rejectChangeOfStreams } from './durable-stream-topics.ts';
 import { checkTopicConfigs } from './topic-configs.ts';
 import { checkTiering } from './tiered-storage-config.ts';
 
-/** Applies all changes, or none if any is rejected. Changes that have no effect are omitted. */
+/**
+ * Applies all of the config changes, or none if any is rejected. A change that sets a config to its
+ * current value is not written to the metadata log.
+ */
 export function alterTopicConfig(
   image: MetadataImage,
   request: MetadataRequestOf<'alter-topic-config'>,

@@ -23,9 +23,9 @@ export function targetsOf(topic: Topic): readonly PartitionReplicas[] {
  * Sets the target replicas of the given partitions. This starts a reassignment, unless the target
  * only reorders the current replicas.
  *
- * No replica is removed until the reassignment completes. Suppose that the target changes from A to
- * B midway. The replicas of A are kept too, because the Raft group might already have switched to
- * them. The throttle rate also stays the same unless a new one is given.
+ * If a reassignment is already in progress, the replicas of its previous target are kept until the
+ * new reassignment completes, because the Raft group might already have switched to them. The
+ * previous throttle rate is kept unless `rate` is given.
  */
 export function withTargets(
   topic: Topic,

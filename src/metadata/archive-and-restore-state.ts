@@ -32,9 +32,9 @@ export const RESTORED = 'restored';
 const DELETED_TOPICS_MAX = 100_000;
 
 /**
- * An internal topic is archived only if it is listed here. The others are either rebuilt after a
- * restore, or their content is in the catalog (the archive's snapshot of the metadata and group
- * offsets).
+ * The internal topics that are archived. The other internal topics do not need to be. Each is
+ * either rebuilt after a restore, or covered by the archive's snapshot of the metadata and group
+ * offsets.
  */
 const ARCHIVED_INTERNAL_TOPICS: ReadonlySet<string> = new Set([SCHEDULE_TOPIC]);
 

@@ -62,7 +62,10 @@ export type WantedMove = TopicPartition &
     | { readonly replicas: PlacedByHand }
     /** Moves the partition back to its original replicas. */
     | { readonly cancel: true }
-    /** Rebuilds the replica on this broker from scratch, because that replica has lost its log. */
+    /**
+     * Rebuilds a replica that has lost its log. `renew` is the id of the broker that hosts the
+     * replica.
+     */
     | { readonly renew: NodeId }
   );
 

@@ -25,7 +25,10 @@ export interface ProducerIdBlock {
 export interface PartitionMove {
   /** The replicas in order; the first is the preferred leader. */
   readonly target: PartitionReplicas;
-  /** The replicas when the move began, even if its target has changed since. */
+  /**
+   * The replicas before the reassignment began. Changing `target` during the reassignment does not
+   * change this list.
+   */
   readonly before: PartitionReplicas;
   /**
    * The sequence number of this reassignment within the partition. It prevents the completion of an
@@ -39,8 +42,9 @@ export interface PartitionMove {
 }
 
 /**
- * The reassignment history of a partition. It is kept forever, so that a replica that is created
- * later does not mistake the current replica set for the initial one.
+ * The reassignment history of a partition. It is kept forever, because a broker must be able to
+ * tell whether its replica is one of the original replicas (`first`). Those start with a list of
+ * voters, whereas later replicas learn the membership from the leader.
  */
 export interface MovedPartition {
   readonly rounds: number;
@@ -55,8 +59,8 @@ export interface Topic {
   readonly topicId: Uuid;
   readonly name: string;
   /**
-   * The brokers with a replica of each partition, by partition number. During a move, the target
-   * comes first, followed by the brokers that are leaving.
+   * The replica list of each partition, indexed by partition number. During a reassignment, the
+   * list has the target replicas first, followed by the replicas that are being removed.
    */
   readonly partitions: readonly PartitionReplicas[];
   /**
@@ -71,11 +75,11 @@ export interface Topic {
    */
   readonly addedAtMs?: readonly number[];
   /**
-   * Set only if this topic reuses the name of a deleted topic. It is the lowest producer id that
-   * was still unassigned when this topic was created.
+   * The next unassigned producer id at the time this topic was created. Set only if this topic
+   * reuses the name of a deleted topic.
    *
-   * A producer with a lower id might have written to the deleted topic. The partition leader allows
-   * for that when it checks the producer's sequence numbers.
+   * A producer with a lower id might have written to the deleted topic. So its first batch in this
+   * topic is allowed to have a sequence number other than 0.
    */
   readonly producersBefore?: number;
 }

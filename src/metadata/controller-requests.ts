@@ -246,7 +246,7 @@ export function encodeMetadataResponse(response: MetadataResponse): Uint8Array {
   }).finish();
 }
 
-/** Throws MalformedBytes. */
+/** Throws MalformedBytes if `bytes` is not a valid metadata response. */
 export function decodeMetadataResponse(bytes: Uint8Array): MetadataResponse {
   const wire = decodeAs(
     'a metadata response',

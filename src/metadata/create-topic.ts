@@ -144,8 +144,9 @@ function answerExisting(
 }
 
 /**
- * Throws a retriable error if the topic needs brokers that are metadata voters but have not
- * registered yet, which happens just after a cluster starts.
+ * Throws a retriable error if too few brokers have registered for this replication factor, but
+ * enough are about to. This happens just after a cluster starts, when some members of the metadata
+ * quorum have not registered yet.
  */
 function checkRegistered(
   replicationFactor: number,

@@ -1,6 +1,7 @@
 /**
- * Identifies the topics that the brokers create for durable streams. They have a config that clients
- * can neither set nor see, so a client's topic with the same name is never mistaken for one of them.
+ * Identifies the internal topics that store durable streams. The brokers mark these topics with a
+ * config that clients can neither set nor see. So a topic that a client creates with the same name
+ * is never mistaken for an internal one.
  */
 import { BrokerError } from '../model/errors.ts';
 import type { Topic } from './broker-and-topic-types.ts';

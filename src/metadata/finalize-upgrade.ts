@@ -8,9 +8,10 @@ import { METADATA_LEVEL } from './metadata-feature-level.ts';
 import { DONE, type MetadataRequestOf } from './controller-requests.ts';
 
 /**
- * Finalizing an upgrade is irreversible, because brokers that run an older release can no longer
- * join the cluster. So an upgraded cluster waits for its operator to finalize it. Only a new
- * cluster, which has nothing to roll back to, finalizes automatically.
+ * Handles a request to finalize an upgrade, which raises the cluster's metadata level (feature
+ * version). Brokers on an older release can no longer join after that, so an operator has to
+ * request it. Only a new cluster finalizes automatically, because it has no older release to roll
+ * back to.
  */
 export function finalizeUpgrade(
   image: MetadataImage,
@@ -42,9 +43,9 @@ export function finalizeUpgrade(
 const NOTHING: MetadataDecision = { response: DONE, records: [] };
 
 /**
- * Sets the initial metadata level (feature version) of a new cluster. This does nothing if the
- * cluster already has a level: a broker that joins may support a higher one, but the other brokers
- * must still be able to downgrade.
+ * Sets the initial metadata level (feature version) of a new cluster. An existing level is never
+ * raised here, even if a newer broker joins, because raising it would prevent the brokers from
+ * being downgraded.
  */
 function levelOfNewCluster(
   image: MetadataImage,
@@ -62,9 +63,9 @@ function raisedTo(level: number): MetadataDecision {
 }
 
 /**
- * Returns the brokers that do not support the `wanted` metadata level (feature version). This
- * includes brokers that hold the metadata partition but never registered, because they would halt
- * on the new records.
+ * Returns the brokers that might not support the `wanted` metadata level (feature version). A
+ * broker that has a metadata replica but has never registered is included too. Its version is
+ * unknown, and it would halt on a record that it does not understand.
  */
 function brokersBehind(
   image: MetadataImage,

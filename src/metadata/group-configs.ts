@@ -176,8 +176,9 @@ export interface GroupConfig {
 
 const NONE = new Uint8Array(0);
 /**
- * Caches parsed group configs by broker config and then by the byte array that stores them. Every
- * change creates a new array, so the cache is never stale.
+ * A cache of parsed group configs. The outer key is the broker config, and the inner key is the
+ * byte array that holds the group's encoded configs. A config change creates a new array, so the
+ * cache is never stale.
  */
 const known = new WeakMap<BrokerConfig, WeakMap<Uint8Array, GroupConfig>>();
 

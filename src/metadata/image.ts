@@ -39,7 +39,7 @@ const FORMER_TOPICS_MAX = 1000;
 export type MetadataChange =
   | { readonly kind: 'broker-registered'; readonly broker: BrokerRegistration }
   | { readonly kind: 'topic-created'; readonly topic: Topic }
-  /** `firstAdded` and all later partitions are new. */
+  /** The partitions numbered `firstAdded` and higher are new. */
   | { readonly kind: 'partitions-added'; readonly topic: Topic; readonly firstAdded: number }
   /** `topic` is the topic before its deletion. */
   | { readonly kind: 'topic-deleted'; readonly topic: Topic }
@@ -183,7 +183,10 @@ export class MetadataImage {
     return this.topicsByName.get(name);
   }
 
-  /** Whether a topic of this name was deleted. */
+  /**
+   * True if a topic with this name was deleted and has not been recreated. Only the most recent
+   * deletions are remembered.
+   */
   hadTopic(name: string): boolean {
     return this.formerTopics.has(name);
   }
@@ -216,7 +219,10 @@ export class MetadataImage {
     return version;
   }
 
-  /** The entries of one kind, by key. See key-value-entries.ts. */
+  /**
+   * Returns the key-value entries of one kind, such as `acl`, `user` or `quota` (see
+   * key-value-entries.ts).
+   */
   entries(kind: string): ReadonlyMap<string, Uint8Array> {
     return this.entriesByKind.get(kind) ?? NO_ENTRIES;
   }

@@ -60,9 +60,9 @@ export function applyEntries(
   }
   for (const { kind, key } of removed) {
     entries.get(kind)?.delete(key);
-    // Remove a kind when its last entry is gone. A broker that starts from a snapshot has no empty
-    // kinds. If other brokers kept them, the map order could differ, and the same metadata would
-    // produce different snapshot bytes.
+    // Delete the inner map once it is empty, so that all brokers write identical snapshots. A
+    // broker that starts from a snapshot has no empty maps. If other brokers kept theirs, they
+    // could later serialize the same entries in a different order.
     if (entries.get(kind)?.size === 0) entries.delete(kind);
   }
 }

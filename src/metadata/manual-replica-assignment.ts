@@ -5,9 +5,9 @@ import type { MetadataImage } from './image.ts';
 import type { PartitionReplicas } from './replica-placement.ts';
 
 /**
- * Validates a manual replica assignment, or throws INVALID_REPLICA_ASSIGNMENT. Each partition needs
- * distinct, registered brokers (which may be down), and all partitions need the same number of
- * them. `replicationFactor` is that of the topic's existing partitions.
+ * Validates a manual replica assignment, or throws INVALID_REPLICA_ASSIGNMENT. Each partition must
+ * list exactly `replicationFactor` different brokers. The brokers must be registered, but they do
+ * not have to be running. When adding partitions to a topic, pass its current replication factor.
  */
 export function placeManually(
   image: MetadataImage,

@@ -21,9 +21,9 @@ import { BrokerError, type ErrorName } from '../model/errors.ts';
 export const METADATA_LEVEL = 9;
 
 /**
- * From this metadata level (the cluster's feature version) on, brokers can use the journal, the
- * write-ahead log that a broker's partitions share. They can then no longer be downgraded to a
- * release that cannot read it.
+ * The first metadata level at which brokers can use the journal, a write-ahead log that their
+ * partitions share. Once the cluster reaches this level, brokers cannot be downgraded to a release
+ * that has no journal.
  */
 export const JOURNAL_LEVEL = 2;
 
@@ -33,9 +33,7 @@ export const JOURNAL_LEVEL = 2;
  */
 const FORMAT_2_LEVEL = 3;
 
-/**
- * From this metadata level (the cluster's feature version) on, topics can have any cleanup.policy.
- */
+/** The lowest metadata level (the cluster's feature version) that supports compacted topics. */
 export const COMPACTION_LEVEL = 4;
 
 /**
@@ -45,14 +43,14 @@ export const COMPACTION_LEVEL = 4;
 export const TRANSACTIONS_LEVEL = 5;
 
 /**
- * From this metadata level (the cluster's feature version) on, groups can use the new consumer
- * protocol, be share groups, and have configs.
+ * The new consumer protocol, share groups and group configs require at least this metadata level
+ * (the cluster's feature version).
  */
 export const GROUPS_LEVEL = 6;
 
 /**
- * From this metadata level (the cluster's feature version) on, producers can schedule records for
- * later delivery.
+ * The lowest metadata level (the cluster's feature version) at which producers can schedule records
+ * for later delivery.
  */
 export const SCHEDULING_LEVEL = 7;
 

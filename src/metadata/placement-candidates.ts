@@ -1,6 +1,6 @@
 /**
- * Selects the brokers that may get new replicas. Removed brokers never do, and draining brokers
- * only if there are too few others.
+ * Selects the brokers on which new replicas can be placed. A removed broker is never selected. A
+ * draining broker is selected only if there are too few active brokers.
  */
 import type { BrokerConfig } from '../config/resolved-config.ts';
 import type { MetadataContext } from './controller-handler-types.ts';

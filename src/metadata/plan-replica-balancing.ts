@@ -65,10 +65,7 @@ export function crowdedPlacements(
   );
 }
 
-/**
- * Finds a replica that can move to a broker where it shares a rack with fewer of the other
- * replicas.
- */
+/** Finds a replica move that spreads the partition more evenly across racks. */
 function findRackSpreadMove(
   replicas: readonly NodeId[],
   loads: BrokerLoads,
@@ -108,12 +105,12 @@ function balanceLeaders(replicas: readonly NodeId[][], { ids }: EligibleBrokers)
 }
 
 /**
- * Chooses a partition whose leadership the busiest broker should give up, and the new leader. `led`
- * holds the replica lists of the partitions that the busiest broker leads. The new leader is the
- * broker in those lists that leads the fewest partitions.
+ * Chooses one partition to take from the broker that leads the most partitions, and a new leader
+ * for it. `led` holds the replica list of each partition that this broker leads. Among those
+ * replicas, the broker that leads the fewest partitions becomes the new leader.
  *
- * `fewest` is the lowest leader count in the cluster, so the search stops when it finds a broker
- * with that count.
+ * `fewest` is the lowest leader count in the cluster. The search stops early at a broker with that
+ * count.
  */
 function leaderSwap(
   led: Iterable<NodeId[]>,

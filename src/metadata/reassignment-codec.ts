@@ -92,7 +92,10 @@ function moveToWire({
   };
 }
 
-/** `partitions` holds the replicas of each partition of the topic. */
+/**
+ * Decodes the reassignment history of a topic's partitions. `partitions` lists the current replicas
+ * of each partition.
+ */
 export function movedFromWire(
   wire: readonly WireMoved[] | null | undefined,
   partitions: readonly PartitionReplicas[],

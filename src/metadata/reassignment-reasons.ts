@@ -1,8 +1,9 @@
 /**
- * Human-readable reasons for partition reassignments. `isPlanned` uses the reason to tell whether
- * the cluster itself chose the target brokers. If so, the cluster can replace a target broker that
- * dies. Target brokers that an operator or a tool chose are never replaced, because the caller may
- * rely on that exact placement.
+ * Human-readable reasons for partition reassignments.
+ *
+ * The reason also shows who chose the target brokers (see `isPlanned`). If the cluster chose them,
+ * it can replace a target broker that dies. If an operator or a tool chose them, they are never
+ * replaced, because the exact placement might matter.
  */
 import type { NodeId } from '../model/branded-id-and-offset-types.ts';
 

@@ -220,7 +220,10 @@ export function encodeRecord(record: MetadataRecord): Uint8Array {
   return v1.MetadataRecord.encode({ type, version, body: row.encode(record) }).finish();
 }
 
-/** Throws MetadataTooNew, or MalformedBytes. */
+/**
+ * Throws MetadataTooNew if this release does not support the record, and MalformedBytes if the
+ * record is invalid.
+ */
 export function decodeRecord(bytes: Uint8Array): MetadataRecord {
   const { type, version, body } = decodeAs(
     'a metadata record',
@@ -245,7 +248,10 @@ export function decodeRecord(bytes: Uint8Array): MetadataRecord {
   return record;
 }
 
-/** Throws MetadataTooNew. */
+/**
+ * Throws MetadataTooNew if the metadata level (like Kafka's `metadata.version`) is higher than this
+ * broker supports.
+ */
 export function requireKnownLevel(level: number): void {
   if (level <= METADATA_LEVEL) return;
   throw new MetadataTooNew(

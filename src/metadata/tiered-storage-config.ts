@@ -10,9 +10,8 @@ import { changedConfigs, type MetadataImage } from './image.ts';
 import { topicConfigOf, type TopicConfig } from './topic-configs.ts';
 
 /**
- * True if the topic's configs request tiered storage. They take effect only in a cluster that has
- * an archive. A cluster without an archive accepts any combination of these configs, because tools
- * copy them from other clusters.
+ * True if the topic's configs enable tiered storage. If the cluster has no archive, these configs
+ * have no effect. They are not validated there either, because tools copy them from other clusters.
  */
 export function wantsTiering(config: TopicConfig): boolean {
   return config.remoteStorageEnable && !config.remoteLogCopyDisable && !isCompacted(config);

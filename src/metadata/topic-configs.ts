@@ -1,7 +1,9 @@
 /**
- * Topic configs, with Kafka's names. A config that a topic does not set falls back to the
- * equivalent broker setting. Kafka configs that Flotilla does not need are still accepted, because
- * tools copy whole configurations, and are described as having no effect.
+ * Defines the topic configs, which have the same names as in Kafka. If a topic does not set a
+ * config, the equivalent broker setting applies.
+ *
+ * Kafka configs that Flotilla does not need are still accepted, because tools copy whole
+ * configurations. DescribeConfigs reports that these configs have no effect.
  */
 import { z } from 'zod';
 import { DEFAULT_ORIGIN } from '../config/broker-config.ts';
@@ -20,8 +22,9 @@ export interface TopicSetting extends Setting {
   readonly fallback?: SettingName;
   readonly hasEffect: boolean;
   /**
-   * If true, DescribeConfigs returns this config only for topics that set it. This is for configs
-   * that Kafka 4 does not list, because tools would otherwise copy them to other clusters.
+   * If true, DescribeConfigs returns this config only for topics that set it. Use this for configs
+   * that Kafka 4's own DescribeConfigs does not return. If every topic listed them, tools would
+   * copy them to other clusters.
    */
   readonly isUnlisted?: boolean;
 }
@@ -380,8 +383,8 @@ function valueOf(
   const own = configs.get(name);
   if (own !== undefined) {
     const read = readSetting(setting.schema, own);
-    // Ignore a stored value that is invalid, and use the default. This can happen after an upgrade
-    // to a Flotilla version with stricter validation.
+    // Use the stored value only if it is valid, and otherwise fall back to the default. An upgrade
+    // to a version with stricter validation can make a stored value invalid.
     if (read.kind === 'value') return { value: read.value, source: 'topic' };
   }
   const { fallback } = setting;

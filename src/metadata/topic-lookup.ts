@@ -10,9 +10,9 @@ const SHOWN_CHARACTERS_MAX = 60;
 export function existingTopic(image: MetadataImage, name: string): Topic {
   const shown =
     name.length <= SHOWN_CHARACTERS_MAX ? name : `${name.slice(0, SHOWN_CHARACTERS_MAX)}...`;
-  // Clients are allowed to change one internal topic, STREAM_TABLE_TOPIC. It holds only checkpoints
-  // of durable streams, which are a cache. Also, a client may own a topic of that name, created
-  // under an older version that did not reserve the name.
+  // There are two exceptions. Clients can change STREAM_TABLE_TOPIC, because its checkpoints of
+  // durable streams are only a cache. They can also change a topic that a client created before its
+  // name became reserved.
   if (isOwnTopic(name) && name !== STREAM_TABLE_TOPIC && !isClientsScheduleTopic(image, name)) {
     throw new BrokerError(
       'INVALID_TOPIC_EXCEPTION',
@@ -27,10 +27,11 @@ export function existingTopic(image: MetadataImage, name: string): Topic {
 }
 
 /**
- * True if `name` is the reserved name of the internal topic for scheduled records, but the existing
- * topic with that name was created by a client. Older versions did not reserve the name. Brokers
- * create the internal topic only after the upgrade is finalized, so a topic that exists before then
- * must be a client's.
+ * True if `name` is the name of the internal topic for scheduled records, and a client created a
+ * topic with that name before it was reserved.
+ *
+ * Brokers create the internal topic only after the upgrade is finalized. So if the topic exists
+ * before then, a client must have created it.
  */
 export function isClientsScheduleTopic(image: MetadataImage, name: string): boolean {
   return (

@@ -44,7 +44,10 @@ export function partOf(entry: LogEntry, from: Position, to: Position): LogEntry 
   return isBefore(part.prev, part.end) ? part : undefined;
 }
 
-/** Truncates the contiguous `entries` at `to`. Returns the number of entries removed. */
+/**
+ * Removes everything after position `to` from `entries`, which must be consecutive log entries.
+ * Returns the number of entries removed.
+ */
 export function cutEntries(entries: LogEntry[], to: Position): number {
   const before = entries.length;
   let last = entries.at(-1);

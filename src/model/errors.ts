@@ -631,7 +631,10 @@ export class BrokerError extends Error {
    * many, only the first ones are listed.
    */
   declare faultyRecords?: readonly number[];
-  /** For a produce request that asked for a trace, how far its batch got. */
+  /**
+   * Set if a failed produce request asked for a latency trace. It shows which steps the batch
+   * completed, such as append and sync.
+   */
   declare trace?: ProduceTrace;
 
   constructor(errorName: ErrorName, detail?: string, logRange?: LogRange) {

@@ -7,9 +7,12 @@ import type { NodeId } from './branded-id-and-offset-types.ts';
 
 export interface ProduceTrace {
   readonly leader: NodeId;
-  /** When the batch had been validated, assigned its offsets and queued for writing. */
+  /**
+   * The time at which the batch was queued for writing, after it was validated and assigned its
+   * offsets.
+   */
   readonly queuedMs?: number;
-  /** When the batch was in the leader's log file, not synced yet. */
+  /** When the batch had been written to the leader's log file, before the fsync. */
   readonly appendedMs?: number;
   readonly syncedMs?: number;
   readonly committedMs?: number;
@@ -27,8 +30,8 @@ export interface ProduceTrace {
    */
   readonly isRepeated?: boolean;
   /**
-   * Set if the request was forwarded: the broker that forwarded it, and how long that broker
-   * waited.
+   * Set if another broker forwarded the request to the leader. `by` is that broker, and `tookMs` is
+   * how long it waited for the leader's response.
    */
   readonly forwarded?: { readonly by: NodeId; readonly tookMs: number };
 }

@@ -10,9 +10,9 @@
  *   a batch of three records:   position (3,0), term 1
  *   a new leader's empty entry: position (3,1), term 4
  *
- * `termAt` also returns a term for a position in the middle of an entry, such as (2,0) above. This
- * is safe for Raft's log matching. All entries of a term come from one leader, which only appends,
- * so they end at the same positions in every log.
+ * Entry boundaries are not stored, so `termAt` returns term 1 even for (2,0), which is inside the
+ * batch. Raft's log matching is still safe. All entries of a term come from one leader, so every
+ * log has the same entry boundaries within that term.
  */
 import { invariant } from '../base/invariant.ts';
 import type { Term } from './branded-id-and-offset-types.ts';
@@ -133,9 +133,9 @@ export class TermRuns {
   }
 
   /**
-   * Returns the last run (a range of consecutive entries with the same term) whose term is at most
-   * `term` and which begins before `position`. Leader and follower use it to find the point where
-   * their logs diverge. Returns undefined if no run after the start of the log qualifies.
+   * Finds the last range of same-term entries that begins before `position` and has a term no
+   * higher than `term`. Returns undefined if the log has no such range. The leader and the follower
+   * use this to find where their logs diverge.
    */
   lastRunAtOrBelow(position: Position, term: Term): TermRun | undefined {
     const { runs } = this;

@@ -8,8 +8,8 @@ export interface ReplicaState {
   readonly leader: NodeId | undefined;
   readonly logStartOffset: Offset;
   /**
-   * Log positions as `[nextOffset, ordinal]`. The ordinal distinguishes Raft entries that take up
-   * no offset.
+   * The next three fields are log positions, written as `[nextOffset, ordinal]`. Raft's own entries
+   * take up no offset, so `ordinal` counts how many of them follow the last batch.
    */
   readonly logEnd: readonly [number, number];
   readonly syncedEnd: readonly [number, number];

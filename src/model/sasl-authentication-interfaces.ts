@@ -36,7 +36,7 @@ export interface SaslExchange {
 }
 
 export interface LoginClaim {
-  /** The name that the client gives for itself. */
+  /** The user name that the client tried to log in with. */
   readonly user?: string;
   /** The reason for the rejection, if it must not be revealed to the client. */
   readonly cause?: string;

@@ -1,12 +1,13 @@
 import type { Offset } from './branded-id-and-offset-types.ts';
 
 /**
- * How a reader's next records follow the ones that it already has. This is always reported, so
- * records are never skipped silently.
+ * Tells a reader whether the log continues from where it stopped reading. This is always reported,
+ * so records are never skipped silently.
  *
  * - `gap`: retention removed the records in [from, to) before they were read.
  * - `truncated`: the records that the reader saw at or after `from` are no longer in the log.
- *   With an intact majority, this happens only when a topic is deleted and recreated.
+ * Unless a majority of the replicas lose data, this happens only when a topic is deleted and
+ * recreated.
  */
 export type Continuity =
   | { readonly kind: 'contiguous' }

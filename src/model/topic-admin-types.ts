@@ -34,7 +34,9 @@ export interface CreatedTopic {
   readonly topicId: Uuid;
   readonly partitionCount: number;
   readonly replicationFactor: number;
-  /** Warnings, for instance about replication factor 2. */
+  /**
+   * Warnings for the user, for example that replication factor 2 cannot tolerate a broker failure.
+   */
   readonly warnings: readonly string[];
 }
 

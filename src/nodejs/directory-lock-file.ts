@@ -41,8 +41,8 @@ export function announcementOf(name: string): Announcement | undefined {
 }
 
 /**
- * Whether the two processes can look up each other's pid. Older releases do not record their pid
- * namespace, so for them this is assumed to be true.
+ * True if the two processes share a pid namespace, so that each can look up the other's pid. Also
+ * returns true if either process runs an older release, which does not record its namespace.
  */
 export function seeEachOther(one: Announcement, other: Announcement): boolean {
   if (one.namespace === undefined || other.namespace === undefined) return true;

@@ -1,16 +1,17 @@
 /**
- * An inter-process lock that is released even if its holder is killed with `kill -9`. Node has no
- * flock, so a process first creates its own file in the lock directory (directory-lock-file.ts) and
- * then checks the other files. If one belongs to a live process, the lock is taken. Files of dead
- * processes are removed. If two processes try at once, at least one sees the other's file, so both
- * can fail but both cannot succeed.
+ * An inter-process lock that is released even if its holder is killed with `kill -9`.
+ *
+ * Node has no flock. So a process first creates its own file in the lock directory
+ * (directory-lock-file.ts), and then checks the other files. If one of them belongs to a live
+ * process, the attempt to lock fails. Files of dead processes are removed. If two processes try at
+ * once, at least one sees the other's file, so at most one gets the lock.
  *
  * A process in the same pid namespace is checked by its pid. A process in another container or on
  * another machine counts as alive while it touches its file every second (lock-file-heartbeat.ts).
  * If such a process is suspended for more than a few seconds, for example by `docker pause`, it can
  * lose the lock. It is notified when it resumes.
  *
- * Windows reuses pids quickly, so there the lock is a file that is opened exclusively.
+ * Windows reuses pids quickly, so on Windows the lock is a file that is opened exclusively.
  */
 import { constants } from 'node:fs';
 import { mkdir, open, readdir, unlink, writeFile } from 'node:fs/promises';
@@ -56,9 +57,10 @@ export async function lockByAnnouncement(
   { lost, ...times }: { readonly lost?: LockLost | undefined } & HeartbeatTimes = {},
 ): Promise<DirectoryLock> {
   const start = (await processes.startOf(process.pid)) ?? UNKNOWN;
-  // Put the process start time in the lock file's name if older Flotilla versions can parse its
-  // format. Otherwise, use "unknown" in the name and store the start time inside the file. An older
-  // version that sees "unknown" assumes that this process holds the lock.
+  // On Linux, the process start time goes in the lock file's name. On other systems, older Flotilla
+  // versions expect a different time format in the name. So there the name says "unknown", and the
+  // start time goes inside the file. An older version that sees "unknown" assumes that this process
+  // holds the lock.
   const [named, written] = processes.isStartInName ? [start, ''] : [UNKNOWN, start];
   const own = await nextName(named, processes);
   const announce = async (): Promise<void> => {
@@ -123,8 +125,7 @@ async function canKeepLock(
 }
 
 /**
- * Takes the lock by opening a file exclusively, which is the method used on Windows. `openFile` can
- * replace `open` from node:fs/promises.
+ * Takes the lock on Windows, by opening a file exclusively. Tests can pass a mock as `openFile`.
  */
 export async function lockByOpenFile(
   path: string,

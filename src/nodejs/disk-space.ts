@@ -32,9 +32,8 @@ export interface DiskSpace {
  */
 const FUSE = 0x65735546;
 /**
- * On FUSE, `statfs` can report a `bsize` that is much larger than the unit of its block counts. A
- * `bsize` above this limit is not trusted, because local file systems use units of at most one
- * memory page.
+ * The largest block size (`bsize`) that is trusted on FUSE. `statfs` can report a `bsize` there
+ * that is far too large. A real block is no larger than a memory page, which is at most 64 KiB.
  */
 const FUSE_UNIT_BYTES_MAX = 65_536;
 

@@ -60,8 +60,9 @@ export class NodeDisk implements Disk {
   }
 
   /**
-   * On Linux, O_DSYNC acts like a write followed by fdatasync, in one system call instead of two.
-   * Elsewhere it may guarantee less than fdatasync: macOS leaves the data in the disk's cache.
+   * In write-through mode, Linux opens the file with O_DSYNC, which saves a separate fdatasync
+   * after each write. Other systems sync after each write, because their O_DSYNC might be weaker.
+   * For example, macOS leaves the data in the disk's cache.
    */
   open(path: string, mode: OpenMode): Promise<DiskFile> {
     const { O_RDONLY, O_RDWR, O_CREAT, O_DSYNC } = constants;

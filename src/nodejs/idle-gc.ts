@@ -15,8 +15,9 @@ export interface IdleGcModules {
 
 const CHECK_MS = 10_000;
 /**
- * The broker counts as idle after this many consecutive checks with stable memory usage. Together
- * these checks take longer than 20 s, which is how long an idle log keeps its entries in memory.
+ * The broker counts as idle after this many consecutive checks with stable memory usage. An idle
+ * log keeps its entries in memory for 20 s. Three checks take 30 s, so those entries have been
+ * released by then.
  */
 const QUIET_CHECKS = 3;
 /**
@@ -71,7 +72,10 @@ export class IdleGc {
   }
 }
 
-/** Returns unused memory to the system, for as long as the process lives. */
+/**
+ * Starts a periodic check that frees unused memory whenever the broker is idle. The check runs
+ * until the process exits.
+ */
 export function returnMemoryWhenIdle(): void {
   const memory = new IdleGc({
     heldBytes: () => process.memoryUsage().arrayBuffers,

@@ -25,9 +25,11 @@ interface Process {
 }
 
 /**
- * The value to which a starting broker should set UV_THREADPOOL_SIZE. Undefined if the user has
- * already set it, or if libuv would ignore the change. The default of `flush.concurrency` is
- * derived from this variable, so it must not overstate the real pool size.
+ * Returns the value that a starting broker should assign to UV_THREADPOOL_SIZE, or undefined if the
+ * user has already set the variable.
+ *
+ * The result is also undefined if libuv would ignore the change. Setting the variable anyway would
+ * make the default of `flush.concurrency` too high, because that default is computed from it.
  */
 export function poolSizeToSet({ env, execArgv, platform }: Process): number | undefined {
   if (env['UV_THREADPOOL_SIZE']) return undefined;
@@ -37,7 +39,7 @@ export function poolSizeToSet({ env, execArgv, platform }: Process): number | un
   return BROKER_POOL_SIZE;
 }
 
-/** The default of `flush.concurrency` for a broker that has the process to itself. */
+/** The default of `flush.concurrency` for a broker that runs in its own process. */
 export function defaultFlushConcurrency(env: Environment): number {
   const poolSize = Number.parseInt(env['UV_THREADPOOL_SIZE'] ?? '', 10) || LIBUV_POOL_SIZE;
   return Math.min(FLUSH_CONCURRENCY_MAX, Math.max(LIBUV_POOL_SIZE, poolSize - RESERVED_THREADS));

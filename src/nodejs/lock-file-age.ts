@@ -1,11 +1,14 @@
 /**
- * Determines whether a file has not been touched for a given time. No single clock is reliable for
- * this: the wall clock can jump, and uptime is only comparable on the same machine. So a file
- * counts as stale only if every usable clock says so.
+ * Decides whether a lock file is stale, which means that it has not been touched for a given time.
+ * The wall clock can jump, so the machine's uptime is checked too if the file was touched on the
+ * same machine. The file counts as stale only if all of these clocks agree.
  */
 import { open, utimes } from 'node:fs/promises';
 
-/** When a file was last touched, in ms. */
+/**
+ * The time at which a file's timestamps were last updated, according to three different clocks. All
+ * values are in milliseconds.
+ */
 export interface Touch {
   /** When the file was last touched, according to the clock of the process that touched it. */
   readonly mtimeMs: number;

@@ -19,9 +19,10 @@ export const SILENT_MS = 10_000;
 export interface Watched {
   readonly path: string;
   /**
-   * True if the file's owner might be running on this machine, and was started since the last
-   * reboot. In that case, the file counts as abandoned only if it is also old according to the
-   * machine's uptime. This guards against jumps of the wall clock.
+   * True if the file's owner has the same boot id as this process, or if neither has a boot id. The
+   * two might then be on the same machine, so the file counts as abandoned only if both the wall
+   * clock and the machine's uptime show that it is old. The wall clock alone is not reliable,
+   * because it can jump.
    */
   readonly isSameMachine: boolean;
 }
@@ -89,10 +90,11 @@ export class LockHeartbeat {
   }
 
   /**
-   * Returns the first of these lock files whose owner is still sending heartbeats. Any change of a
-   * file's timestamp counts as a heartbeat, even a backward one, because clocks may jump. This
-   * waits for a fixed number of its own heartbeats instead of a fixed time, because a slow disk or
-   * a sleeping machine delays the heartbeats of all processes alike.
+   * Returns the first of these lock files whose owner is still sending heartbeats. Any change to a
+   * file's timestamp counts as a heartbeat, even a backward one, because clocks can jump.
+   *
+   * The timeout is measured in this process's own heartbeats, and not in seconds. A slow disk or a
+   * sleeping machine delays all heartbeats alike, so it does not make a live owner look dead.
    */
   async findLiving(files: readonly Watched[]): Promise<string | undefined> {
     const paths = await this.withoutSilent(files);

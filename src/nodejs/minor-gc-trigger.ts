@@ -24,9 +24,9 @@ export interface MinorGcModules {
  * A minor collection is triggered each time the memory used by record batches has grown by this
  * many bytes.
  *
- * The value must exceed the data that a log caches and has in flight. Otherwise, batches would
- * still be in use after two collections. V8 would then promote them to the old generation, where a
- * minor collection cannot free them.
+ * If a batch survives two minor collections, V8 moves it to the old generation, where only a major
+ * collection can free it. To avoid that, this value must be larger than a log's cached and
+ * in-flight data.
  */
 const COLLECT_BYTES = 16 * 1024 * 1024;
 /** The check interval adapts so that about this many bytes are allocated between two checks. */
@@ -57,11 +57,12 @@ export class MinorGc {
     const cameBytes = heldBytes - this.before;
     this.before = heldBytes;
     this.least = Math.min(this.least, heldBytes);
-    // Do not trigger a minor collection during the marking phase of a major collection. Node 24
-    // would then finish the marking in a single pause.
+    // Do not trigger a minor collection while a major collection is in its marking phase. Doing so
+    // has two costs in Node 24:
     //
-    // The marking would also miss the hidden classes of short-lived objects, and V8 would discard
-    // all compiled code that depends on those classes.
+    // - V8 finishes the marking in a single pause.
+    // - The hidden classes of short-lived objects go unmarked and are freed. V8 then discards all
+    // compiled code that depends on them.
     if (heldBytes - this.least >= COLLECT_BYTES && !this.modules.isMarking()) {
       this.modules.collectYoung();
       this.least = heldBytes;

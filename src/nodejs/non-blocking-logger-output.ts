@@ -53,11 +53,11 @@ export class LogOutput {
    */
   finish(exitCode: number): void {
     const giveUpMs = performance.now() + LAST_LINES_MS_MAX;
-    // Node cannot exit while a background write is in progress. If that write appears to be stuck,
-    // kill the process with a signal.
+    // A background write is still in progress, and Node cannot exit until it ends. If the write
+    // appears to be stuck, kill the process with a signal.
     //
-    // Otherwise, continue with the lines that are queued behind that write. Do not write its data
-    // (`rest`) again, because some of that data might already be in the log.
+    // If it is not stuck, go on to write the queued lines. Skip `rest`, because the background
+    // write might already have written some of it.
     if (this.handedOverMs !== undefined) {
       // Use SIGKILL after a crash, because supervisors such as systemd treat SIGTERM as a clean
       // stop and would not restart the broker.
@@ -75,7 +75,7 @@ export class LogOutput {
 
   private async writeAll(): Promise<void> {
     this.isWriting = true;
-    // Other lines that are logged in this turn of the event loop go into the same write.
+    // Yield first, so that lines that are logged right after this one go into the same write.
     await Promise.resolve();
     while (this.takeLines()) {
       while (this.rest.length > 0) {

@@ -45,9 +45,9 @@ function parseAll(text: string, references: Files): protobuf.Root {
   try {
     root.resolveAll();
   } catch {
-    // `resolveAll` throws if a field has an unknown type. Ignore the error, because only that field
-    // is unusable. Before it throws, protobufjs has already applied the Protobuf edition settings
-    // ("features") that the other fields need.
+    // `resolveAll` throws if a field has an unknown type. Ignore the error, because the other
+    // fields are still usable. They only need their Protobuf edition settings ("features"), which
+    // `resolveAll` applies before it throws.
   }
   return root;
 }

@@ -113,7 +113,8 @@ class Sums implements Counter {
   /** The sums, keyed by label values. */
   private readonly series = new Map<string, Sum>();
   /**
-   * The counter's only series if it has no labels, and otherwise undefined. Its value starts at 0.
+   * A counter without labels has just one series, which starts at 0 and is kept here. Undefined if
+   * the counter has labels.
    */
   private readonly only: Sum | undefined;
 
@@ -206,9 +207,8 @@ interface Gauge {
 }
 
 /**
- * Renders a gauge without prom-client, because some gauges have a series per partition and
- * rendering blocks the broker. prom-client keeps the series in a map keyed by labels, and took ten
- * times as long.
+ * Renders a gauge directly, because prom-client takes ten times as long. Speed matters because some
+ * gauges have one series per partition, and rendering blocks the broker's event loop.
  */
 function renderGauge({ name, help, labels }: Gauge, samples: readonly GaugeSample[]): string {
   let text = `# HELP ${name} ${help}\n# TYPE ${name} gauge\n`;

@@ -1,6 +1,7 @@
 /**
- * Lets compaction run gzip and zstd on libuv's threads. Only a broker process installs these: a simulation in virtual time
- * cannot wait for a real thread.
+ * Provides gzip and zstd codecs that run on the libuv thread pool, for use by log compaction. They
+ * are installed only in a real broker process, because a simulation runs in virtual time and cannot
+ * wait for real threads.
  */
 import { promisify } from 'node:util';
 import * as zlib from 'node:zlib';

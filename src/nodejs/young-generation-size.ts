@@ -1,11 +1,11 @@
 /**
  * Keeps V8's young generation small. Under load, V8 would grow it to 32 MB (128 MB in Node 24),
- * because record batches stay alive for a while. The larger size saves no CPU time, and unused
- * batches are freed later.
+ * because record batches stay alive for a while. That would save no CPU time, and it would delay
+ * the freeing of unused batches.
  *
  * The maximum size can only be set with a command-line flag, which users should not have to pass.
- * The growth factor, however, can be changed at run time. This module sets the factor to 1 whenever
- * the young generation is large enough.
+ * But the growth factor can be changed at run time. So this module stops the growth by setting the
+ * factor to 1 once the young generation is large enough.
  *
  * The size is checked only between turns of the event loop, so it can still double during a long
  * turn.
@@ -21,9 +21,10 @@ const HALF_BYTES = 4 * 1024 * 1024;
 const LARGE_ENOUGH_BYTES = 0.75 * HALF_BYTES;
 
 /**
- * Limits the size of V8's young generation for the lifetime of the process, unless a command-line
- * flag already sets a size. If V8 shrinks the young generation while the process is idle, it is
- * allowed to grow back to the limit.
+ * Stops V8's young generation from growing once it has reached the target size. If V8 later shrinks
+ * it, growth is enabled again until it is back at that size.
+ *
+ * Does nothing if a command-line flag already sets the semi-space size.
  */
 export function limitYoungSpace(): void {
   const flags = [...process.execArgv, process.env['NODE_OPTIONS']].join(' ');

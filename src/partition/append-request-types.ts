@@ -27,9 +27,9 @@ export interface Append {
    */
   readonly hasPast?: boolean;
   /**
-   * True if the batch has the same sequence numbers as an earlier batch but contains different
-   * records (see detect-reused-kafkajs-sequences.ts). The leader then appends it as a new batch, instead of
-   * treating it as a retry.
+   * True if the batch looks like a retry but contains different records. This happens when kafkajs
+   * reuses sequence numbers (detect-reused-kafkajs-sequences.ts). The leader then appends the batch
+   * instead of discarding it as a duplicate.
    */
   readonly isRenumbered?: boolean;
   /** Append only if the log ends at this offset. */

@@ -1,7 +1,8 @@
 /**
- * Tracks how far a replica's log is compacted, and what the other replicas report about theirs.
- * Each replica compacts its own files, but a tombstone may only be removed once no replica has an
- * older value for its key. Otherwise that value would reappear when such a replica became leader.
+ * Tracks how far each replica of a partition has compacted its log. Replicas compact independently,
+ * so a tombstone must be kept until every replica has removed the older values of its key.
+ * Otherwise a replica that still has an old value could become leader, and the deleted key would
+ * reappear.
  */
 import type { CleanEverywhere, CompactionStatus } from '../model/compaction-status.ts';
 import { offset, type Offset } from '../model/branded-id-and-offset-types.ts';

@@ -21,7 +21,8 @@ import {
 import type { Replica } from './replica.ts';
 
 /**
- * Whether `batch` has different records than the producer's last batch with the same base sequence.
+ * True if `batch` reuses the base sequence of the producer's last batch, but contains different
+ * records.
  */
 export async function isRenumbered(
   { log, producers }: Pick<Replica, 'log' | 'producers'>,

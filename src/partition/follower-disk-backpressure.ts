@@ -4,12 +4,12 @@ import type { Log } from '../storage/log.ts';
 import type { Uncommitted } from './track-uncommitted-batches.ts';
 
 /**
- * True if the replica can accept entries from its leader. It normally refuses them if its disk is
- * too slow or full.
+ * True if the replica can accept entries from its leader. A replica normally rejects entries while
+ * its disk is too slow or full.
  *
- * There is one exception for a full disk. After a restart, a replica cannot free space until it
- * learns the commit index from the leader. Until then, it accepts entries as long as they fit in
- * the reserved disk space (storage/disk/reserved-space.ts).
+ * The exception is a replica that has restarted with a full disk. It cannot free any space until it
+ * learns the commit index from the leader. So until it knows the commit index, it accepts the
+ * entries that fit in the reserved disk space (storage/disk/reserved-space.ts).
  */
 export function canAcceptEntries(log: Log, raft: Raft, uncommitted: Uncommitted): boolean {
   if (uncommitted.isDiskBehind(raft.role === 'leader')) return false;

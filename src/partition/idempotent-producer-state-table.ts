@@ -1,11 +1,11 @@
 /**
- * The idempotent producers of one partition (KIP-98): the epoch and the last batches of each. The
- * table is a pure function of the current log, committed or not, so the leader checks a batch
- * against exactly the log that it would append to. When the log is truncated, uncommitted batches
- * are removed one by one.
+ * Tracks the epoch and the latest batches of each idempotent producer in one partition (KIP-98).
+ * The table reflects the whole log, including uncommitted batches, because a new batch must follow
+ * the last one that was appended. When the log is truncated, the truncated batches are removed from
+ * the table.
  *
- * The table uses offsets instead of Raft log positions, and ignores Raft's own entries, which take
- * up no offset. At the end of a batch, an offset is as precise as a position.
+ * The table only needs to locate record batches, so it uses plain offsets instead of Raft log
+ * positions. It ignores Raft's control entries, which take up no offsets.
  */
 import { invariant } from '../base/invariant.ts';
 import { BrokerError } from '../model/errors.ts';
@@ -47,8 +47,8 @@ export interface ProducedBatch extends Sequence {
 
 export interface KnownProducer {
   /**
-   * The producer's batches in log order: the last five committed ones, then all uncommitted ones.
-   * Never empty.
+   * The producer's batches in log order. The array holds the last five batches that Raft has
+   * committed, followed by all uncommitted batches. It is never empty.
    */
   readonly batches: ProducedBatch[];
   /** How many of `batches` are committed. They come first. */
@@ -60,7 +60,10 @@ export interface KnownProducer {
   seenMs: number;
 }
 
-/** Kafka's limit: a producer has at most five requests in flight, so a retry is never older than that. */
+/**
+ * How many of a producer's latest batches are remembered in order to detect retries. Kafka allows a
+ * producer at most five requests in flight, so a retry always repeats one of its last five batches.
+ */
 export const REMEMBERED_BATCHES = 5;
 /**
  * The maximum number of producers in the table. Above it, the producers that have been idle longest
@@ -145,11 +148,10 @@ export class ProducerTable {
   }
 
   /**
-   * True if no producer can have been evicted from the table. A producer that is missing from the
-   * table has then written nothing.
+   * True if the table is certain to contain every producer that has written to the partition.
    *
-   * Eviction always leaves at least IDLE_PRODUCERS_KEPT producers with committed batches, so a
-   * table with fewer has not evicted any.
+   * Eviction always leaves at least IDLE_PRODUCERS_KEPT producers with committed batches. So if the
+   * table has fewer than that, nothing has been evicted yet.
    */
   get isComplete(): boolean {
     return this.committedCount() < IDLE_PRODUCERS_KEPT;
@@ -284,7 +286,9 @@ export class ProducerTable {
     return count;
   }
 
-  /** Evicts the longest-idle producers until `kept` are left. */
+  /**
+   * Evicts producers until only `kept` remain, starting with the one that has been idle longest.
+   */
   private evictIdle(kept: number, mayGo: (producer: KnownProducer) => boolean = () => true): void {
     if (this.producers.size <= kept) return;
     const spare = Math.min(this.producers.size - kept, this.committedCount() - IDLE_PRODUCERS_KEPT);

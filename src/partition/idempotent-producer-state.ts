@@ -41,8 +41,8 @@ export interface ProducersOptions {
   /** The maximum number of log bytes that a restart has to replay. */
   readonly checkpointEveryBytes: number;
   /**
-   * Overrides `UNCOMMITTED_MAX_AT_LOAD`, the number of replayed batches that are kept in memory at
-   * startup so that a truncation can roll them back. Only tests set it.
+   * Overrides `UNCOMMITTED_MAX_AT_LOAD` in tests. That constant limits how many batches the log
+   * replay at startup keeps in memory in case they have to be rolled back.
    */
   readonly uncommittedMaxAtLoad?: number;
   /**
@@ -60,17 +60,17 @@ export interface ProducersModules {
 
 const LOAD_BYTES = 1 << 20;
 /**
- * The maximum number of batches that are kept in memory for rollback during log replay at startup.
- * This many batches take about 120 MB. The limit is needed because, without a checkpoint, the whole
- * log is replayed.
+ * At startup, the replayed batches are kept in memory so that they can be rolled back if the log is
+ * truncated. This is the maximum number to keep, and takes about 120 MB. The limit matters when
+ * there is no checkpoint and the whole log is replayed.
  */
 const UNCOMMITTED_MAX_AT_LOAD = 1_000_000;
 
 export class Producers {
   readonly admissions = new Admissions(() => this.transactions);
   /**
-   * The offset before which records were deleted at a client's request. Only deletions since this
-   * replica started are covered.
+   * The log start offset that the latest DeleteRecords request set. It is kept only in memory, so
+   * it is undefined after a restart.
    */
   private deletedTo: Offset | undefined;
   private readonly replicatedDeletion: ReplicatedDeletion;
@@ -78,9 +78,11 @@ export class Producers {
   private readonly modules: ProducersModules;
   private table: ProducerTable;
   /**
-   * The log must never be truncated below this offset, because the producer state below it cannot
-   * be rolled back. The offset is normally 0. It rises if the log replay at startup collects too
-   * many batches to keep in memory, and has to treat them as committed.
+   * The producer state cannot be rolled back below this offset, so the log must never be truncated
+   * below it. The offset is normally 0.
+   *
+   * At startup, the log is replayed and its batches are kept in memory for a possible rollback. If
+   * there are too many, the replay treats them as committed and raises this offset.
    */
   private presumedTo: Offset = offset(0);
   /**
@@ -186,11 +188,12 @@ export class Producers {
   }
 
   /**
-   * Checks a batch's producer epoch and sequence number on the leader. Returns undefined if the
-   * batch can be appended, or the original batch if this one is a retry. Throws a BrokerError if
-   * the batch must be rejected.
+   * Checks a batch's producer epoch and sequence number on the leader. If the batch is new, returns
+   * undefined. If it is a retry, returns the original batch. If it must be rejected, throws a
+   * BrokerError.
    *
-   * `hasPast` is true if the producer might have written to a deleted topic of the same name.
+   * `hasPast` is true if this topic was deleted and recreated, and the producer might have written
+   * to the old topic.
    */
   judge(sequence: Sequence, hasPast = false): ProducedBatch | undefined {
     const { table, unknownProducers } = this;
@@ -210,8 +213,7 @@ export class Producers {
   }
 
   /**
-   * True if the log may have had batches from this producer that are no longer reflected in the
-   * producer state.
+   * True if this producer is unknown, but might have been evicted from the producer state table.
    */
   mayHaveForgotten(producerId: number): boolean {
     return !this.table.knows(producerId) && !this.table.isComplete;
@@ -232,7 +234,8 @@ export class Producers {
    * Returns the base offsets of each producer's most recent committed batches. Compaction must keep
    * these batches, so that a replica can rebuild the producer state from its log.
    *
-   * Returns undefined if the producer state treats batches beyond `commitIndex` as committed.
+   * Returns undefined while `commitIndex` is still behind the producer state, which can happen
+   * after a restart.
    */
   remembered(commitIndex: Position): ReadonlySet<number> | undefined {
     if (!this.isTrueAt(commitIndex)) return undefined;
@@ -285,12 +288,13 @@ export class Producers {
    * before appending the batch to the log. Adding the same batch twice has no effect.
    */
   appended(batch: Uint8Array): void {
-    // Suppose that the producer state came from a leader's snapshot and is ahead of this log. The
-    // state then already covers this batch. But if the batch was aborted and the leader had
-    // compacted it away, the state does not list its transaction as aborted.
+    // The producer state can be ahead of this log if it came from a leader's snapshot. Suppose that
+    // this batch belongs to an aborted transaction, and that the leader had already compacted the
+    // batch away. The snapshot's list of aborted transactions then omits that transaction, so the
+    // batch would look committed.
     //
-    // So mark the list of aborted transactions as incomplete. Save that mark in a checkpoint, which
-    // reaches the disk before the batch does.
+    // So mark the list as incomplete, which makes readers search the log for transaction markers.
+    // Save that flag in a checkpoint, which reaches the disk before the batch does.
     const isCovered = baseOffsetAt(batch) < this.table.committedTo;
     if (isCovered && isInTransaction(batch) && this.markAbortsIncomplete())
       void this.writeCheckpoint();
@@ -304,8 +308,8 @@ export class Producers {
   }
 
   /**
-   * Called before a repair rewrites old entries with copies from another replica. If this rejects,
-   * the entries must not be written.
+   * Call this before a log repair overwrites old entries with copies from another replica. If the
+   * returned promise rejects, the caller must not write the entries.
    */
   async restoring(entries: readonly LogEntry[], commitIndex: Position): Promise<void> {
     if (!entries.some((entry) => entry.kind === 'batch' && isInTransaction(entry.bytes))) return;
@@ -316,14 +320,14 @@ export class Producers {
   }
 
   /**
-   * Marks the list of aborted transactions as incomplete, so that readers search the log for
-   * transaction markers. Returns false if the list was already marked.
+   * Marks the list of aborted transactions as incomplete, so that readers look for abort markers in
+   * the log. Returns false if the list was already marked.
    *
-   * Suppose that another replica compacts away the batches of an aborted transaction, and then
-   * sends its producer state to this replica. That state does not list the transaction. This
-   * replica might still receive the batches later, and the list would not show that they were
-   * aborted. The abort marker still shows it, because markers are kept until every replica has
-   * compacted its log.
+   * Suppose that the leader compacts away an aborted transaction's batches, and then sends its
+   * producer state to this replica. The transaction is missing from that state. If this replica
+   * later gets the batches from another replica, only the abort marker shows that they were
+   * aborted. The marker still exists, because markers are kept until every replica has compacted
+   * its log.
    */
   private markAbortsIncomplete(): boolean {
     const isNew = this.transactions.aborted.distrustBefore(this.table.committedTo);
@@ -337,9 +341,9 @@ export class Producers {
   }
 
   /**
-   * Applies a new commit index to the producer state, so that the last stable offset can advance
-   * for consumers. The `committed` method below does the same, but can also write a checkpoint and
-   * delete records.
+   * Marks the producer state as committed up to the new commit index, so that the last stable
+   * offset can advance. Unlike `committed` below, this never writes a checkpoint or deletes
+   * records.
    */
   settle({ nextOffset }: Position): void {
     if (nextOffset > this.table.committedTo) this.table.commit(nextOffset);
@@ -394,9 +398,9 @@ export class Producers {
   /**
    * The offset up to which DeleteRecords requests have deleted the log, if known.
    *
-   * Retention deletes only whole segments. So if the log start offset is inside a segment, a
-   * request must have set it. If it is at a segment boundary, the result is `deletedTo`, which is
-   * kept only in memory and is lost on restart.
+   * If the log start offset is in the middle of a segment, DeleteRecords must have set it, because
+   * retention deletes only whole segments. At a segment boundary, either one could have set it. The
+   * getter then relies on `deletedTo`, which is lost on restart.
    */
   get deletedBefore(): Offset | undefined {
     const { logStartOffset, base } = this.modules.log;
@@ -434,8 +438,8 @@ export class Producers {
   }
 
   /**
-   * True unless the producer state is ahead of `commitIndex`. It can be ahead after a restart, when
-   * it already treats batches as committed that the replica's commit index has not reached yet.
+   * True if the producer state treats nothing beyond `commitIndex` as committed. This can be false
+   * after a restart, until the replica's commit index catches up with the loaded state.
    */
   isTrueAt(commitIndex: Position): boolean {
     return this.table.committedTo <= commitIndex.nextOffset;
@@ -484,11 +488,11 @@ function bestTableOf(options: ProducersOptions, modules: ProducersModules): Prod
   try {
     if (log.checkpoint !== undefined) {
       const checkpoint = decodeProducerTable(log.checkpoint, expirationMs, abortedMax);
-      // Reject a checkpoint that includes offsets that this replica has never had.
+      // Reject a checkpoint that goes beyond both the log end and the stored producer state
+      // (`table`).
       //
-      // The limit is not simply the log end. A new replica receives the leader's producer state
-      // (`table`) before it has copied the batches, so a valid checkpoint can reach as far as
-      // `table` does.
+      // Going beyond the log end alone is valid, because a new replica receives the leader's
+      // producer state before it has copied the batches.
       if (checkpoint.committedTo > Math.max(log.lastPosition.nextOffset, table.committedTo)) {
         throw new MalformedBytes('it belongs to a longer log');
       }
@@ -498,11 +502,11 @@ function bestTableOf(options: ProducersOptions, modules: ProducersModules): Prod
     if (!(error instanceof MalformedBytes)) throw error;
     logger.warn('producer-state-unusable', { reason: error.message });
   }
-  // There is no usable checkpoint. A lost checkpoint might have marked the list of aborted
-  // transactions as incomplete. To be safe, set that mark again.
+  // There is no usable checkpoint. A lost checkpoint might have recorded that the list of aborted
+  // transactions is incomplete. To be safe, mark the list as incomplete.
   //
-  // Do not set the mark if the partition has no transaction state, because older Flotilla versions
-  // could then no longer read the producer state.
+  // Skip this if the partition has no transaction state. Marking the list would add such state,
+  // which older Flotilla versions cannot read.
   if (!table.transactions.isEmpty) table.transactions.aborted.distrustBefore(table.committedTo);
   return table;
 }

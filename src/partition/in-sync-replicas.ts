@@ -9,8 +9,12 @@ type FollowerStatus = Pick<
 >;
 
 /**
- * A follower is in sync if it is a voter with disk space, has responded within an election timeout,
- * and has reached the leader's log end within replica.lag.time.max.ms.
+ * A follower is in sync if all of these conditions hold:
+ *
+ * - It is a voter.
+ * - It has disk space for new entries.
+ * - It has responded within the last election timeout.
+ * - It has caught up with the leader's log end within the last replica.lag.time.max.ms.
  */
 export function isInSync(follower: FollowerStatus, options: ReplicaOptions): boolean {
   return (

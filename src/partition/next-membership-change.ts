@@ -1,9 +1,10 @@
 /**
  * Computes the next membership change that moves a partition from its current replicas toward the
- * target. The leader recomputes it after each change, so a new leader continues where the previous
- * one stopped.
+ * target. New replicas are first added as learners. Once they have caught up, the voters are
+ * changed (Raft paper, section 6).
  *
- *   learners first ──> they catch up ──> voters change (Raft 6) ──> done
+ * The leader recomputes the next step after each change, so a new leader continues where the
+ * previous one stopped.
  */
 import type { Configuration, Membership, ReplicaId } from '../model/log-entry.ts';
 import { isSameList, isSameReplica } from '../raft/quorum.ts';
@@ -12,8 +13,9 @@ import { isSameList, isSameReplica } from '../raft/quorum.ts';
  * Returns the next set of voters and learners. Returns undefined if a change is in progress, or if
  * the voters already equal `target`, including their order.
  *
- * `keepsUp` tells whether a learner has caught up. Even so, the result can list a lagging learner
- * as a voter. The caller must therefore check that Raft allows the change before it applies it.
+ * The result can promote a learner that has not caught up yet. So the caller must check that Raft
+ * allows the change before applying it. `keepsUp`, which returns true for a learner that has caught
+ * up, only decides which learners are promoted ahead of the others.
  */
 export function nextMembership(
   now: Configuration,

@@ -2,7 +2,7 @@
  * Tracks the produce requests that are waiting for their batches to be committed.
  *
  * A request keeps waiting after this replica loses leadership, and even after its batch is
- * truncated from the local log. Another replica may still have the batch and commit it under a
+ * truncated from the local log. Another replica might still have the batch and commit it under a
  * later leader. So only the committed log decides the outcome.
  *
  * Suppose that a batch was appended in term 3 and ends at offset 100. Once the log is committed up
@@ -10,8 +10,8 @@
  * Machine Safety).
  *
  * The request can also fail sooner. If an entry of term 4 is committed at offset 90, the batch can
- * never be committed, because terms never decrease along a log. So the first entry of a new leader
- * fails all batches that this leader lacks, even if nothing else is written.
+ * never be committed, because terms never decrease along a log. So as soon as a new leader commits
+ * its first entry, the requests fail whose batches are missing from the new leader's log.
  *
  * The outcome is reported as unknown only if the request times out, or if the batch is idempotent
  * and this replica has lost contact with the others.
@@ -67,14 +67,15 @@ export class PendingAcks {
    * commit visits only the batches that it completes.
    */
   private waiting: PendingAck[] = [];
-  /** No waiting batch was appended in a term lower than this one. */
+  /** A lower bound on the terms of the waiting batches. */
   private termMin = Infinity;
   private settledUpTo: Position = ORIGIN;
   /**
-   * If true, the next `settle` call checks the waiting batches even if the commit index has not
-   * moved. This is needed when a waiting batch is already committed. For example, a retried batch
-   * may have been committed long ago, or a batch may be waiting for more replicas than a majority
-   * to sync it.
+   * Makes the next `settle` call check the waiting batches even if the commit index has not moved.
+   * It is set when a waiting batch is already committed, which happens in two cases:
+   *
+   * - The producer retried a batch that was committed earlier.
+   * - A majority has synced the batch, but the request requires more replicas than that.
    */
   private isDue = false;
   private ticksWithoutCommit = 0;
@@ -135,9 +136,9 @@ export class PendingAcks {
     let count = 0;
     while (count < waiting.length && isAtOrBefore(waiting[count]!.end, log.commitIndex)) count += 1;
     if (count === 0) return;
-    // As an optimization, count once how many replicas have synced up to the commit index. Those
-    // replicas have all of these batches. If there are enough of them, no batch needs a count of
-    // its own.
+    // Each batch needs a minimum number of replicas to have synced it. A replica that has synced up
+    // to the commit index has all of these batches, so count those replicas once. `settleOne`
+    // counts again for a single batch only if this number is too low.
     const syncedMin = log.replicasSyncedAt(log.commitIndex);
     const kept = waiting.splice(0, count).filter((ack) => !settleOne(ack, log, syncedMin));
     if (kept.length === 0) return;

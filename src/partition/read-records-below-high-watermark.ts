@@ -179,9 +179,9 @@ export async function readNow(replica: Replica, wanted: Wanted, reads = 1): Prom
 }
 
 /**
- * A read at `from` has found no new records, so the reader will wait. It is woken when the high
- * watermark passes the offset that this function returns. A transaction marker is enough to wake
- * it, because markers advance the high watermark too.
+ * Returns the offset to wait on after a read at `from` has found no new records. The reader is
+ * woken when the high watermark passes that offset, even if only a transaction marker was
+ * committed.
  */
 export function awaitedOffset({ highWatermark }: ReadBatches, from: number): Offset {
   return highWatermark > from ? highWatermark : offset(from);
@@ -211,9 +211,9 @@ export async function readKnownCommitted(
   if (replica.faultReason !== undefined || from < replica.log.logStartOffset || from >= before) {
     return undefined;
   }
-  // After a snapshot is installed, the producer state can include transaction markers that this log
-  // does not have yet. The state is then ahead of the commit index, so the leader must serve the
-  // read.
+  // Leave the read to the leader if the producer state is ahead of the commit index. This can
+  // happen after a snapshot is installed. The producer state might then reflect transaction markers
+  // that have not reached this replica's log yet.
   const isTableAhead = replica.producers?.isTrueAt(replica.commitIndex) === false;
   if (isTableAhead && !replica.producers.transactions.isEmpty) return undefined;
   try {

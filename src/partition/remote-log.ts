@@ -17,9 +17,9 @@ export interface RemoteLog {
   /** The archive has the records before this offset. */
   readonly endOffset: number;
   /**
-   * Returns true if the records at offset `from` have not been downloaded yet, and starts
-   * downloading them. Fetches that are waiting on this replica are woken when it is time to try
-   * again.
+   * Returns true if a fetch at offset `from` has to wait for a download from the archive. This call
+   * starts the download if necessary. The waiting fetches are woken up later, and then call this
+   * method again.
    */
   isPending(from: number): boolean;
   /**

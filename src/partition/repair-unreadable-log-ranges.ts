@@ -60,7 +60,10 @@ export class ReplicaRepair {
     this.modules = modules;
   }
 
-  /** Describes a range that neither this replica nor any other can currently read. */
+  /**
+   * An error message for a damaged range of the log that could not be repaired from another
+   * replica. Undefined if there is no such range.
+   */
   get obstacle(): string | undefined {
     const [place] = this.open.values();
     return (
@@ -132,9 +135,9 @@ export class ReplicaRepair {
     await fetchFromOtherReplicas(gathered);
     const entries = gathered.all ?? [];
     await rewriting?.(entries);
-    // `restoring` marks this range as not compacted, because the copies from another replica might
-    // not be. It has to be called a second time here. A compaction pass could have finished during
-    // the fetch and marked the range as compacted again.
+    // `restoring` marks the range as not compacted, because the other replica might have sent
+    // uncompacted entries. Call it again here, in case a compaction pass finished during the fetch
+    // and marked the range as compacted.
     await restoring(range.from);
     return entries;
   }

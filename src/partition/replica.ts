@@ -223,8 +223,8 @@ export class Replica {
     try {
       this.watchDiskSpace();
       this.raft.step(input);
-      // Pass the new commit index to the producer state right away, because the last stable offset
-      // depends on it. A read could arrive before the Raft core's effects have run.
+      // Update the producer state with the new commit index right away. The last stable offset
+      // depends on it, and a fetch could arrive before the effects of this Raft step are processed.
       //
       // This is safe only on the leader. A follower's producer state might not include the latest
       // Raft entries yet.
@@ -317,8 +317,8 @@ export class Replica {
   }
 
   /**
-   * Advances the log end offset to `end` by appending a gap, an entry without records. Does nothing
-   * if the log already ends there.
+   * Advances the log end offset to `end` by appending an entry that takes up offsets but has no
+   * records. Does nothing if the log has already reached `end`.
    */
   appendGapTo(end: number): void {
     refuseUnlessLeader(this);
@@ -334,11 +334,12 @@ export class Replica {
   }
 
   /**
-   * Handles a retry of a batch that was already appended: waits until the original batch is
+   * Handles a retry of a batch that was already appended, by waiting until the original batch is
    * committed.
    *
-   * If retention has deleted the original, this waits for the start of the log to be committed.
-   * That is enough, because the original came before it.
+   * If retention has already deleted the original batch, this waits for the commit index to reach
+   * the start of the log. Everything before that point, including the original batch, is then
+   * committed.
    */
   awaitWritten(
     batch: Pick<ProducedBatch, 'baseOffset' | 'count' | 'leaderEpoch'>,
@@ -361,7 +362,10 @@ export class Replica {
     return committed;
   }
 
-  /** Confirms leadership with a quorum. Resolves with the position up to which a read must see the log. */
+  /**
+   * Confirms with a quorum that this replica is still the leader. Resolves with Raft's read index:
+   * a read must reflect all entries up to that position.
+   */
   async confirmLeadership(): Promise<Position> {
     this.refuseUnlessReadable();
     const { id, confirmed } = this.reads.open();

@@ -11,8 +11,8 @@ import { LogDamage, type Log } from '../storage/log.ts';
 
 export interface StateMachine {
   /**
-   * Applies one committed batch. Must not throw on anything that a correct leader wrote. An unknown
-   * record halts the partition.
+   * Applies one committed batch. Throwing halts the partition, so throw only for a record that this
+   * state machine cannot understand.
    */
   apply(batch: Uint8Array): void;
   snapshot(): Uint8Array;
@@ -95,8 +95,8 @@ export class Applier {
   }
 
   /**
-   * Stops applying entries when the replica stops. The results of log reads that are still in
-   * flight are discarded, because by then the same state machine might be applying a different log.
+   * Stops applying entries. Reads that are still in flight are ignored when they finish, because
+   * the state machine might be in use with a different log by then.
    */
   stop(): void {
     this.isStopped = true;
@@ -123,7 +123,7 @@ export class Applier {
   private async applySome(target: Position): Promise<void> {
     const from = this.appliedPosition;
     const batches = await this.readUpTo(from, target);
-    // If the log was reset in the meantime, this read came from the old log.
+    // Discard the batches if the log was reset or the replica was stopped during the read.
     if (batches === undefined || this.appliedPosition !== from || this.isStopped) return;
     this.applyAll(batches, target);
     this.modules.applied(this.appliedPosition);
@@ -144,8 +144,8 @@ export class Applier {
       return await log.readBatches(from.nextOffset, target.nextOffset, APPLY_BYTES);
     } catch (error) {
       if (!(error instanceof LogDamage) || error.kind !== 'gone') throw error;
-      // The log is being replaced by a snapshot, which is not durable yet. The snapshot covers the
-      // remaining entries, and `reset` will be called next.
+      // The read failed because a snapshot is replacing the log. Stop applying entries, because the
+      // snapshot already includes them. `reset` is called once the snapshot is durable.
       if (isBefore(from, log.base.position)) this.target = this.appliedPosition;
       return undefined;
     }

@@ -26,8 +26,9 @@ interface FirstSeen {
  */
 const SEEN_MAX = 1000;
 /**
- * The leader stops tracking a producer once the producer has written this many records to this log.
- * By then, no batch older than its first accepted batch can still be in flight.
+ * The leader remembers the sequence number at which an unknown producer started, so that it can
+ * reject delayed batches from before that point. It forgets that number once the producer has
+ * written this many records, because no such batch can still be in flight by then.
  */
 const RECORDS_OPEN_MAX = 2 ** 24;
 
@@ -35,8 +36,9 @@ export class UnknownProducers {
   private readonly seen = new Map<number, FirstSeen>();
 
   /**
-   * Checks a batch from a producer that has no records in this log. Throws a BrokerError unless the
-   * batch is confirmed to be the producer's first.
+   * Checks a batch from a producer that has no records in this log. The batch is accepted only if
+   * it was already rejected once and no lower sequence has arrived since. Otherwise this throws a
+   * BrokerError.
    */
   admit(wanted: Sequence): undefined {
     const { producerId, producerEpoch, baseSequence } = wanted;
@@ -55,9 +57,11 @@ export class UnknownProducers {
   }
 
   /**
-   * Checks a batch from a producer that already has records in this log. Throws a BrokerError if
-   * the sequence number is lower than that of the producer's first accepted batch. Such a batch was
-   * never written, but without this check it would be treated as a duplicate.
+   * Rejects a batch whose sequence number is lower than the first one that this log accepted from
+   * the producer.
+   *
+   * Suppose that the producer's records start at sequence 50, and sequence 49 arrives late. Without
+   * this check, 49 would look like a duplicate, although it was never written.
    */
   refuseBeforeBeginning(wanted: Sequence): void {
     const { producerId, producerEpoch, baseSequence } = wanted;

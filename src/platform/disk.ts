@@ -5,8 +5,8 @@
  */
 export interface Disk {
   /**
-   * Also creates missing parents, and succeeds if the directory exists. Durable after
-   * `syncDirectory` of each parent.
+   * Creates a directory and any missing parents, like `mkdir -p`. A new directory is durable only
+   * after `syncDirectory` has been called on its parent.
    */
   makeDirectory(path: string): Promise<void>;
   /**
@@ -63,8 +63,8 @@ export interface DiskFile {
   sync(): Promise<void>;
   truncate(size: number): Promise<void>;
   /**
-   * Waits for pending operations. Safe to call twice. Every later operation is a DiskFault of kind
-   * io.
+   * Waits for pending operations and closes the file. It is safe to call this twice. Any other
+   * operation on a closed file fails with a DiskFault of kind `io`.
    */
   close(): Promise<void>;
 }

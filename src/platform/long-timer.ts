@@ -7,7 +7,10 @@ import type { Timer } from './clock.ts';
  */
 const DELAY_MS_MAX = 0x7fff_ffff;
 
-/** `start` starts a timer of at most DELAY_MS_MAX and returns a function that cancels it. */
+/**
+ * Starts a timer with a delay of any length. The `start` callback creates one ordinary timer, of at
+ * most DELAY_MS_MAX, and returns a function that cancels it.
+ */
 export function startLongTimer(
   delayMs: number,
   fire: () => void,

@@ -43,8 +43,8 @@ export interface ConnectionHandlers {
    */
   written?(): void;
   /**
-   * Called when the peer shows activity other than a complete frame, if the transport can detect
-   * that.
+   * Called when the peer shows that it is alive, for example by sending part of a frame or a
+   * WebSocket ping. Not every transport calls this handler.
    */
   alive?(): void;
 }

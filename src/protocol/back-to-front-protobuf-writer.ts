@@ -1,7 +1,9 @@
 /**
- * Writes protobuf from the last field to the first. A message's length is then known when it has to
- * be written, so nothing is written twice or buffered. It is used for the messages that accompany
- * every batch, because the protobufjs Writer allocates an object for each number.
+ * Writes protobuf backward, from the last field to the first. A nested message is therefore
+ * complete before its length prefix is written, so no second pass or temporary buffer is needed.
+ *
+ * This writer encodes the messages that are sent with every batch. The protobufjs Writer costs more
+ * there, because it allocates an object for each number.
  */
 import { smallBytes } from '../base/small-buffer-pool.ts';
 
@@ -28,7 +30,10 @@ export class BackwardWriter {
     return this.buffer.length - this.at;
   }
 
-  /** Writes nothing if the value is 0, as in proto3. Tags must be below 128. */
+  /**
+   * Writes an unsigned integer field, or omits it if the value is 0, as proto3 does. The tag is
+   * written as one byte, so it must be below 128.
+   */
   uint(tag: number, value: number): void {
     if (value === 0) return;
     this.varint(value);

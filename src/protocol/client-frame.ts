@@ -109,7 +109,10 @@ export function readEnvelope(frame: Uint8Array): Envelope {
   });
 }
 
-/** Throws MalformedBytes. `bytes` fields are views of the frame. */
+/**
+ * Decodes a request frame, or throws MalformedBytes. Fields of the protobuf type `bytes` share
+ * memory with `frame`.
+ */
 export function decodeClientFrame(frame: Uint8Array): ClientFrame {
   return guarded('a request', () => ClientFrame.decode(new Reader(frame)));
 }
@@ -119,8 +122,8 @@ export function decodeServerFrame(frame: Uint8Array): ServerFrame {
 }
 
 /**
- * Reads the total length of a response with records from its first bytes. Returns 0 if those bytes
- * do not contain the length.
+ * Returns the total size of a response that carries records, given only the first bytes of that
+ * response. Returns 0 if those bytes do not include the size.
  */
 export function announcedBytes(start: Uint8Array): number {
   const reader = new Reader(start);
@@ -214,8 +217,8 @@ const CHUNK_BYTES_MIN = 8 * 1024;
 const WRITER_BYTES_KEPT = 64 * 1024;
 
 /**
- * The writer is reused, so that the bytes of each frame are allocated only once, at their final
- * size.
+ * One protobuf writer is shared by all frames. Its buffer is reused, so each frame needs only one
+ * allocation, for the finished bytes.
  */
 let writer = Writer.create();
 

@@ -41,10 +41,10 @@ export function whatFits(raft: RaftState, request: AppendEntriesRequest): Append
  * True if this follower has skipped entries because its disk is full, and has reported the full
  * disk and its log end to the leader.
  *
- * The skipped entries make later AppendEntries requests fail the log consistency check. The
- * follower should not reject those requests, because the leader would only resend entries that the
- * follower cannot store. The leader finds out about the missing entries once the follower has space
- * again.
+ * Because those entries are missing, later AppendEntries requests fail the log consistency check.
+ * Rejecting the requests would only make the leader resend entries that the follower cannot store.
+ * So the follower waits until it has space again before it tells the leader about the missing
+ * entries.
  */
 export function hasLeftOutEntries({ role, hasRoom }: RaftState): boolean {
   return !hasRoom && role.kind === 'follower' && role.reportedHasSpace === false;

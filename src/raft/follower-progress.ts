@@ -23,8 +23,8 @@ export interface Probe {
   readonly kind: 'probe';
   readonly nextIndex: Position;
   /**
-   * True while a probe is waiting for its response. At most one probe is in flight, and heartbeats
-   * repeat it without entries.
+   * True while a probe is waiting for its response. At most one probe is in flight. Until the
+   * response arrives, each heartbeat resends the probe without its entries.
    */
   isOutstanding: boolean;
   /** The entries in the outstanding probe. */
@@ -52,7 +52,10 @@ export interface Peer {
   readonly directoryId: ReplicaId['directoryId'];
   /** True for a voter, and false for a learner. */
   isVoter: boolean;
-  /** The highest position that is durable on the peer and equal to our log. It only grows. */
+  /**
+   * The highest position up to which the peer's log is durable and matches the leader's log. It
+   * never decreases.
+   */
   matchIndex: Position;
   progress: Progress;
   /**
@@ -61,7 +64,10 @@ export interface Peer {
    * point.
    */
   commitSent: Position;
-  /** The number of messages with entries that were sent since the last heartbeat was due. */
+  /**
+   * The number of non-empty AppendEntries messages sent to this peer in the current heartbeat
+   * interval.
+   */
   sentSinceHeartbeat: number;
   /**
    * The number of ticks since the peer last responded. Infinity if it has not responded in this
@@ -69,13 +75,13 @@ export interface Peer {
    */
   ticksSinceContact: number;
   /**
-   * The number of ticks since the follower was last caught up with the leader's log end. Infinity
-   * if it has never caught up.
+   * The number of ticks since the follower last had every entry in the leader's log. Infinity if it
+   * has never caught up.
    */
   ticksSinceCaughtUp: number;
   /**
-   * A recent end position of the leader's log that the peer has not reached yet, and its age in
-   * ticks. Used to compute `ticksSinceCaughtUp`.
+   * Where the leader's log ended `ticks` ticks ago. When the peer reaches that position, it counts
+   * as having been caught up at that time (see `ticksSinceCaughtUp`).
    */
   readonly target: { position: Position; ticks: number };
   /** The latest ReadIndex round that the peer confirmed. */

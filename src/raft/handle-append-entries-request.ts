@@ -58,10 +58,11 @@ export function handleAppendEntriesRequest(
 }
 
 /**
- * Sends a success response. Its matchIndex is the highest position that both matches the leader's
- * log (`verified`) and is synced to disk (`durable`). If a request's entries are not synced yet,
- * the response is deferred until `persisted` is called, so each AppendEntries request gets only one
- * response.
+ * Sends a successful AppendEntries response. Its `matchIndex` is the highest position that matches
+ * the leader's log and is also synced to disk.
+ *
+ * If a request carries entries that are not synced yet, this function is called only after the
+ * sync. That way the request gets one response rather than two.
  */
 export function acknowledge(raft: RaftState, leader: NodeId, readContext: number): void {
   const { role } = raft;
@@ -139,12 +140,12 @@ function isPrevAccepted(raft: RaftState, request: AppendEntriesRequest): boolean
  * Raft, Figure 2: "If an existing entry conflicts with a new one (same index but different terms),
  * delete the existing entry and all that follow it. Append any new entries not already in the log."
  *
- * Here, one entry can span many offsets, so conflicting entries do not necessarily end at the same
- * position. To detect a conflict, we take the last position at which both logs agree, and compare
- * the terms of the entries that come next.
+ * Entries here have no index, and one entry can span many offsets. So we find the last position at
+ * which the two logs agree, and compare the terms of the next entry in each. Different terms mean a
+ * conflict.
  *
- * The leader can also send a gap entry, which is a placeholder for compacted offsets. If our log
- * already has some of those offsets, we append only the rest of the gap.
+ * The leader can also send a gap entry, which stands for a range of offsets removed by compaction.
+ * If our log already has the start of that range, we append only the rest.
  */
 function storeEntries(raft: RaftState, request: AppendEntriesRequest): void {
   const { log } = raft;

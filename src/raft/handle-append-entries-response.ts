@@ -98,12 +98,13 @@ function handleRejection(raft: RaftState, peer: Peer, refused: Rejection): void 
 }
 
 /**
- * Moves nextIndex back after a rejection (Raft 5.3). The follower's response includes a position
- * and a term as a hint. The leader jumps back to the end of its last entry that is at or below both
- * values. This takes about one round trip per term, rather than one per entry.
+ * Moves nextIndex back after a rejection (Raft 5.3). The follower's response includes a hint: a log
+ * position and a term. The leader goes back to its last entry that ends at or before that position
+ * and has that term or an older one. This takes about one round trip per term, rather than one per
+ * entry.
  *
- * The hinted position can fall in the middle of one of the leader's entries. It must be rounded
- * down to an entry boundary, or the search might never end.
+ * If the hinted position is in the middle of one of the leader's entries, it must be rounded down
+ * to the start of that entry. Otherwise, the search might never end.
  */
 function backtrack(raft: RaftState, peer: Peer, refused: Rejection): void {
   const { hint } = refused;

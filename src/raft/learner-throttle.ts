@@ -1,9 +1,11 @@
 /**
- * Limits how many bytes may be sent to a learner whose replication is throttled. The Raft core has
- * no clock, so the host periodically grants a byte allowance. Newly appended entries add to the
- * allowance, so the limit applies only to the existing log. Otherwise a learner could never catch
- * up on a partition whose write rate exceeds the limit. Voters are not throttled, so the learner
- * will get all new entries anyway once it is promoted.
+ * Throttles replication to a learner. The Raft core has no clock, so the host periodically grants
+ * an allowance: a number of bytes that the leader can send to the learner.
+ *
+ * Each newly appended entry raises the allowance by its own size, so only the copying of old
+ * entries is throttled. Otherwise the learner could never catch up if producers wrote faster than
+ * the throttle rate. Throttling new entries would gain little, because the learner receives them
+ * unthrottled once it becomes a voter.
  */
 import type { NodeId } from '../model/branded-id-and-offset-types.ts';
 import type { Peer } from './follower-progress.ts';

@@ -1,6 +1,7 @@
 /**
- * The configurations in a log, starting with the latest one known to be committed. The latest takes
- * effect as soon as it is appended, and a truncation restores the previous one (Raft 6).
+ * Tracks the Raft membership configurations in a log: the last committed one, and all uncommitted
+ * ones after it. A configuration takes effect as soon as it is appended. If its entry is truncated,
+ * the previous configuration applies again (Raft 6).
  */
 import { invariant } from '../base/invariant.ts';
 import type { Configuration, ReplicaId } from '../model/log-entry.ts';

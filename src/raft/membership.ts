@@ -1,8 +1,10 @@
 /**
- * Cluster membership changes (Raft 6, dissertation 4). Adding or removing learners takes one entry.
- * Changing the voters takes two: first the joint configuration, in which elections and commits need
- * a majority of both the old and the new voters, and, once that is committed, the new configuration
- * alone. The current leader appends the second entry even if another leader started the change.
+ * Cluster membership changes (Raft 6, dissertation 4). Adding or removing learners takes one log
+ * entry.
+ *
+ * Changing the voters takes two entries. The first is the joint configuration, in which elections
+ * and commits need a majority of both the old and the new voters. Once that entry is committed, the
+ * leader appends the new configuration. It does so even if an earlier leader started the change.
  */
 import { invariant } from '../base/invariant.ts';
 import type { Configuration, Membership, ReplicaId } from '../model/log-entry.ts';
@@ -24,7 +26,10 @@ export type MembershipBlocker =
   | 'term-not-committed'
   | 'change-in-progress'
   | 'no-voters'
-  /** A node appears twice, or a voter would be swapped with another replica on the same node. */
+  /**
+   * The new membership lists a node twice. This is also returned if the change would replace a
+   * replica with a different replica on the same node, and either of the two is a voter.
+   */
   | 'repeated-node'
   | 'unchanged'
   /**

@@ -36,8 +36,8 @@ export interface RaftOptions {
    */
   readonly usesIdleHeartbeats?: boolean;
   /**
-   * Notify followers of a commit at the next tick instead of with the next entries or heartbeat.
-   * Default true.
+   * If true, the leader tells its followers about a new commit index at the next tick. If false,
+   * the followers learn of it with the next entries or heartbeat. Default true.
    */
   readonly sendsCommitsEagerly?: boolean;
   /**

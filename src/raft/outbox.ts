@@ -1,9 +1,11 @@
 /**
- * Collects the output of the Raft core while it handles one input: effects in order, and messages
- * that must not be sent yet. Every message is held until the hard state at the time of its creation
- * is durable. For votes, Raft 5.1 and 5.2 require this. It matters for RequestVote too: a candidate
- * that crashes before its term is durable could campaign again in the same term with a shorter log,
- * and count votes that were granted to the longer one.
+ * Collects the output of the Raft core while it handles one input: the effects, in order, and the
+ * messages that must not be sent yet.
+ *
+ * A message is held back until the hard state (term and vote) that it was created under is durable.
+ * Raft 5.1 and 5.2 require this for votes, but RequestVote needs it too. Suppose that a candidate
+ * sent RequestVote and crashed before its term was durable. It could restart with a shorter log,
+ * campaign in the same term, and count votes that were granted for its longer log.
  */
 import type { NodeId } from '../model/branded-id-and-offset-types.ts';
 import type { HardState, LogBase, LogEntry } from '../model/log-entry.ts';
@@ -75,8 +77,9 @@ export class Outbox {
   }
 
   /**
-   * A newer message replaces a waiting one of the same kind to the same peer, which bounds the
-   * queue. That is safe because the network could have lost the older one anyway.
+   * Holds a message until the hard state that it depends on is durable. To bound the queue, the
+   * message replaces any waiting message of the same kind to the same peer. That is safe, because
+   * Raft tolerates lost messages.
    */
   withhold(message: Withheld): void {
     this.waiting = this.waiting.filter(

@@ -39,9 +39,11 @@ function isIdleLeader(raft: RaftState, leader: Leader): boolean {
 }
 
 /**
- * Advances the timers by the `ticks` that the replica missed while it was idle. On a leader,
- * `ticksSinceIdleHeartbeat` returns the ticks since the peer last accepted an idle heartbeat. On a
- * follower, it returns the ticks since the leader last sent one.
+ * Advances the timers by the `ticks` that the replica missed while it was idle.
+ *
+ * The host exchanges heartbeats on behalf of idle replicas. `ticksSinceIdleHeartbeat` returns how
+ * long ago the last one was. On a leader, that is the last heartbeat that the follower accepted. On
+ * a follower, it is the last one that the leader sent.
  */
 export function catchUpTimers(
   raft: RaftState,

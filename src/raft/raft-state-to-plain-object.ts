@@ -75,8 +75,8 @@ export interface RaftDescription {
         readonly followers: readonly FollowerView[];
         readonly readsWaiting: number;
         /**
-         * The position to which the commit index could advance, or undefined if it cannot advance.
-         * The leader commits as soon as it can, so invariants.ts asserts that this is undefined.
+         * The position that the leader could commit but has not committed yet. It should always be
+         * undefined, because a leader commits as soon as it can. invariants.ts checks that.
          */
         readonly committable: Position | undefined;
       }

@@ -217,8 +217,10 @@ function refusalOf(raft: RaftState, from: NodeId, request: RequestVoteRequest): 
 /**
  * Raft 5.4.1: "If the logs have last entries with different terms, then the log with the later term
  * is more up-to-date. If the logs end with the same term, then whichever log is longer is more
- * up-to-date." Length is compared by position, not by offset, so Raft's own entries count even
- * though they take no offset.
+ * up-to-date."
+ *
+ * Entries that start a term or change the configuration take no Kafka offset, but they count toward
+ * the length. That is why this compares log positions and not offsets.
  */
 function isUpToDate(
   candidate: { readonly lastLogIndex: Position; readonly lastLogTerm: Term },

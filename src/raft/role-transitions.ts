@@ -89,9 +89,9 @@ export function becomeCandidate(
 }
 
 /**
- * Makes a candidate the leader, and appends the first entry of its term. Replication starts just
- * before that entry, so the first AppendEntries already carries it. An up-to-date follower can then
- * acknowledge it in one round trip.
+ * Makes a candidate the leader, and appends the first entry of its term. Each follower's nextIndex
+ * points to that entry, so the first AppendEntries already carries it. An up-to-date follower can
+ * then acknowledge it in one round trip.
  */
 export function becomeLeader(raft: RaftState): void {
   invariant(raft.role.kind === 'candidate', 'only a candidate is elected');

@@ -57,9 +57,9 @@ function heartbeat(raft: RaftState, leader: Leader, peer: Peer): void {
  * True if the heartbeat to this peer can be skipped, because the peer is already receiving entries
  * and responding to them.
  *
- * Suppose that the entries stop just before a skipped heartbeat. The peer then waits one extra
- * heartbeat interval for its next message, which also delays the commit position. So heartbeats are
- * skipped only if the election timeout is at least four heartbeat intervals.
+ * If the entries stop just as a heartbeat is skipped, the peer hears nothing for up to two
+ * heartbeat intervals. That gap must not trigger an election. So heartbeats are skipped only if the
+ * election timeout is at least four intervals.
  */
 function isBusy({ settings }: RaftState, leader: Leader, peer: Peer): boolean {
   return (

@@ -1,5 +1,6 @@
 /**
- * Lets compaction process a large batch without blocking the broker's event loop for a long time.
+ * Decompresses a batch on another thread, so that compacting a large batch does not block the
+ * broker's event loop.
  */
 import {
   attributesAt,
@@ -15,7 +16,7 @@ import { openRecords } from './iterate-records.ts';
 /** Called between chunks of work on a batch's records. Resolves when the work may continue. */
 export type Pause = () => Promise<unknown>;
 
-/** Processing this many records takes about a tenth of a millisecond. */
+/** The number of records to process between two pauses. That takes about 0.1 ms. */
 export const RECORDS_PER_STEP = 100;
 
 /** Like `openRecords`, but decompresses on another thread where the codec can. */

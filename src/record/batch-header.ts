@@ -116,8 +116,8 @@ export function baseTimestampAt(bytes: Uint8Array, at = 0): number {
 }
 
 /**
- * The batch's first timestamp, or its max timestamp if compaction has replaced baseTimestamp with a
- * delete horizon.
+ * Returns the batch's first timestamp. Compaction can overwrite that header field with the delete
+ * horizon, and in that case this returns the batch's max timestamp.
  */
 export function startTimestampAt(bytes: Uint8Array, at = 0): number {
   const isMarked = (attributesAt(bytes, at) & DELETE_HORIZON_BIT) !== 0;
@@ -238,8 +238,8 @@ export function stampCrc(batchBytes: Uint8Array): void {
 }
 
 /**
- * The header fields from `attributes` to `recordsCount`. The base offset and leader epoch are 0
- * until a leader sets them.
+ * The header fields that a caller passes to `writeBatchHeader`. That function fills in the others.
+ * It writes 0 for the base offset and the leader epoch, which the leader sets later.
  */
 export type BatchHeaderFields = Omit<
   BatchHeader,
@@ -270,8 +270,8 @@ export function writeBatchHeader(batchBytes: Uint8Array, fields: BatchHeaderFiel
 }
 
 /**
- * Copies a batch with differently compressed or fewer records, and computes a new CRC. The caller
- * must have verified the old CRC.
+ * Returns a copy of the batch with `records` as its records, and a new CRC. Use it to recompress a
+ * batch or to remove some of its records. The caller must have verified the old CRC.
  */
 export function replaceRecords(
   batchBytes: Uint8Array,

@@ -49,8 +49,8 @@ export interface CompactionRules {
   /** Tombstones whose delete horizon is at or before this time may be removed. */
   readonly nowMs: number;
   /**
-   * The delete horizon (the time after which tombstones may be removed) for batches that are given
-   * one in this compaction pass.
+   * The delete horizon that this compaction pass sets on batches that need one. A batch's
+   * tombstones can be removed after its delete horizon.
    */
   readonly newHorizonMs: number;
   /**
@@ -100,8 +100,8 @@ export interface CompactedBatch {
 }
 
 /**
- * `batch` must be complete and intact. A batch that cannot be decoded is kept, since no reader can
- * get a value from it.
+ * Compacts `batch`, which must be complete and uncorrupted. If its records cannot be decoded, the
+ * batch is kept. Keeping it is safe, because no consumer can read a stale value from it.
  */
 export async function compactBatch(
   batch: Uint8Array,

@@ -18,7 +18,10 @@ import { openRecords } from './iterate-records.ts';
  */
 const DECOMPRESSED_BYTES_MAX = 1 << 20;
 
-/** False if compaction has removed all of the batch's records at or after `offset`. */
+/**
+ * True if the batch still has a record at or after `offset`. Compaction might have removed all such
+ * records.
+ */
 export function hasRecordsFrom(batch: Uint8Array, offset: number): boolean {
   const count = recordsCountAt(batch);
   if (count === 0) return false;
@@ -39,8 +42,9 @@ function lastOffsetOf(batch: Uint8Array): number {
 }
 
 /**
- * Builds an empty batch that ends at `end`, so that a reader continues there. The batch covers only
- * the single offset `end - 1`, because the whole gap may be too long for a 31-bit offset delta.
+ * Builds an empty batch that makes a consumer skip a gap in the offsets and continue at `end`. The
+ * batch covers only offset `end - 1`. It does not span the whole gap, because the gap's length
+ * might not fit in the batch's 31-bit offset delta.
  */
 export function emptyBatchBefore(end: number, leaderEpoch: number): Uint8Array {
   const batch = new Uint8Array(BATCH_HEADER_BYTES);

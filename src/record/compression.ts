@@ -23,7 +23,10 @@ export class TooManyBytes extends MalformedBytes {
   }
 }
 
-/** Throws TooManyBytes when the result would have more than `bytesMax` bytes, before it allocates more than that. */
+/**
+ * Throws TooManyBytes if the output would exceed `bytesMax`. It throws before allocating more than
+ * `bytesMax` bytes.
+ */
 export type Decompress = (bytes: Uint8Array, bytesMax: number) => Uint8Array;
 
 export interface Codec {
@@ -54,7 +57,10 @@ interface Packed {
 export const GZIP = 1;
 const codecs = new Map<number, Codec>();
 const backgroundCodecs = new Map<number, BackgroundCodec>();
-/** Below this size, handing the bytes to another thread costs more than the work. */
+/**
+ * Data smaller than this is processed on the calling thread, because passing it to another thread
+ * would cost more than it saves.
+ */
 const BACKGROUND_BYTES_MIN = 4096;
 
 /** Called once per codec when the process starts. */

@@ -19,8 +19,9 @@ export const READ_BYTES_MAX = 16 * MIB;
  */
 const SMALL_BYTES_MAX = MIB;
 /**
- * If at least this much of the budget is left, `wholeBytesMax` allows a batch the full 16 MiB. The
- * budget can then become negative, and later large batches must wait until it has refilled.
+ * While at least this much of the budget is left, `wholeBytesMax` lets a batch decompress to the
+ * maximum of 16 MiB. Such a batch can make the budget negative. Later large batches must then wait
+ * until the budget has refilled.
  */
 const ENOUGH_BYTES = 12 * MIB;
 
@@ -44,11 +45,12 @@ export class DecompressionBudget {
   }
 
   /**
-   * The decompression limit for a batch that must be read in full to check its keys.
+   * The decompression limit for a batch that must be decompressed completely so that its keys can
+   * be checked.
    *
-   * If enough of the budget remains, this is the maximum limit. Otherwise only small batches are
-   * allowed, so that the budget can refill. If a large batch were given a partial budget, it would
-   * use it up and still be rejected, on every retry.
+   * The limit is 16 MiB if most of the budget is left, and 1 MiB otherwise. A limit in between
+   * could starve a large batch: each retry would use up the remaining budget and still fail, so the
+   * budget would never refill.
    */
   get wholeBytesMax(): number {
     return this.bytesMax >= ENOUGH_BYTES ? READ_BYTES_MAX : SMALL_BYTES_MAX;
@@ -61,8 +63,9 @@ export class DecompressionBudget {
   use(bytes: number): void {
     if (bytes <= SMALL_BYTES_MAX) return;
     this.left -= bytes;
-    // The time spent decompressing does not count toward refilling the decompression budget, so
-    // that other work can run before the next large batch.
+    // The budget refills with the time that has passed since `leftAtMs`. Reset that to now, so that
+    // the time just spent decompressing does not refill the budget. This lets other work run before
+    // the next large batch.
     this.leftAtMs = this.clock.monotonic();
   }
 }

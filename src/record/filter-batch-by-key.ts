@@ -19,7 +19,7 @@ interface RecordPositions {
   readonly starts: Uint32Array;
   readonly ends: Uint32Array;
   readonly keyStarts: Uint32Array;
-  /** The length of each record's key, or -1 for a null key. */
+  /** The length of each record's key in bytes, or -1 if the key is null. */
   readonly keyLengths: Int32Array;
 }
 

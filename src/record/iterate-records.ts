@@ -35,8 +35,8 @@ export interface RecordView {
 }
 
 /**
- * The maximum decompressed size of a batch. A compressed batch is limited by max.message.bytes (1
- * MiB), so one that expands beyond this size is treated as a decompression bomb.
+ * The maximum decompressed size of a batch. Anything larger is treated as a decompression bomb,
+ * given that `max.message.bytes` limits the compressed size to 1 MiB by default.
  */
 export const DECOMPRESSED_BYTES_MAX = 64 * 1024 * 1024;
 

@@ -112,7 +112,8 @@ export class RecordCursor {
   }
 
   private skipHeaders(recordEnd: number): void {
-    // A header takes at least two bytes, so an absurd count cannot keep this loop busy.
+    // Reject a header count that cannot fit in the rest of the record. Each header takes at least
+    // two bytes.
     if (this.headersCount < 0 || this.headersCount * 2 > recordEnd - this.at) {
       throw new MalformedBytes('a record has an impossible number of headers');
     }

@@ -44,10 +44,7 @@ export class OpenBatch {
   private found: RecordPositions | null | undefined;
   private readonly grew: (bytes: number) => void;
 
-  /**
-   * When the batch is decoded, `grew` is called with the number of extra bytes that it then holds
-   * in memory.
-   */
+  /** Decoding the batch uses extra memory. The `grew` callback reports that amount, in bytes. */
   constructor(bytes: Uint8Array, grew: (bytes: number) => void) {
     this.bytes = bytes;
     this.heldBytes = bytes.length;

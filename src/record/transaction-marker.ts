@@ -58,7 +58,7 @@ export function isInTransaction(batch: Uint8Array): boolean {
   return (attributesAt(batch) & (CONTROL_BIT | TRANSACTIONAL_BIT)) === TRANSACTIONAL_BIT;
 }
 
-/** Throws MalformedBytes. */
+/** Throws MalformedBytes if the batch does not contain a valid transaction marker. */
 export function decodeTransactionMarker(batch: Uint8Array): TransactionMarker {
   const [record] = iterateRecords(batch);
   if (!record?.key || !record.value) throw new MalformedBytes('a transaction marker is empty');

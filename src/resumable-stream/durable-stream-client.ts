@@ -1,7 +1,9 @@
 /**
- * One durable stream on the brokers, accessed with the Durable Streams Protocol. It holds JSON
- * messages: a string is a chunk of text, and an object is a control message. Each writer first
- * appends a claim, a control message that makes it the stream's only writer.
+ * A client for one durable stream, which is a named append-only log that the brokers serve over
+ * HTTP (the Durable Streams Protocol).
+ *
+ * The stream contains JSON messages. Strings are chunks of text, and objects are control messages.
+ * A writer first appends a `Claim` control message, which makes it the stream's only writer.
  */
 import type { BrokerRequest, BrokerResponse, Brokers } from './failover-http-client.ts';
 import { ResumableStreamError } from './types.ts';
@@ -13,7 +15,10 @@ export interface Claim {
    * is its own.
    */
   readonly writerId: string;
-  /** Shared by all writers of the stream, so that a higher epoch fences the earlier ones. */
+  /**
+   * All writers of the stream use the same producer id, so that a writer with a higher epoch fences
+   * the earlier writers.
+   */
   readonly producerId: string;
   readonly epoch: number;
   /** Readers consider the writer dead if it writes nothing for this long. */
@@ -76,11 +81,12 @@ export class RemoteStream {
     const headers = producerHeaders(claim, 0, offset);
     const body = JSON.stringify([claim]);
     const { status, wasRetried } = await this.send({ method: 'POST', headers, body }, [409, 412]);
-    // After status 204 (duplicate) or a retry, read the stream to see whose claim was stored.
+    // After status 204 (duplicate) or a retry, we do not know whether our takeover succeeded. Read
+    // the stream to see whose claim was stored.
     //
-    // The duplicate could be another writer's claim, because writers that take over at the same
-    // time use the same epoch and sequence number. It could also be our own claim, even if we sent
-    // it only once, because the broker itself retries appends after a failover.
+    // Two writers that take over at the same time use the same epoch and sequence number, so the
+    // stored claim could be the other writer's. It could also be ours even though we sent it only
+    // once, because the broker retries appends after a failover.
     const isUnclear = status === 204 || wasRetried;
     const hasWon = status === 200 || (isUnclear && startsWith(await this.read(offset), claim));
     return hasWon ? this.appender(claim, 1, offset) : undefined;

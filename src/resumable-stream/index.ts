@@ -51,9 +51,8 @@ export function createResumableStreamContext(
     try {
       waitUntil?.(written);
     } catch (error) {
-      // `waitUntil` may throw if it is called outside the scope of an HTTP request. That can happen
-      // when a reader takes over writing the stream because the original writer has stopped
-      // responding.
+      // The serverless platform's `waitUntil` can throw when it is called outside an HTTP request.
+      // That can happen when a reader takes over from an unresponsive writer.
       onError(error);
     }
   }

@@ -17,7 +17,10 @@ export interface CreateResumableStreamContextOptions {
    * far. Without this option, readers of such a stream fail with `WRITER_LOST`.
    */
   continueStream?: ((streamId: string, text: string) => ReadableStream<string>) | undefined;
-  /** How long readers wait for a chunk or a heartbeat from this writer. Default: 15000. */
+  /**
+   * How long readers wait for a chunk or a heartbeat before they assume that the stream's writer
+   * has died. Applies to the streams that this context writes. Default: 15000.
+   */
   writerTimeoutMs?: number | undefined;
   /** How long a request is retried while no broker can serve it. Default: 30000. */
   retryTimeoutMs?: number | undefined;
@@ -30,7 +33,10 @@ export interface CreateResumableStreamContextOptions {
   publisher?: unknown;
   /** @deprecated Ignored, because there is no Redis. */
   subscriber?: unknown;
-  /** @deprecated Ignored, because readers cannot miss the end of a stream. */
+  /**
+   * @deprecated Ignored. Flotilla needs no watchdog, because its readers always learn that a stream
+   * has ended.
+   */
   doneWatchdogIntervalMs?: number | undefined;
 }
 

@@ -1,4 +1,7 @@
-/** Copies a source to a stream. One batch is in flight at a time, while the next one fills up. */
+/**
+ * Reads text from a ReadableStream and appends it to a durable stream in batches. One batch is in
+ * flight at a time, while the next one fills up.
+ */
 import { Condition } from '../platform/sleep-timeout-backoff.ts';
 import { timers } from './failover-http-client.ts';
 import type { Append, Message } from './durable-stream-client.ts';

@@ -8,9 +8,8 @@ import { MalformedBytes } from '../base/byte-reader.ts';
 export const DECODED_BYTES_MAX = 16 << 20;
 
 /**
- * The base limit on the number of elements in a decoded value. The limit grows with the value's
- * size in bytes. It starts above zero because some elements, such as nulls, are encoded in zero
- * bytes.
+ * The number of elements that any decoded value is allowed to have, however few bytes it has. This
+ * allowance is needed because some elements, such as nulls, are encoded in zero bytes.
  */
 const PARTS_BASE = 1000;
 /**
@@ -26,8 +25,8 @@ const PARTS_PER_BYTE_MAX = 16;
 const CHARACTERS_BASE = 256 << 10;
 const CHARACTERS_PER_BYTE_MAX = 256;
 /**
- * When the length of the JSON output is estimated, each field name or string counts as this many
- * extra characters. They cover the quotes, a separator and a short value.
+ * The estimated number of extra characters in the JSON output for each field name or string. It
+ * allows for the quotes, a separator and a short value.
  */
 const PUNCTUATION = 4;
 const DEPTH_MAX = 256;

@@ -239,8 +239,8 @@ class MessageReader {
 const withDefaults = new WeakMap<MessageFields, readonly number[]>();
 
 /**
- * The fields that are shown even when they are absent. Cached, so that decoding a message does not
- * iterate over all other fields.
+ * Returns the numbers of the fields that are shown with a default value when a message omits them.
+ * The list is cached, so that the schema's fields are not scanned for every message.
  */
 function numbersWithDefaults(fields: MessageFields): readonly number[] {
   let numbers = withDefaults.get(fields);

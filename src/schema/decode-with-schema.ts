@@ -30,7 +30,10 @@ export function showRegistered(bytes: Uint8Array, schema: Schema, idHeader?: Uin
   return JSON.stringify(readProtobuf(schema, candidates, payload()));
 }
 
-/** Returns the text itself, because parsing and writing it again would round large numbers. */
+/**
+ * Checks that `text` is valid JSON and returns it unchanged. Serializing the parsed value would
+ * round large numbers.
+ */
 function validJson(text: string): string {
   try {
     JSON.parse(text);

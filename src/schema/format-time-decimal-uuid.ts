@@ -6,8 +6,8 @@ import { hex } from './varint-and-number-decoding.ts';
 const SECONDS_MIN = -62_135_596_800n;
 const SECONDS_MAX = 253_402_300_799n;
 /**
- * The maximum for both a decimal's size in bytes and its scale. Without it, a schema could ask for
- * billions of zeros.
+ * The limit on a decimal's size in bytes, and also on its scale. Without a limit, a schema with a
+ * huge scale could make one number expand to billions of digits.
  */
 const DECIMAL_MAX = 1000;
 

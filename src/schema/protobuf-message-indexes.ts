@@ -50,10 +50,11 @@ function nestedAt(
     ({ keyType }) => keyType !== undefined,
   );
   const real = messages.filter(({ isMapEntry }) => isMapEntry !== true);
-  // The producer's `index` might be too high, because some serializers also count the hidden
-  // message that Protobuf generates for each map field. The registry reorders the schema's text, so
-  // there is no way to tell how many hidden messages were counted. For example, with two map
-  // fields, index 3 can mean message 1, 2 or 3.
+  // Protobuf generates a hidden message for each map field, and some serializers count these
+  // messages in `index`. So `index` can be too high by up to the number of map fields. For example,
+  // with two map fields, index 3 can mean message 1, 2 or 3.
+  //
+  // The exact message cannot be determined, because the registry reorders the schema's text.
   const shifted = real.slice(Math.max(0, index - maps.length), index + 1).toReversed();
   const inText = shifted.filter((message) => message === messages[index]);
   return [...new Set([...inText, ...shifted])];

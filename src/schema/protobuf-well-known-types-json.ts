@@ -9,7 +9,10 @@ import type { Shown } from './varint-and-number-decoding.ts';
 export interface KnownMessage {
   readonly value: (number: number) => Shown | undefined;
   readonly bytes: (number: number) => Uint8Array;
-  /** Decodes another message by its full name. Undefined if the schema does not define it. */
+  /**
+   * Decodes `bytes` as the message type with the given fully qualified name. Returns undefined if
+   * the schema does not define that type.
+   */
   readonly decode: (name: string, bytes: Uint8Array) => Shown | undefined;
 }
 

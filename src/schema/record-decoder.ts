@@ -113,7 +113,8 @@ export class RecordDecoder {
       this.hasRegistry = false;
       return undefined;
     }
-    // The registry lacks this schema, or the schema is invalid. Other ids are not affected.
+    // The schema is missing from the registry or is invalid. Cache the failure for this schema id
+    // only, so that lookups of other ids continue.
     if (error.errorName === 'INVALID_REQUEST') {
       const failure = { reason, cause: key };
       this.lookups.set(key, failure);

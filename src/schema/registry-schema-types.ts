@@ -5,8 +5,8 @@
  */
 
 /**
- * A schema of one of the schema registry's three types. A JSON schema carries no definition here,
- * because JSON records can be displayed as they are.
+ * An Avro, Protobuf or JSON schema from the schema registry. For JSON, only the type is kept,
+ * because JSON records can be displayed without their schema.
  */
 export type Schema = AvroSchema | ProtobufSchema | { readonly type: 'JSON' };
 

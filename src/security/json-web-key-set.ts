@@ -44,7 +44,7 @@ const RESPONSE_MS_MAX = 5000;
  */
 const RELOAD_INTERVAL_MS_MIN = 1000;
 /**
- * The minimum time between two attempts at the periodic reload. Logins wait for each attempt, so
+ * The minimum time before a failed periodic reload is tried again. Logins wait for a reload, so
  * without this limit an unreachable key server would delay every login.
  */
 const REFRESH_INTERVAL_MS_MIN = 30_000;
@@ -93,15 +93,16 @@ export class KeySet {
   }
 
   /**
-   * Starts the next reload once the current one has finished. A caller that arrives after a reload
-   * has begun cannot rely on that reload, and needs another one.
+   * Waits for any reload in progress to finish, and then starts a new one. The reload in progress
+   * is not enough, because it might have started before the caller's key was published.
    */
   private async readNext(): Promise<boolean> {
     await this.reading;
     const pauseMs = RELOAD_INTERVAL_MS_MIN - this.passedSince(this.triedAtMs);
     if (pauseMs > 0) await sleep(this.modules.clock, pauseMs);
-    // Another reload may have begun during the pause. Wait for it to finish, because it may have
-    // started before the latest token arrived and so may not include that token's key.
+    // Another reload might have started during the pause. A token that arrived after that start
+    // could name a key that the reload misses. So wait for that reload to finish, and then start a
+    // new one.
     await this.reading;
     this.nextReading = undefined;
     return this.readNow();

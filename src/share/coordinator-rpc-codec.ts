@@ -44,11 +44,12 @@ export interface Opened {
    */
   readonly state: Uint8Array | undefined;
   /**
-   * Set if the group should read a new partition from the beginning.
+   * Why the group should read this partition from the beginning, or undefined if there is no reason
+   * to.
    *
-   * `start` means that the partition was added after the group subscribed, so it is always read
-   * from the beginning. `wished-start` means that a member subscribed with `fromBeginning`, which
-   * the group's config can override.
+   * - `start`: the partition was added after the group subscribed. This always applies.
+   * - `wished-start`: a member subscribed with `fromBeginning`. The group's config can override
+   * this.
    */
   readonly begins: 'start' | 'wished-start' | undefined;
 }

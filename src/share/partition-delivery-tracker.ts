@@ -32,7 +32,10 @@ import type { Attempts, StoredDelivery, StoredRange } from './persisted-delivery
 
 /** The lock details that are shared by all records that one fetch has acquired. */
 export interface Lease {
-  /** The member that holds the lock. A member has a separate holder object for each connection. */
+  /**
+   * The member that holds the lock. This object is specific to one connection, so a member that
+   * reconnects gets a new one.
+   */
   readonly holder: { readonly memberId: string };
   /** The sequence number of this fetch among those that the member has sent on this connection. */
   readonly serial: number;
@@ -48,21 +51,22 @@ export interface Lease {
    */
   readonly isKept?: boolean | undefined;
   /**
-   * If true, this delivery counts as an attempt only after the member renews the lock. It is set
-   * for the last attempt of a record that is suspected of crashing consumers. Such a record waits
-   * until the member's other records are done, so the member might never start it.
+   * If true, this delivery counts as an attempt only once the member renews the lock. It is set for
+   * the last attempt of a record that is suspected of crashing consumers. The member finishes its
+   * other records before it starts such a record, so the lock might end before the attempt has
+   * begun.
    */
   readonly isProvisional?: boolean | undefined;
   /**
-   * Set if the lock has lost its connection to the member, and will expire soon unless the member
-   * renews it. The value is the cause: the connection closed, or the partition's leader changed.
+   * Set after the member's connection has closed or the partition's leader has changed. The lock
+   * then expires soon, unless the member renews it.
    */
   readonly detachedBy?: 'connection' | 'failover' | undefined;
 }
 
 /**
- * Identifies who is renewing a record lock (a member on one connection), and the new lock duration.
- * It is used for members whose locks survive a reconnect (`keepsLocks`).
+ * The member that is renewing a record lock, and the lock duration that it asks for. Only members
+ * whose locks survive a reconnect (`keepsLocks`) use this type.
  */
 export type Renewer = Pick<Lease, 'holder' | 'lockMs'>;
 
@@ -82,7 +86,10 @@ export type Loss = 'dropped' | 'removed';
 export interface DeliveryRules {
   readonly attemptsMax: number;
   readonly unfinishedMax: number;
-  /** Up to this many records that are waiting for a retry do not count toward `unfinishedMax`. */
+  /**
+   * Records that are waiting for a retry do not count toward `unfinishedMax`. This is the maximum
+   * number of records that are exempt in this way.
+   */
   readonly delayedMax: number;
   readonly hasDeadLetters: boolean;
 }
@@ -110,9 +117,9 @@ type Entry = { -readonly [Field in keyof Unfinished]: Unfinished[Field] } & {
 };
 
 /**
- * Each lock records the number (`serial`) of the fetch that acquired it, so that `takeBack` can
- * release it if the fetch response was lost. Locks that were renewed, or restored after a failover,
- * use this value. It matches no fetch, so `takeBack` never releases them.
+ * The `serial` (fetch number) of a lock that belongs to no fetch, because the lock was renewed or
+ * was restored after a failover. When a fetch response is lost, `takeBack` releases the locks with
+ * that fetch's number. It never releases locks with this value.
  */
 const NO_FETCH = -1;
 
@@ -129,8 +136,8 @@ export class Delivery {
    */
   deadlineMs = Number.POSITIVE_INFINITY;
   /**
-   * The unfinished records, by offset. The map is in offset order, because each record is added
-   * only once, and has the highest offset when it is added.
+   * The unfinished records, by offset. Records are inserted in increasing offset order and never
+   * reinserted, so iterating over the map visits them in offset order.
    */
   private readonly entries = new Map<number, Entry>();
   private readonly available = new Map<number, Entry>();
@@ -180,7 +187,7 @@ export class Delivery {
     return this.archiving.size > 0;
   }
 
-  /** The records that may be acquired again, in no particular order. */
+  /** Yields the records that are ready for redelivery, in no particular order. */
   *retries(): Generator<readonly [number, Unfinished], void, undefined> {
     for (const pair of this.available) if (pair[1].changedIn <= this.storedVersion) yield pair;
   }
@@ -226,7 +233,10 @@ export class Delivery {
     this.noteRemoved(offset, 1);
   }
 
-  /** Called when the record is done, or its dead letter has been written. */
+  /**
+   * Stops tracking a record that needs no further delivery, for example because it was processed or
+   * was written to the dead letter topic.
+   */
   finish(offset: number): void {
     if (this.entries.get(offset)?.state === 'delayed') this.delayedCount -= 1;
     if (!this.entries.delete(offset)) return;
@@ -324,8 +334,9 @@ export class Delivery {
   }
 
   /**
-   * Called when a member's connection has ended. Locks that are marked to be kept (`isKept`) stay with
-   * the member for a short grace period, so that it can reconnect. Its other locks end at once.
+   * Called when a member's connection has ended. If the member fetched with `keepsLocks`, its locks
+   * stay valid for a short grace period, so that it can reconnect. Otherwise they are released
+   * immediately.
    */
   release(holder: Lease['holder']): void {
     const graceEndMs = this.modules.clock.monotonic() + LOCK_GRACE_MS;
@@ -342,8 +353,8 @@ export class Delivery {
   }
 
   /**
-   * Takes back the records of a fetch that the member never received. This does not count as an
-   * attempt.
+   * Releases the records of a fetch response that never reached the member. Their delivery attempt
+   * is not counted.
    */
   takeBack(holder: Lease['holder'], serial: number): void {
     for (const [offset, entry] of this.entries) {
@@ -410,8 +421,9 @@ export class Delivery {
    * Yields the offsets that an acknowledgement covers. Offsets below the log start are skipped
    * rather than rejected, because the member cannot know that those records were deleted.
    *
-   * An acknowledgement of type `gap` says that its offsets hold no records, and its range can be
-   * very long. For a long gap, this method yields only the offsets of unfinished records.
+   * A `gap` acknowledgement reports a range of offsets that hold no records. Such a range can be
+   * too long to iterate over. In that case, this method yields only the offsets in the range that
+   * are tracked as unfinished.
    */
   private *offsetsIn(one: Acknowledgement): Generator<number, void, undefined> {
     const first = Math.max(one.firstOffset, this.logStart);

@@ -1,7 +1,7 @@
 /**
- * The delivery progress of one group in one partition, as stored by the coordinator. It lists only
- * the unfinished records, so its size does not depend on how far the group is ahead of its slowest
- * record.
+ * The delivery progress of one share group in one partition, as stored by the coordinator. It lists
+ * only the unfinished records. So it stays small even if the group has moved far past one record
+ * that is still unfinished.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { plainBytes } from '../base/buffer-to-uint8array.ts';

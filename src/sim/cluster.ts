@@ -64,7 +64,10 @@ export interface SimClusterOptions {
    * whose upgrade is not finalized.
    */
   readonly metadataLevel?: number;
-  /** Supplies the archive (object storage) for each broker that has `remote.storage.url` set. */
+  /**
+   * Returns the function that creates the archive (object storage) for broker `id`. It is used only
+   * for brokers that have `remote.storage.url` set.
+   */
   readonly archiveOf?: (id: number) => CreateArchive;
 }
 
@@ -92,9 +95,9 @@ export class SimCluster {
   /** The peer ports of the brokers that do not use the default. */
   private readonly ports = new Map<number, number>();
   /**
-   * The brokers whose disks must be updated with the cluster's new addresses before they start
-   * again (see `relocate`). This is necessary when all brokers change their addresses at once,
-   * because they could not find each other otherwise.
+   * If all brokers change their addresses at once, they cannot find each other. So the new
+   * addresses are written to each broker's disk before it restarts (see `relocate`). This set holds
+   * the brokers that still need that update.
    */
   private readonly needNewAddresses = new Set<number>();
   private readonly clusterId: Uuid;
@@ -225,8 +228,9 @@ export class SimCluster {
   }
 
   /**
-   * Gives brokers new addresses, effective from their next start. If all brokers move, each must be
-   * told the others' addresses.
+   * Gives the brokers new addresses, which take effect at their next start. If all brokers get new
+   * addresses at once, they cannot find each other. In that case, the new addresses are written to
+   * each broker's disk before it starts.
    */
   move(ids: readonly number[]): void {
     for (const id of ids) this.ports.set(id, (this.ports.get(id) ?? FIRST_NEW_PORT) + 1);
@@ -303,7 +307,10 @@ function contactOf(id: number, directoryId: Uuid): MetaProperties['voters'][numb
   return { nodeId: nodeId(id), host: hostOf(id), port: PEER_PORT, directoryId };
 }
 
-/** The name of a broker's disk, network node and clock. */
+/**
+ * Returns a broker's host name. The simulation also uses this name to look up the broker's disk and
+ * clock.
+ */
 export function hostOf(id: number): string {
   return `broker-${id}`;
 }

@@ -15,8 +15,8 @@ export function concatenate(chunks: readonly Uint8Array[]): Uint8Array {
 }
 
 /**
- * The simulator computes this checksum when it is given bytes and again when it uses them, to
- * detect a caller that modified them in between.
+ * Used to detect code that modifies a buffer after passing it to the simulator. The simulator
+ * computes the checksum when it receives the buffer, and checks it again when it uses the buffer.
  */
 export function checksumOf(chunks: readonly Uint8Array[]): number {
   return chunks.reduce((checksum, chunk) => crc32c(chunk, checksum), 0);

@@ -21,11 +21,14 @@ export interface PowerCut {
    */
   readonly data?: 'synced' | 'written' | 'torn';
   /**
-   * What happens to unsynced directory entries: all are lost, all survive, or each survives at
-   * random. Default: mixed.
+   * What happens to unsynced directory entries. With 'synced', all of them are lost. With 'made',
+   * all of them survive. With 'mixed' (the default), a random subset survives.
    */
   readonly entries?: 'synced' | 'made' | 'mixed';
-  /** Writes are torn at multiples of this. Default 512, a sector. File systems also write whole pages of 4096. */
+  /**
+   * The size of the units in which an unsynced write survives or is lost. The default is a 512-byte
+   * sector. Use 4096 to simulate a file system that writes whole pages.
+   */
   readonly sectorBytes?: 512 | 4096;
 }
 
@@ -35,8 +38,7 @@ type FileChange =
 
 /**
  * Summarizes the synced content of a file, so that a caller can tell later whether it has changed.
- * `rewrites` counts every change except appends. If two summaries have the same `rewrites`, the
- * file was at most appended to between them.
+ * `rewrites` counts how often synced data was overwritten or truncated. Appends change only `size`.
  */
 export interface DurableImage {
   readonly size: number;
@@ -81,9 +83,10 @@ export class FileNode {
   }
 
   /**
-   * Returns the lowest file position at which synced data has been overwritten or truncated since
-   * the caller last read `durableImage`. Pass the `rewrites` count from that read. Returns Infinity
-   * if the file has only been appended to.
+   * Returns the lowest file position at which synced data was overwritten or truncated since an
+   * earlier point in time. Returns Infinity if the file was only appended to.
+   *
+   * `rewrites` is the value that `durableImage.rewrites` had at that earlier time.
    */
   changedSince(rewrites: number): number {
     return Math.min(Number.POSITIVE_INFINITY, ...this.durableRewrites.slice(rewrites));
@@ -198,9 +201,9 @@ function applyChange(image: GrowableBytes, change: FileChange): void {
 }
 
 /**
- * Simulates a torn write. It first picks the kind of outcome, such as "everything is written" or
- * "only a prefix is written". These outcomes would almost never occur if each sector were kept or
- * lost at random.
+ * Simulates a torn write. It first picks one of several outcomes, such as "everything is written"
+ * or "only a prefix is written". Deciding at random for each sector would not be enough, because
+ * that would almost never produce those outcomes.
  */
 function tearWrite(
   image: GrowableBytes,
@@ -320,8 +323,8 @@ export class DirectoryNode {
   }
 
   /**
-   * Returns a deep copy. `copies` ensures that a node that is in both the current and the durable
-   * entries is copied only once.
+   * Returns a deep copy. The same file or subdirectory can appear in both `entries` and `durable`,
+   * so `copies` remembers which ones have already been copied.
    */
   clone(copies = new Map<TreeNode, TreeNode>()): DirectoryNode {
     const copyOf = (node: TreeNode): TreeNode => {

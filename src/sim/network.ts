@@ -67,7 +67,7 @@ export class SimNetwork {
   private readonly links = new Map<string, Link>();
   private readonly servers = new Map<string, Server>();
   private readonly connections = new Set<SimConnection>();
-  /** Nodes without power, where not even the kernel responds. */
+  /** The nodes that are powered off. Connection attempts to these nodes get no response at all. */
   private readonly poweredOff = new Set<string>();
   private readonly known = new Set<string>();
   private lastPort = 30_000;
@@ -135,7 +135,7 @@ export class SimNetwork {
     this.link(from, to).stalledUntilUs = this.options.timeline.nowUs + Math.ceil(ms * 1000);
   }
 
-  /** Ends all connections between two nodes, as a middlebox does. */
+  /** Resets all connections between two nodes, as a firewall or a NAT gateway might. */
   reset(a: string, b: string): void {
     for (const connection of this.connections) {
       const { node, remote } = connection;

@@ -179,8 +179,8 @@ export class Pipe {
     if (head.readyAtUs > timeline.nowUs) return this.pump();
     if (link.isBlocked(timeline.nowUs)) return this.tryAgain(head, sender);
     if (this.reader === 'is gone') return this.refuse(head, sender);
-    // Delay the end of the stream just like data, because a receiver that has paused reading cannot
-    // see that the stream has ended.
+    // Deliver nothing while the receiver has paused reading, not even the end of the stream. A real
+    // receiver cannot see that the stream has ended until it resumes reading.
     if (this.reader === 'reads' && !receiver.isReady) return;
     this.queue.shift();
     this.bufferedBytes -= head.bytes;

@@ -43,9 +43,9 @@ export class SimConnection implements Connection, PipeSender, PipeReceiver {
   }
 
   /**
-   * True if the simulated network can deliver a delayed or duplicated Raft message to this end of
-   * the connection. The connection must be open and reading, and must already have received a Raft
-   * message.
+   * True if the simulator is allowed to inject a delayed or duplicated Raft message at this end of
+   * the connection. That requires the connection to be open and reading, and to have received at
+   * least one Raft message.
    */
   get takesMessages(): boolean {
     return this.isReady && this.closeReason === undefined && this.options.incoming.takesMessages;

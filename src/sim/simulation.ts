@@ -20,9 +20,9 @@ import { settledTurns, type Turns } from './drain-microtasks.ts';
 export interface SimulationOptions {
   readonly seed: number;
   /**
-   * Lets pending promise callbacks run between two events. This is either a function that resolves
-   * once no callback is left to run, such as one based on Node's setImmediate, or a `Turns` object,
-   * which does the same but is faster.
+   * Runs all pending promise callbacks between two simulated events. Pass a function that resolves
+   * once they have all run, for example by using setImmediate. A `Turns` object does the same job
+   * faster.
    */
   readonly settle: (() => Promise<void>) | Turns;
   /**
@@ -111,8 +111,8 @@ export class Simulation {
   }
 
   /**
-   * Ends the current incarnation of a node. None of its code runs anymore, and its disk keeps
-   * whatever this kind of crash would leave.
+   * Kills a node, so that none of its code runs anymore. After a `process` crash, its unsynced
+   * writes survive. After a `power` failure, `cut` determines which of them survive.
    */
   killNode(node: string, kind: 'process' | 'power' = 'process', cut: PowerCut = {}): void {
     this.trace(`${node} is killed (${kind})`);

@@ -1,6 +1,6 @@
 /**
- * The WebSocket gateway of a simulated broker. Its sessions run on frames of the simulated network
- * instead of sockets.
+ * The WebSocket gateway of a simulated broker. It runs the real session code, but over the
+ * simulated network instead of sockets.
  */
 import type { BrokerApi } from '../api/broker-api.ts';
 import { SETTINGS } from '../config/settings.ts';

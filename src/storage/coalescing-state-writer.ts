@@ -1,6 +1,6 @@
 /**
- * Persists a frequently changing state as a whole. Changes made during a write are included in the
- * next one, and after a failure the next call retries.
+ * Persists a value that changes often. Each write stores the whole value, and changes that are made
+ * during a write go into the next one. If a write fails, the next call to `store` tries again.
  */
 export class LatestState {
   private readonly write: () => Promise<void>;

@@ -1,12 +1,13 @@
 /**
  * The format version of a data directory, stored as `version` in `meta.properties`. A Flotilla
- * release refuses to open a directory whose format is newer than it supports. So a directory is
- * upgraded only when no broker can be downgraded to such a release anymore.
+ * release refuses to open a directory whose format is newer than it supports. So the format is
+ * upgraded only once a downgrade to such a release is no longer possible.
  *
- * Each format requires a release with a certain feature:
+ * Each format can be opened only by releases that support a certain feature:
  *
- * - Format 2 ("exact"): keeping bookkeeping files such as `journal-files` up to date. From this
- * format on, the broker can trust those files to say which other files exist.
+ * - Format 2: bookkeeping files such as `journal-files`. Every release that opens this format keeps
+ * them up to date, so the broker can trust them to say which other files exist. The code calls this
+ * format "exact".
  * - Format 3: compacted topics. An older release would delete their records by age.
  * - Format 4: transactions.
  * - Format 5: groups other than classic groups.
@@ -82,8 +83,10 @@ export class DirectoryFormat {
   }
 
   /**
-   * Durably stores the list of per-thread journals in `meta.properties`. `raise` writes the same
-   * file, so call this method only before `raise` or after `close`.
+   * Records in `meta.properties` which legacy write-ahead journals are still needed.
+   *
+   * A format upgrade (`raise`) writes the same file, and the two writes must not overlap. So call
+   * this only before the first `raise`, or after `close`.
    */
   async nameJournals(journals: readonly string[]): Promise<void> {
     if (journals.join() === this.journals.join()) return;

@@ -41,8 +41,8 @@ const FILE_BYTES_MAX = 8 * 1024 * 1024;
 const TEXT_LENGTH_MAX = 8 * 1024;
 const BATCH_MS = 1000;
 /**
- * The number of events that are written at a time. It is small enough to let other work run in
- * between when thousands of partitions elect leaders.
+ * The maximum number of events in one write. Thousands of leader elections can happen at once, and
+ * writing their events in small chunks lets other work run in between.
  */
 const TEXTS_AT_ONCE = 500;
 const READ_BYTES = 256 * 1024;

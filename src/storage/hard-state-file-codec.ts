@@ -1,14 +1,13 @@
 /**
- * Encodes and decodes the file that stores the Raft hard state (see the byte table in
- * docs/internals/formats/files.md). The file consists of a header, a sync mark, and blocks of data.
- * It is padded with zeros to a fixed size that the header records, so a truncated file is detected.
+ * Encodes and decodes the file that stores the Raft hard state (see
+ * docs/internals/formats/files.md). The file has a header, a sync mark, and blocks of data. It is
+ * padded with zeros to the size given in the header, so truncation can be detected.
  *
- * The sync mark is the file position up to which the blocks are durable. Each new block is written
- * and synced, and then the mark is updated without another sync.
+ * The sync mark records how far the blocks are durable. It is updated after each block is synced,
+ * without an extra sync of its own.
  *
- * An invalid block before the mark is damaged, while one after the mark is treated as a write that
- * a crash interrupted. The mark is on a separate disk page, so it survives the loss of a block's
- * whole page.
+ * An invalid block within that durable range is corruption. An invalid block beyond it is treated
+ * as a torn write. The mark has its own disk page, so it is not lost together with a block.
  */
 import { ByteReader } from '../base/byte-reader.ts';
 import { ByteWriter } from '../base/byte-writer.ts';
@@ -70,8 +69,8 @@ export function encodeSyncMark(end: number): Uint8Array {
 }
 
 /**
- * Encodes a new hard state file that contains `rows`, with a sync mark that declares those rows
- * durable. Returns the file's bytes, and the position (`end`) at which to write the next block.
+ * Encodes a new hard state file that contains `rows`, all marked as durable. Returns the file's
+ * bytes, and the position (`end`) at which to write the next block.
  */
 export function encodeHardStateFile(rows: readonly HardStateRow[]): {
   readonly bytes: Uint8Array;
@@ -113,10 +112,13 @@ export function decodeHardStateFile(bytes: Uint8Array, path: string): DecodedHar
     }
     at += block.size;
   }
-  // The valid blocks end at `at`. The file is damaged if a durable block is missing there. That is
-  // the case if the sync mark records a later position as durable, or if a valid block follows. It
-  // is also the case if the first block is invalid, because that block was synced before the file
-  // was renamed into place.
+  // The valid blocks end at `at`. Normally, only padding or an interrupted write follows. But in
+  // three cases a block that was durable is missing, so the file is damaged:
+  //
+  // - There is no valid block at all. The first block was synced before the file was renamed into
+  // place.
+  // - The sync mark says that the file is durable beyond `at`.
+  // - Another valid block follows later in the file.
   const isShort = at === BLOCKS_AT || at < confirmedEnd(bytes) || hasBlockAfter(bytes, at);
   if (isShort) throw damaged(path, `at byte ${at}`);
   let end = bytes.length;

@@ -36,8 +36,9 @@ export interface HardStateOptions {
    */
   readonly clock?: Clock;
   /**
-   * Create the file if it is missing. Allowed only for a directory whose broker never voted. Otherwise a missing file
-   * means lost votes, and the store refuses to open. `formatDirectory` creates the file.
+   * If true, a missing file is created. Set this only if the broker has never voted, as
+   * `formatDirectory` does. By default, the store refuses to open without the file, because a
+   * missing file means that votes were lost.
    */
   readonly create?: boolean;
   /** Called after each write, when it is durable. */
@@ -202,8 +203,8 @@ class HardStateFileStore implements HardStateStore {
     const file = this.file!;
     await file.write(this.end, [block]);
     await file.sync();
-    // Record how far the file is durable. This write is not synced, which saves a second sync; it
-    // takes effect whenever it reaches the disk.
+    // Record how far the file is synced. To avoid a second sync, this mark is not synced itself, so
+    // it might reach the disk only later.
     await file.write(SYNC_MARK_AT, [encodeSyncMark(end)]);
     this.end = end;
   }

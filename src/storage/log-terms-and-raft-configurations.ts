@@ -1,4 +1,7 @@
-/** The terms and configurations of a log. They stay in memory, and the index files contain them too. */
+/**
+ * Keeps a log's Raft terms and Raft configurations in memory. They are also stored in the index
+ * files.
+ */
 import type { Offset, Term } from '../model/branded-id-and-offset-types.ts';
 import type { Configuration, LogBase, LogEntry, TermRun } from '../model/log-entry.ts';
 import { earlier, isAtOrBefore, isBefore, later, type Position } from '../model/log-position.ts';

@@ -72,8 +72,9 @@ export class ChangeQueue {
   }
 
   /**
-   * Drops the queued entries after the position `to`. Also queues a truncation of the log's files,
-   * but only if the files would otherwise end up with data after that position.
+   * Truncates the log at position `to` by dropping the queued entries after it. If entries after
+   * `to` have already been written or are being written, this also queues a truncation of the log's
+   * files.
    */
   cut(to: Position, diskEnd: Position): void {
     for (let i = this.changes.length - 1; i >= 0; i -= 1) {

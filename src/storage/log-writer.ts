@@ -41,15 +41,16 @@ export interface LogWriterModules {
   /** Called when the writer starts to write the entries up to `end`. */
   readonly writing: (end: Position) => void;
   /**
-   * Called when all entries up to `end` are durable, except for those that a queued truncation is
-   * about to remove.
+   * Called when all entries up to `end` are durable. This does not cover entries that a queued
+   * truncation is about to remove.
    */
   readonly persisted: (end: Position) => void;
   /** Called when more of the log's in-memory entries have reached its files. */
   readonly onWrittenToFiles: () => void;
   /**
-   * Called when a write of this log's entries to the shared journal has finished. If `rest` is
-   * given, the log must run that function before it writes its next queued change.
+   * Called when a write of this log's entries to the shared journal has finished. `rest` is any
+   * follow-up work that the write requires. The log must run it before it writes its next queued
+   * change.
    */
   readonly journaled: (rest?: () => Promise<void>) => void;
   /**
@@ -78,13 +79,13 @@ export class LogWriter {
    */
   private borrowed: { readonly entries: readonly LogEntry[]; readonly bytes: number } | undefined;
   /**
-   * The value of `resets` at the start of the latest journal write. It is used to detect that the
-   * log was reset during that write.
+   * The log's reset count (`resets`) when the latest journal write started. If the count has
+   * changed since then, the log was reset during the write.
    */
   private resetsAtTake = 0;
   /**
-   * Asks the journal to make the append at the front of the queue durable, if it qualifies for the
-   * journal (`isForJournal`). The `journaled` callback is called when that write has finished.
+   * Asks the shared journal to write and sync this log's next queued append, provided that
+   * `isForJournal` is true. `modules.journaled` is called when the write has finished.
    */
   readonly enlist: () => void;
 
@@ -119,20 +120,19 @@ export class LogWriter {
     if (first?.kind !== 'append' || journal?.takesMore !== true) return 0;
     if (!space.isPriorityOnly) return JOURNAL_WRITE_BYTES_MAX;
     const { entries } = first;
-    // The disk is full, so only its reserved space is left. Raft's own entries (term starts and
-    // configurations) are always allowed to use that space, but record batches need a grant
-    // (`borrowed`).
+    // The disk is full, and only its reserved space is left. If `write` has obtained permission for
+    // this append to use that space (`borrowed`), the whole append can be written.
     //
-    // If this append has no grant, write only its leading Raft entries, so that they do not wait
-    // for the record batches behind them.
+    // Otherwise, write only the Raft control entries at the start of the append. Control entries
+    // are always allowed to use the reserved space.
     const bytes =
       this.borrowed?.entries === entries ? this.borrowed.bytes : bytesOfFirstMarkers(entries);
     return Math.min(bytes, JOURNAL_WRITE_BYTES_MAX);
   }
 
   /**
-   * Writes the entries at the front of the write queue (`queued`) to the log's own files. If they
-   * should be written to the shared journal, this method leaves them in the queue.
+   * Writes `queued`, the entries at the front of the write queue, to the log's own files. Entries
+   * that qualify for the shared journal are not written here, and stay in the queue.
    */
   async write(queued: readonly LogEntry[]): Promise<void> {
     const { journal, files, queue, settings, space } = this.modules;
@@ -163,12 +163,12 @@ export class LogWriter {
   }
 
   /**
-   * Call this before an operation that changes the segment files. It first copies this log's
-   * entries from the shared journal to those files.
+   * Copies this log's entries from the shared journal to its segment files. Call this before an
+   * operation that changes those files.
    *
-   * If the disk is full, no copy is started for an operation that is allowed to run ahead of
-   * appends, such as retention. Otherwise the copy would wait for disk space, while the operation
-   * that frees space waits for the copy.
+   * On a full disk, no copy is started for an operation with `mayOvertake`, such as retention.
+   * Otherwise the two would deadlock: the copy would wait for disk space, and retention, which
+   * frees space, would wait for the copy.
    */
   async settleBefore({ mayOvertake }: DirectoryWork): Promise<void> {
     const isUrgent = mayOvertake && this.modules.space.isPriorityOnly;
@@ -205,9 +205,9 @@ export class LogWriter {
       const space = await files.prepareWrite(entryBytesOf(journal.entries[0]!), settings());
       const entries = firstOf(journal.entries, Math.min(space, WRITE_BYTES_MAX));
       await this.writeToFiles(entries, resets, journal.syncedTo);
-      // Tell the journal that these entries are now in the log's files. Do this even if a log reset
-      // was requested during the write. The reset runs later, and until then the same entries could
-      // be written again.
+      // Tell the journal that these entries are in the log's files, even if a log reset was
+      // requested during the write. Otherwise the entries could be written a second time before
+      // that reset runs.
       journal.settledTo(files.end);
       this.modules.onWrittenToFiles();
     }
@@ -235,9 +235,9 @@ export class LogWriter {
   }
 
   /**
-   * Called when the journal assembles its next write. Removes entries from this log's queue and
-   * returns them for that write. Returns undefined if the front of the queue no longer qualifies
-   * for the journal.
+   * Takes entries from this log's queue for the journal write that is about to start. Returns
+   * undefined if the first queued change can no longer go to the journal, for example because it is
+   * a truncation.
    */
   private takeForJournal(): readonly LogEntry[] | undefined {
     const { journalBytesMax } = this;
@@ -331,10 +331,11 @@ export class LogWriter {
 }
 
 /**
- * Whether all entries are Raft's own entries (term starts and configurations, called markers).
- * Markers may use the reserved space on a full disk. Otherwise, a new leader could not commit the
- * first entry of its term, so no replica would learn the commit index, and retention could not free
- * any space.
+ * True if every entry is a marker, which means a Raft no-op entry or a configuration entry.
+ *
+ * Markers are allowed to use the reserved space on a full disk. Retention can free space only once
+ * the commit index is known, and a new leader learns the commit index only by committing its no-op
+ * entry.
  */
 function areMarkers(entries: readonly LogEntry[]): boolean {
   return entries.every(isMarker);

@@ -18,8 +18,8 @@ export interface LogListener {
   /** Called when the write of everything up to `end` starts. Not called by a log without files. */
   writing?(end: Position): void;
   /**
-   * Everything up to `position` is durable. `term` is the term of the entry that ends there. Never called for entries
-   * that were truncated in the meantime.
+   * Called when the log is durable up to `position`. `term` is the term of the last durable entry.
+   * This is never called for entries that were truncated while they were being written.
    */
   persisted(position: Position, term: Term): void;
   /**
@@ -47,9 +47,9 @@ export interface Log {
   readonly syncedPosition: Position;
   readonly logStartOffset: Offset;
   /**
-   * A snapshot that stands in for the records before the start of the log (`base`). It holds either
-   * the state of the state machine or the producer state. The producer state may also include
-   * batches after `base`. Calling `reset` replaces the snapshot.
+   * The snapshot that replaces the records before the start of the log (`base`). It holds the state
+   * machine's state if the partition has a state machine, and otherwise the producer state. The
+   * producer state can also cover some batches after `base`. `reset` installs a new snapshot.
    */
   readonly baseState: Uint8Array;
   /**
@@ -92,11 +92,12 @@ export interface Log {
   ): { readonly end: Position; readonly bytes: number };
 
   /**
-   * Returns the entries in `(from, upTo]`. Each bound must lie between two entries or inside a gap
-   * (a range of offsets that compaction removed). In the latter case, only the part of the gap
-   * within the range is returned. Returns synchronously if all entries are in memory. Otherwise it
-   * reads from disk and verifies every checksum, and rejects with LogDamage if a checksum is wrong
-   * or the entries have been removed.
+   * Returns the entries in `(from, upTo]`. Each bound must lie between two entries, or inside a gap
+   * (a range of offsets that compaction removed). A gap that contains a bound is trimmed to the
+   * requested range.
+   *
+   * If all entries are in memory, they are returned synchronously. Otherwise they are read from
+   * disk. That read rejects with LogDamage if a checksum is wrong or the entries have been removed.
    */
   readEntries(from: Position, upTo: Position): readonly LogEntry[] | Promise<readonly LogEntry[]>;
   /**
@@ -128,8 +129,8 @@ export interface Log {
    * Returns the end offset of the leader epoch `epoch`. If that epoch has no records, returns the
    * nearest earlier epoch that has some, with its end offset.
    *
-   * If the log has no records from `epoch` or earlier, returns `epoch` and the log start offset. A
-   * reader whose position is the log start has then missed nothing.
+   * If there is no such epoch either, returns `epoch` and the log start offset. That tells a
+   * consumer at the log start offset that it has missed no records.
    */
   endOfEpoch(epoch: Term): { readonly epoch: Term; readonly endOffset: Offset };
 
@@ -177,8 +178,8 @@ export interface Log {
   /** The settings apply from the next append or retention run on. */
   configure(settings: LogSettings): void;
   /**
-   * Writes the queued changes, then records a clean shutdown unless the files are about to be
-   * deleted (`willBeDeleted`).
+   * Writes the queued changes and marks the log as cleanly shut down. Pass `willBeDeleted` to skip
+   * that mark if the files are about to be deleted.
    */
   close(options?: { readonly willBeDeleted?: boolean }): Promise<void>;
 }
@@ -330,9 +331,10 @@ export interface LogSettings {
 export type Retention = Pick<LogSettings, 'retentionMs' | 'retentionBytes'>;
 
 /**
- * A read failed. With kind `damaged`, the disk did not return the bytes that were written to it,
- * and the wrong bytes are never served. With kind `gone`, nothing is damaged: a truncation,
- * retention or a log reset removed the bytes while they were being read.
+ * The error for a failed log read. `kind` gives the cause:
+ *
+ * - `damaged`: the data on disk is corrupt. Corrupt data is never served.
+ * - `gone`: a truncation, retention or a log reset removed the data during the read.
  */
 export class LogDamage extends Error {
   override readonly name = 'LogDamage';

@@ -52,7 +52,10 @@ export interface MetaProperties {
    * field lists the brokers that it contacts first.
    */
   readonly voters: readonly MetaVoter[];
-  /** The addresses of brokers that are not in `voters`. Older versions ignore this field. */
+  /**
+   * The feature level (like Kafka's `metadata.version`) that the brokers supported when the cluster
+   * was created. Defaults to 0. See metadata/metadata-feature-level.ts.
+   */
   readonly others?: readonly MetaContact[];
   /**
    * The metadata level that the brokers supported when the cluster was created (metadata/metadata-feature-level.ts).
@@ -143,7 +146,7 @@ export async function formatUnused(
   return true;
 }
 
-/** Whether no broker has started with this formatted directory yet. */
+/** True if the directory has only been formatted, and no broker has ever run with it. */
 export async function isUnused(disk: Disk, directory: string): Promise<boolean> {
   const names = (await disk.list(directory)).map((entry) => entry.name);
   const others = names.filter((name) => name !== META_PROPERTIES);

@@ -43,9 +43,9 @@ export function segmentsToDrop(segments: readonly Segment[], query: RetentionInp
  * Returns how many of the oldest segments to delete when DeleteRecords moves the log start to
  * `startOffset`.
  *
- * A segment that ends exactly at `startOffset` is kept until retention deletes it. The log start
- * then lies after the start of the first segment, which tells a restarted broker that DeleteRecords
- * moved it rather than retention.
+ * A segment that ends exactly at `startOffset` is kept until retention deletes it. This lets a
+ * restarted broker tell what moved the log start. After retention, the log start equals the start
+ * of the first segment. After DeleteRecords, it is higher.
  */
 export function segmentsBelow(
   segments: readonly Segment[],

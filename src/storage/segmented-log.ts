@@ -1,13 +1,15 @@
 /**
- * A log on disk. Every change takes effect in memory immediately, and a queue writes it to the
- * files, one synced write at a time (log.ts). The newest entries are read from memory, and older
- * ones from the files. In the diagram, `base` is the position at which the log starts.
+ * A log on disk. Every change takes effect in memory immediately and is then queued for the disk.
+ * Only one synced write is in flight at a time (log.ts).
+ *
+ * The newest entries are read from memory, and older ones from the files. In this diagram, `base`
+ * is the start of the log:
  *
  *   [ base ........ cold: on the disk, synced ........ recent.start ... in memory ... lastPosition ]
  *
- * If the broker has a journal (a write-ahead log that its partitions share), small writes go there
- * first and are synced together with those of other partitions. They stay in memory until `settle`
- * has written them to this log's files.
+ * The broker can have a journal, which is a write-ahead log that its partitions share. Small writes
+ * then go to the journal first, so that one sync covers several partitions. Those entries stay in
+ * memory until `settle` has written them to this log's own files.
  */
 import { invariant } from '../base/invariant.ts';
 import { messageOf } from '../base/error-message.ts';
@@ -441,8 +443,8 @@ export class SegmentedLog implements Log {
     try {
       await this.files.lock.run(async () => (this.isClosedOrFailed ? undefined : change()));
     } catch (error) {
-      // Mark the log as failed by queueing a task that throws this error. The queue ensures that
-      // this happens between two writes, and never during one.
+      // The log must not enter the failed state in the middle of a write. So queue a task that
+      // throws this error, which fails the log between two writes.
       if (!isOutOfSpace(error)) await this.work(() => Promise.reject(error), BEFORE_OTHERS);
       throw error;
     }
@@ -585,7 +587,10 @@ export class SegmentedLog implements Log {
     this.unsynced = isSamePosition(position, this.last) ? 0 : this.recent.bytesAfter(position);
   }
 
-  /** The position up to which this log's files match the log in memory. */
+  /**
+   * The position up to which entries can be read from this log's files, because they have been
+   * written and synced.
+   */
   private get readableEnd(): Position {
     return earlier(this.synced, this.files.end);
   }

@@ -5,7 +5,10 @@
 import type { BrokerNode } from '../broker/create-broker.ts';
 import type { PowerCut } from '../sim/file-tree-with-unsynced-changes.ts';
 
-/** Controls the broker with one id across restarts. Each start creates a new broker instance. */
+/**
+ * Starts and stops one broker of a test cluster. Each start creates a new broker instance with the
+ * same id.
+ */
 export interface Slot {
   readonly id: number;
   readonly url: string;

@@ -1,7 +1,8 @@
 /**
- * The test cluster's clock, for the application under test. `advance` moves it together with the
- * brokers and clients. The functions do not use `this`, so an application can take `now` or
- * `setTimeout` on its own.
+ * The test cluster's clock, for use by the application under test. The cluster's `advance` method
+ * moves time forward for the application, the brokers and the clients together.
+ *
+ * The functions do not use `this`, so they can be destructured, as in `const { now } = clock`.
  */
 import type { Clock, Timer } from '../platform/clock.ts';
 import { millisecondsOf, type Duration } from './parse-duration.ts';

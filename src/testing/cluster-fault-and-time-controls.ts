@@ -150,9 +150,10 @@ export abstract class ClusterControls {
   }
 
   /**
-   * Adds `ms` to each sync of the broker's disk; 0 restores normal speed. Stay below 150 ms if
-   * partitions should keep their leaders: a leader whose disk takes as long as an election timeout
-   * steps down, and so would its successor.
+   * Adds `ms` to each sync of the broker's disk. Pass 0 to restore normal speed.
+   *
+   * Keep `ms` below 150 to avoid leader changes. A leader steps down if a sync takes as long as the
+   * election timeout. If the next leader's disk is just as slow, that leader steps down too.
    */
   slowDisk(id: number, ms: number): void {
     this.slot(id).syncDelayMs = millisecondsOf(ms);
@@ -176,8 +177,8 @@ export abstract class ClusterControls {
     this.assertAlive();
     const ms = millisecondsOf(duration);
     const lastMs = Math.min(ms, EXPIRY_CHECK_MS);
-    // Advance in two steps. After a large clock jump, a broker only warns about expired offsets at
-    // first, and deletes them at its next expiry check.
+    // Advance the clock in two steps, so that each broker checks for expired offsets twice. The
+    // first check only logs a warning, and the second one deletes the offsets.
     if (ms > lastMs) await this.passTime(ms - lastMs);
     await this.passTime(lastMs);
   }
@@ -307,7 +308,7 @@ export abstract class ClusterControls {
     return urls;
   }
 
-  /** Throws a TestingError once the cluster has ended. */
+  /** Throws a TestingError if the test cluster has been shut down. */
   protected abstract assertAlive(): void;
 
   protected abstract passTime(ms: number): Promise<void>;

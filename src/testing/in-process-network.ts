@@ -15,8 +15,8 @@ import { LocalConnection } from './in-process-connection.ts';
 
 const HOST = '127.0.0.1';
 /**
- * The first port assigned to connections and listeners that do not request one. Other listeners use
- * lower ports.
+ * Automatically assigned ports are above this number. Listeners that request a specific port use
+ * lower numbers.
  */
 const FIRST_FREE_PORT = 40_000;
 
@@ -39,7 +39,10 @@ export class LocalNetwork {
   private readonly waiting = new Set<() => void>();
   private lastPort = FIRST_FREE_PORT;
 
-  /** Returns the network for one incarnation of a broker. */
+  /**
+   * Returns the `Network` that broker `node` uses from one start until it stops or is killed
+   * (`incarnation`).
+   */
   of(node: number, incarnation: Lifetime): Network {
     return {
       listen: (address, accept) => this.listen({ node, incarnation }, address.port, accept),

@@ -55,15 +55,12 @@ export interface BrokerStorage {
   readonly cutPower?: (cut: PowerCut) => void;
 }
 
-/** @internal */
+/** The options for one broker of a test cluster. @internal */
 export interface BrokerSlotOptions {
   readonly config: BrokerConfig;
   readonly meta: MetaProperties;
   readonly ports: BrokerPorts;
-  /**
-   * The storage, clock, network, random generator and logger outlive the broker's crashes and
-   * restarts.
-   */
+  /** This field and the ones below are reused each time the broker restarts. */
   readonly storage: BrokerStorage;
   readonly clock: DrivenClock;
   readonly network: LocalNetwork;

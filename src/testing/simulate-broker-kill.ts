@@ -1,7 +1,8 @@
 /**
- * One incarnation of a broker, in a process that outlives it. `end` has the effect of `kill -9` by
- * taking away the clock and the disk: timers never fire, disk operations never complete, and files
- * are closed. Nothing can wake the broker after that, so it is garbage collected.
+ * Simulates `kill -9` for a broker that runs inside the test process. Each run of a broker gets its
+ * own `Incarnation`, which wraps its clock and disk. After `end` is called, timers never fire, disk
+ * operations never complete, and the files are closed. The broker's code never runs again, so it is
+ * garbage collected.
  */
 import { NodeClock } from '../nodejs/clock.ts';
 import { sleep } from '../platform/sleep-timeout-backoff.ts';

@@ -68,7 +68,10 @@ export class SimulatedCluster extends ClusterControls {
     throw new TestingError(`The condition was not met within ${withinMax} of virtual time.`);
   }
 
-  /** The latest events with their virtual times: the log lines of the brokers, and each kill. */
+  /**
+   * The most recent simulation events, each with its virtual time. They include the brokers' log
+   * lines and a line for each broker that was killed.
+   */
   get trace(): readonly string[] {
     return this.simulation.traceLines;
   }

@@ -129,8 +129,8 @@ function customConfigOf(
 }
 
 /**
- * The settings of simulated brokers. They have the defaults of real ones, because waiting costs nothing in virtual
- * time.
+ * Returns the settings for simulated brokers. Timeouts keep their production defaults, because
+ * waiting takes no real time in a simulation.
  */
 export function settingsOf(
   options: Pick<ClusterOptions, 'brokers' | 'config'>,

@@ -40,8 +40,8 @@ export interface Context {
 }
 
 /**
- * The highest epoch is never given to a producer. It is reserved for the markers that fence a
- * producer with the epoch just below it.
+ * The maximum epoch is never given to a producer. Fencing a producer requires transaction markers
+ * with a higher epoch than the producer's, so one higher epoch must always be available.
  */
 const FENCING_EPOCH = PRODUCER_EPOCH_MAX;
 /**
@@ -84,8 +84,8 @@ export function init(
 }
 
 /**
- * Adds partitions to the transaction. The result is the transaction number, which counts the
- * transactions of this transactional id.
+ * Adds partitions to the transaction. Responds with the transaction's number, which is 1 for the
+ * first transaction of this transactional id, 2 for the second, and so on.
  */
 export function add(
   known: TransactionState | undefined,
@@ -112,8 +112,8 @@ export function add(
 }
 
 /**
- * Verifies that the partition is in the open transaction. The result is the transaction number,
- * which counts the transactions of this transactional id.
+ * Verifies that the partition is part of the open transaction, and returns that transaction's
+ * number. Each transactional id numbers its transactions 1, 2, 3 and so on.
  */
 export function verify(
   known: TransactionState | undefined,

@@ -16,8 +16,9 @@ import type { TransactionPartition, TransactionPhase } from '../api/transaction/
 export interface TransactionState extends ProducerIdentity {
   readonly phase: TransactionPhase;
   /**
-   * The producer id and epoch before the last epoch bump, unless that bump fenced the producer. It
-   * lets the coordinator recognize a retry, even after a failover.
+   * The producer id and epoch from before the last epoch bump. A retried request still carries
+   * them, so the coordinator can recognize the retry even after a failover. Undefined if the bump
+   * was made to fence the producer.
    */
   readonly previous: ProducerIdentity | undefined;
   /** True if the coordinator aborted the last transaction because it timed out. */

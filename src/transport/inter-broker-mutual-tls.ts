@@ -88,9 +88,9 @@ export class PeerNetwork implements Network {
   }
 
   /**
-   * Returns a function that checks whether the caller's certificate is valid for a host. Returns
-   * undefined if the certificate was already checked against `peer.ssl.names`, or if callers need
-   * no certificate.
+   * Returns a function that checks whether the connecting broker's certificate is valid for a given
+   * host. Returns undefined if that check is unnecessary: either the certificate was already
+   * checked against `peer.ssl.names`, or no certificate is required.
    */
   private hostsOf(socket: TLSSocket): Connection['isFor'] {
     const { hasNames } = this.modules;
@@ -179,8 +179,8 @@ function onAccepted(socket: TLSSocket, accepted: () => void): void {
   const look = (): void => {
     if (!isOpen || !(hasTicket || socket.getProtocol() === 'TLSv1.2')) return;
     socket.removeAllListeners('session');
-    // Wait for the next turn of the event loop, because data written while the TLS session ticket
-    // is being read is lost.
+    // Call `accepted` in the next turn of the event loop. Node might still be reading the TLS
+    // session ticket, and anything written to the socket during that read would be lost.
     setImmediate(() => {
       if (!socket.destroyed) accepted();
     });

@@ -61,9 +61,11 @@ export class TlsFiles {
   /** The result of the last poll: the file contents or an error message. */
   private seen: TlsMaterial | string;
   /**
-   * The contents (or the read error) of the TLS files that were last rejected. `wasValid` is true
-   * if the certificate was within its validity period at the time. The same files are checked again
-   * only when that changes, for example when a future certificate becomes valid.
+   * Remembers the last rejected TLS files (their contents or the read error), so that they are not
+   * rejected again on every poll.
+   *
+   * `wasValid` is true if the certificate was within its validity period at the time. When the
+   * certificate enters or leaves that period, the files are checked again.
    */
   private refused: { readonly found: TlsMaterial | string; readonly wasValid: boolean } | undefined;
   private lastWarning = { event: '', atMs: 0 };

@@ -28,8 +28,8 @@ export interface TcpConnectionOptions extends CertifiedIdentity {
    */
   readonly frameMsMax?: number;
   /**
-   * Memory that the large frames of several connections share. Only used together with
-   * `frameMsMax`.
+   * A memory limit for large incoming frames, shared by several connections. It applies only if
+   * `frameMsMax` is set.
    */
   readonly frameBudget?: FrameBudget;
   /** At or above this many buffered bytes, `send` returns false. */
@@ -38,7 +38,9 @@ export interface TcpConnectionOptions extends CertifiedIdentity {
   readonly lowMarkBytes: number;
 }
 
-/** How long the last frames may take after `close`, before the socket is destroyed. */
+/**
+ * How long a closing connection has to send its remaining frames before the socket is destroyed.
+ */
 const LINGER_MS = 1000;
 
 /**

@@ -207,7 +207,7 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
       expect(await after.all).toEqual(numbers(2, 4));
     });
 
-    it('shares the partitions with a second member, and takes them back when that member leaves', async () => {
+    it('a consumer shares its partitions with a second member, and takes them back when that member leaves', async () => {
       await newTopic(4);
       for (const partition of [0, 1, 2, 3]) await send(0, 3, partition);
       const begun = hearing(12);
@@ -234,7 +234,7 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
       await whole.promise;
     });
 
-    it('seeks, pauses and resumes while running', async () => {
+    it('a running consumer can seek, pause and resume', async () => {
       await newTopic(1);
       await send(0, 4);
       const first = hearing(4);
@@ -358,7 +358,7 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
     });
 
     it.each(['reads', 'is away'])(
-      'that starts at the log end still reads a new partition from the beginning, if it is added while the consumer %s',
+      'a consumer that started at the log end reads from offset 0 in a partition that is added while it %s',
       async (doing) => {
         await newTopic(1);
         await send(0, 5);

@@ -26,7 +26,7 @@ const MINUTE_MS = 60_000;
 
 export function inputCases(rig: ContractRig): void {
   describe('a producer with loosely typed input', () => {
-    it('accepts timestamps in every form, and treats null, undefined and the number 0 as now', async () => {
+    it('accepts a timestamp as a string, number, bigint or Date, and uses the current time for null, undefined or 0', async () => {
       const topic = await rig.newTopic();
       const producer = await rig.newProducer();
       const given: [unknown, string][] = [
@@ -137,7 +137,7 @@ export function inputCases(rig: ContractRig): void {
   });
 
   describe('an admin with loosely typed input', () => {
-    it('looks up offsets by timestamp, and treats null and -1 as the latest offset and -2 as the earliest', async () => {
+    it('treats the timestamps null and -1 as the latest offset, and -2 as the earliest', async () => {
       const topic = await rig.newTopic();
       const producer = await rig.newProducer();
       const messages = ['1000', '2000'].map((timestamp) => ({ value: 'v', timestamp }));

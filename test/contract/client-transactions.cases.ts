@@ -36,7 +36,7 @@ export function transactionCases(rig: ContractRig): void {
   };
 
   describe('a transaction', () => {
-    it('is visible once it commits, and is visible only to readUncommitted consumers if it aborts', async () => {
+    it('is visible to all consumers if it commits, but only to readUncommitted consumers if it aborts', async () => {
       const topic = await rig.newTopic();
       const producer = await newProducer();
       const aborted = await producer.transaction();

@@ -60,7 +60,7 @@ async function filled(fixture: LogFixture, entries: readonly LogEntry[]): Promis
 
 export function gapCases(name: string, fixture: LogFixture): void {
   describe(`${name}, with gaps`, () => {
-    it('returns the entries between any two positions, including parts of compaction gaps', async () => {
+    it('reads the entries between any two positions, even if a position lies in a range that compaction removed', async () => {
       const { entries } = mixture();
       const log = await filled(fixture, entries);
       const positions = [...positionsOf(entries), log.lastPosition];
@@ -121,7 +121,7 @@ export function gapCases(name: string, fixture: LogFixture): void {
       }
     });
 
-    it('does not report truncated offsets as persisted if it is truncated inside a compacted range that is still being written', async () => {
+    it('never reports truncated offsets as persisted after a truncation inside a compaction gap that is not yet synced', async () => {
       const log = await fixture.open();
       const recorder = new LogRecorder(log);
       const maker = new EntryMaker();

@@ -34,7 +34,7 @@ async function fetch(client: KafkaClient, fetchOffset: number, lastFetchedEpoch:
   return (await client.ask('Fetch', 12, body)).responses[0]!.partitions[0]!;
 }
 
-it('OffsetForLeaderEpoch and Fetch show no log divergence for an epoch that has no records yet, or whose records were deleted', async () => {
+it("Fetch reports no log divergence if the client's last epoch has no records yet, or if its records were deleted", async () => {
   let first: number;
   {
     await using client = await KafkaClient.connect(cluster.kafkaAddresses[0]!);

@@ -350,7 +350,7 @@ describe('timestamp lookups', () => {
     ]);
   });
 
-  it('return no offset for a tiered storage timestamp, or an error if the ListOffsets version is too old for it', async () => {
+  it('return no offset for the special tiered storage timestamps, or UNSUPPORTED_VERSION if the ListOffsets version predates them', async () => {
     const [nothing, unknown] = [
       [0, -1, -1],
       [35, -1, -1],

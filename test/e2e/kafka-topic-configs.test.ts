@@ -189,7 +189,7 @@ describe('topic configs that control writes', () => {
     expect(await gateway.write(topic, { bytes: 1_100_000 })).toBe('MESSAGE_TOO_LARGE');
   });
 
-  it('include max.message.bytes, which can be raised up to the maximum size of an inter-broker frame', async () => {
+  it('cap max.message.bytes at just under 64 MiB', async () => {
     const topic = 'large';
     const bytesMax = 64 * 1024 * 1024;
     const limitNow = async () =>
@@ -227,7 +227,7 @@ describe('topic configs that control writes', () => {
     ['message.timestamp.before.max.ms', -1, null],
     ['message.timestamp.after.max.ms', 1, HOUR_MS],
   ])(
-    'include a timestamp limit (%s), and records outside that limit are rejected unless the leader assigns the timestamps',
+    'reject a record whose timestamp exceeds %s, unless the topic uses LogAppendTime',
     async (name, sign, unsetMs) => {
       const at = (ms: number): Write => ({ timestampMs: gateway.nowMs + sign * ms });
       await gateway.create(name, { [name]: String(60 * SECOND_MS) });
@@ -258,7 +258,7 @@ describe('topic configs that control writes', () => {
     expect(refused).toMatchObject({ error: 'INVALID_CONFIG' });
   });
 
-  it('include cleanup.policy, which is a list that can be appended to', async () => {
+  it('include cleanup.policy, which supports the APPEND and SUBTRACT operations', async () => {
     const topic = 'lists';
     await gateway.create(topic);
     const change = async (name: string, configOperation: number, value: string) => {
@@ -302,7 +302,7 @@ describe('topic configs that control writes', () => {
     );
   });
 
-  it('are rejected if the config name is unknown, and the error suggests the closest name', async () => {
+  it('are rejected if their name is misspelled, with an error that suggests the correct name', async () => {
     const refusal: Outcome = {
       error: 'INVALID_CONFIG',
       message: '"retention.sm" is not a topic config; the nearest name is retention.ms.',
@@ -312,7 +312,7 @@ describe('topic configs that control writes', () => {
     expect(await gateway.alter('spelt', { 'retention.sm': '1' })).toEqual(refusal);
   });
 
-  it('can be changed even if the same request resets configs that the broker does not know', async () => {
+  it('can be changed in a request that also resets unknown configs to their defaults', async () => {
     await gateway.create('mirrored');
     const accepted = { error: 'NONE', message: null };
     const defaults = { 'message.format.version': null, 'added.by.kafka.5': null };
@@ -360,7 +360,7 @@ describe('topic configs that control retention', () => {
     for (let at = 0; at < 10; at += 1) await gateway.write(topic, { bytes: 900 });
   }
 
-  it('include segment.bytes, which sets the size at which the log rolls a segment, so that retention.bytes can delete whole segments', async () => {
+  it('let retention.bytes delete old records only after the log has rolled a segment at segment.bytes', async () => {
     await withGateway(async (gateway) => {
       const topics = ['one-segment', 'small-segments'];
       const configs = { ...KEEP_ALL, 'retention.bytes': '2500' };
@@ -379,7 +379,7 @@ describe('topic configs that control retention', () => {
     });
   });
 
-  it('include retention.bytes, which takes effect when it is set at topic creation, altered, or reset to its default', async () => {
+  it('include retention.bytes, and setting, altering or resetting it changes how much data is kept', async () => {
     await withGateway(async (gateway) => {
       const topic = 'bytes';
       await gateway.create(topic, {
@@ -417,7 +417,7 @@ describe('topic configs that control retention', () => {
     });
   });
 
-  it('include cleanup.policy, which must contain "delete" for retention to delete any records', async () => {
+  it('delete records only if cleanup.policy contains "delete"', async () => {
     await withGateway(async (gateway) => {
       const limits = { 'segment.bytes': '1024', 'retention.bytes': '2500' };
       const starts = new Map([
@@ -445,7 +445,7 @@ describe('topic configs that control retention', () => {
     });
   });
 
-  it('include retention.ms, which takes effect when it is set at topic creation, altered, or reset to its default', async () => {
+  it('apply a retention.ms value that is set at topic creation, changed later, or reset to the default', async () => {
     await withGateway(async (gateway) => {
       const topic = 'ages';
       await gateway.create(topic, { 'segment.ms': String(HOUR_MS), 'retention.ms': '-1' });

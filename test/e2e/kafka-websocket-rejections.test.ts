@@ -113,7 +113,7 @@ describe('the WebSocket upgrade', () => {
 describe.each(['/', '/?broker=2'])(
   'a Kafka client that connects over WebSocket (path %s)',
   (path) => {
-    it('may split its requests anywhere, even byte by byte', async () => {
+    it('gets a response however its request is split across WebSocket messages', async () => {
       expect(await answerTo(path, VERSIONS)).toBe(1);
       expect(await answerTo(path, ...Array.from(VERSIONS, (byte) => Buffer.of(byte)))).toBe(1);
       expect(await answerTo(path, Buffer.alloc(0), Buffer.concat([VERSIONS, VERSIONS]))).toBe(1);
@@ -139,7 +139,7 @@ describe.each(['/', '/?broker=2'])(
         [1008, /^a request of API 99 in version 0, which is not supported$/],
       ],
     ])(
-      'that violates the protocol (here it %s) is disconnected with a close code and a reason that explains the problem',
+      'is disconnected with a close code and a reason if it %s',
       async (_, messages, [code, reason]) => {
         expect(await closeOf(path, ...messages)).toEqual([code, expect.stringMatching(reason)]);
         expect(await answerTo(path, VERSIONS)).toBe(1);

@@ -106,7 +106,7 @@ describe('kafkajs connected through a single WebSocket URL', () => {
     ]);
   });
 
-  it('writes to and reads from the leaders on every broker, including 900,000 bytes at once', async () => {
+  it('produces and consumes 900,000-byte records on partitions whose leaders are spread over all brokers', async () => {
     const topic = await newTopic(6);
     const values = numbers(0, 6).map((value) => value.repeat(900_000));
     const kafka = kafkaAt(urlOf(2));
@@ -181,7 +181,7 @@ describe('kafkajs connected through a single WebSocket URL', () => {
     ['goes through', 1],
     ['goes to', 2],
   ])(
-    'writes each record exactly once when its traffic %s a broker that shuts down gracefully',
+    'writes each record exactly once during a graceful broker shutdown (the traffic %s that broker)',
     async (_, id) => {
       const topic = await newTopic();
       await leadBy(topic, 2);

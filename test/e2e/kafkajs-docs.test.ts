@@ -34,7 +34,7 @@ afterAll(async () => {
   removeSync(directory);
 });
 
-it('the example program writes a record and reads it in a group', async () => {
+it('the example program produces a record and consumes it with a consumer group', async () => {
   const env = { ...process.env, NODE_OPTIONS: '', BROKER: cluster.url, KAFKAJS_LOG_LEVEL: 'ERROR' };
   const options = { cwd: directory, timeout: WAIT_MS_MAX, env };
   const { stdout } = await promisify(execFile)(process.execPath, ['billing.mjs'], options);

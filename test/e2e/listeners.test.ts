@@ -116,7 +116,7 @@ describe('WebSocket clients', () => {
     expect(await brokersSeenFrom(`ws://${outer[0]}`)).toEqual(outer);
   });
 
-  it('on the external listener continue when their only bootstrap broker stops', async () => {
+  it('on the external listener keep producing after their only bootstrap broker stops', async () => {
     const [first] = outside;
     const kafka = new FlotillaKafka({ brokers: [first!.http.url] });
     const producer = kafka.producer();
@@ -129,7 +129,7 @@ describe('WebSocket clients', () => {
     expect(outside.slice(1).some(({ http }) => http.hasServed)).toBe(true);
   });
 
-  it('on the external listener also get the external addresses over HTTP', async () => {
+  it("that request /v1/cluster over HTTP on the external listener get the brokers' external addresses", async () => {
     const at = outside[1]!.http;
     const answer = await fetch(`http://${HOST}:${at.port}/v1/cluster`);
     const { brokers } = (await answer.json()) as { brokers: { host: string; httpPort: number }[] };

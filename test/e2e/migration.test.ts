@@ -35,7 +35,7 @@ describe('migrating from kafkajs', () => {
     }
   });
 
-  it('yields an example program that runs against a cluster, processes all its orders and commits their offsets', async () => {
+  it('produces a working example program that processes all orders and commits their offsets', async () => {
     await using cluster = await startCluster({ brokers: 3 });
     // Run inside the built package, where the package can import itself by name.
     const dist = dirname(dirname(await builtCommand()));

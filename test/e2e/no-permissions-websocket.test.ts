@@ -396,7 +396,7 @@ async function answerOf(ask: Ask, names: Names): Promise<string> {
 const EMPTY_LIST = '{"kind":"list","groups":[]}';
 
 describe('a WebSocket client without permissions', () => {
-  it('is tested with every request type', () => {
+  it('has a test case in this file for every request type that the protocol defines', () => {
     expect(Object.keys(FRAMES).toSorted()).toEqual(REQUEST_KINDS.toSorted());
   });
 

@@ -18,7 +18,7 @@ async function run(words: string): Promise<string[]> {
   return `${stdout.toString()}${stderr}`.split('\n').slice(0, -1);
 }
 
-it('the CLI lists, requeues and deletes parked records, which a consumer gave up on', async () => {
+it("the CLI lists, retries and deletes a consumer's dead-letter records", async () => {
   const kafka = cluster.kafka({ logLevel: 0 });
   await using producer = kafka.producer();
   await producer.connect();

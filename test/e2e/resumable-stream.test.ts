@@ -110,7 +110,7 @@ it('the stream client reports a stream as missing, then as in progress, then as 
   expect(source.make).toHaveBeenCalledOnce();
 });
 
-it('the writer keeps writing a stream after its first reader cancels, and a reader that resumes the stream can skip a given number of UTF-16 code units', async () => {
+it('a reader can resume a stream at a given UTF-16 position after the first reader has canceled', async () => {
   const context = newContext();
   const source = newSource('a😀', 'bc');
   await (await context.createNewResumableStream('skip', source.make))!.cancel();
@@ -123,7 +123,7 @@ it('the writer keeps writing a stream after its first reader cancels, and a read
   expect(await Promise.all(resumed.map(textOf))).toEqual(['a😀bcd', 'bcd', 'cd', '']);
 });
 
-it('when several callers create the same stream concurrently, only one starts the source, and the text is written once even if responses are lost', async () => {
+it('concurrent callers that create the same stream all read the text of a single source exactly once, even if responses are lost', async () => {
   loseFirstResponses();
   const source = newSource('one ');
   const streams = await Promise.all(
@@ -208,7 +208,7 @@ it('when the writer of a stream hangs, exactly one reader becomes the new writer
   expect(continueStream.mock.calls).toEqual([['takeover', 'one ']]);
 });
 
-it('a reader that takes over from a stalled writer completes the stream, even if its first write is delivered twice', async () => {
+it("a client that resumes a stalled writer's stream completes it without duplicates, even if its requests are delivered twice", async () => {
   await frozenWriter('duplicate', 'one ');
   // A broker repeats a forwarded write after a failover, and the client sees only the last response.
   vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {

@@ -88,7 +88,7 @@ it('consume prints decoded values as JSON, and prints the original bytes with --
   expect((await get('7?subject=:.other:orders-value')).status).toBe(400);
 });
 
-it('producing the JSON output of consume restores the original bytes of schema-encoded records', async () => {
+it('schema-encoded records keep their exact bytes when they are exported with "consume --format json" and produced again', async () => {
   const backup = await run(['consume', 'source', '-e', '--format', 'json']);
   expect(
     (await run(['produce', 'restored', '--format', 'json'], backup.stdout.toString())).code,
@@ -103,7 +103,7 @@ it('producing the JSON output of consume restores the original bytes of schema-e
   expect(backup.lines[2]).toContain('"valueDecoded":{"n": 9007199254740993}');
 });
 
-it('`flotilla consume` prints the encoded size of each value, and with --table sorts the records by their decoded keys', async () => {
+it('`flotilla consume --table` sorts schema-encoded records by their decoded keys, and prints their encoded sizes', async () => {
   const { lines } = await run(['consume', 'source', '--table', '-f', '%k %s %v\\n']);
   expect(lines).toEqual([`"a" 5 ${SHOWN}`, '"abc" 11 {"what":"tea","count":1000}']);
 });

@@ -639,7 +639,7 @@ function hex(bytes: Uint8Array): string {
 }
 
 describe('the wire format of', () => {
-  it.each(Object.entries(CLIENTS))('%s matches its golden file', async (name, cases) => {
+  it.each(Object.entries(CLIENTS))('the %s operation matches its golden file', async (name, cases) => {
     const played = [
       ...(await Promise.all(cases.map(playClient))),
       ...(await Promise.all((PEERS[name] ?? []).map(playPeer))),
@@ -651,7 +651,7 @@ describe('the wire format of', () => {
   });
 });
 
-describe('a broker decodes and re-encodes the same bytes for', () => {
+describe('decoding and re-encoding preserves the bytes of', () => {
   it.each(Object.values<Operation>(operations))(
     'the recorded request and response of the $name operation',
     ({ name, request, answer }) => {

@@ -28,7 +28,7 @@ test('a pending scheduled record is encoded to the expected bytes and decoded ba
   expect(messageOf(decodeStored(bytes))).toEqual(message);
 });
 
-test('the byte format of the record that marks scheduled records as being delivered does not change', () => {
+test('the byte format of a claim (a batch of scheduled records that is being delivered) does not change', () => {
   const bytes = bytesOf('0a0174 1002 1809 2202abcd');
   const claim = { topic: 't', partition: 2, fromOffset: 9, batch: bytesOf('abcd') };
   expect(new Uint8Array(encodeClaim(claim))).toEqual(bytes);

@@ -192,7 +192,7 @@ describe('4.2.3 leader stickiness (servers ignore vote requests while they have 
     expect(server.tick(15)).toContain('3: PreVote term 2 log (0,0)^0');
   });
 
-  it("a follower that loses its connection to the leader cancels its early election when the leader's next AppendEntries arrives", () => {
+  it('a follower does not start an early election after a disconnect if it then hears from the leader again', () => {
     const server = new LoneServer({ term: 1 });
     server.receive(2, appendEntries({ term: 1 }));
     server.world.step(1, { kind: 'peer-disconnected', peer: nodeId(2) });
@@ -264,7 +264,7 @@ describe('9.6 PreVote', () => {
     expect(world.raft(3)).toMatchObject({ role: 'follower', currentTerm: 1, leader: 1 });
   });
 
-  it("a server that returns with a higher term rejects the leader's messages, which triggers an election after which all servers agree on one leader", () => {
+  it("the cluster elects a new leader in a higher term when a server rejoins with a term above the leader's", () => {
     const world = new RaftWorld({ servers: 3 });
     world.elect(1);
     world.boot(3, { term: 9 });

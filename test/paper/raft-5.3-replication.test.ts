@@ -162,7 +162,7 @@ describe('5.3 log replication: the follower', () => {
     { prev: '(1,0)^1', entries: '', log: '1 2' },
     { prev: '(0,0)^0', entries: '1 s3', log: '1 s3' },
   ])(
-    '"if an existing entry conflicts with a new one, delete the existing entry and all that follow it; append any new entries not already in the log" ($entries behind $prev)',
+    '"if an existing entry conflicts with a new one, delete the existing entry and all that follow it; append any new entries not already in the log" (entries: $entries, previous entry: $prev)',
     ({ prev, entries, log }) => {
       const server = new LoneServer({ term: 4, log: '1 2' });
       server.receive(2, appendEntries({ term: 4, prev, entries }));

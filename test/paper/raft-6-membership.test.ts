@@ -147,7 +147,7 @@ describe('6 joint consensus', () => {
     { acks: [4, 5], isCommitted: false },
     { acks: [2, 4, 5], isCommitted: true },
   ])(
-    'an entry that is stored on server 1 and servers $acks is committed only if they form a majority of both configurations (committed: $isCommitted)',
+    'an entry needs a majority of both the old and the new voters to commit (stored on server 1 and $acks, committed: $isCommitted)',
     ({ acks, isCommitted }) => {
       const server = leaderWith('s1 c1:1,2,3>3,4,5', 2, 3, 4);
       for (const id of acks) server.receive(id, success(2, '(0,3)'));
@@ -155,7 +155,7 @@ describe('6 joint consensus', () => {
     },
   );
 
-  it('CheckQuorum requires both majorities too', () => {
+  it('CheckQuorum makes a leader step down if it hears from a majority of only the old voters', () => {
     const server = leaderWith('s1 c1:1,2,3>3,4,5', 2, 3, 4);
     server.tick(59);
     for (const id of [2, 3]) server.receive(id, success(2, '(0,0)'));
@@ -186,7 +186,7 @@ describe('6 joint consensus', () => {
     expect(canWin(world, 3, 1)).toBe(false);
   });
 
-  it('"in any case, C_new cannot make unilateral decisions during this period"', () => {
+  it('"in any case, C_new cannot make unilateral decisions during this period": a majority of only the new voters cannot commit or elect a leader', () => {
     const world = ledBy1('1,2,3+4,5');
     change(world, '3,4,5');
     const before = world.raft(1).commitIndex;
@@ -205,7 +205,7 @@ describe('6 joint consensus', () => {
     expect(canWin(world, 3, 1, 2, 4, 5)).toBe(false);
   });
 
-  it('"it is now safe for the leader to create a log entry describing C_new": not before C_old,new is committed', () => {
+  it('"it is now safe for the leader to create a log entry describing C_new" applies only after C_old,new is committed', () => {
     const server = leaderWith('s1 c1:1,2,3>1,2,4', 2, 4);
     server.receive(4, success(2, '(0,3)'));
     expect(server.raft.configuration).toEqual(configurationFrom('1,2,3>1,2,4'));
@@ -261,7 +261,7 @@ describe('6 new servers', () => {
     expect(world.raft(1).membershipBlocker(next)).toBeUndefined();
   });
 
-  it('a learner grants votes and follows any leader, because a newer configuration that it has not received yet may have made it a voter (this differs from the Raft paper)', () => {
+  it('a learner grants votes and follows any leader, in case it has been promoted without knowing it (unlike in the Raft paper)', () => {
     const learner = new LoneServer({ term: 1 }, configurationFrom('2,3+1'));
     expect(learner.receive(5, requestVote(2, '(0,0)^0'))).toEqual([
       '5: RequestVote granted, term 2',
@@ -303,7 +303,7 @@ describe('6 a leader that is not part of the new configuration', () => {
     expect(showPosition(server.raft.commitIndex)).toBe('(0,4)');
   });
 
-  it('"steps down (returns to follower state) once it has committed the C_new log entry", and does not campaign again', () => {
+  it('"steps down (returns to follower state) once it has committed the C_new log entry"', () => {
     const world = ledBy1('1,2,3');
     change(world, '2,3');
     world.stabilize(() => world.raft(1).configuration.oldVoters !== undefined);
@@ -316,7 +316,7 @@ describe('6 a leader that is not part of the new configuration', () => {
     expect(world.leader).toBe(2);
   });
 
-  it('can campaign until its removal is committed, but does not count its own vote (this differs from the Raft paper)', () => {
+  it('can campaign until its removal is committed, without counting its own vote (unlike in the Raft paper)', () => {
     const server = new LoneServer({ term: 1, log: 's1 c1:1,2,3>2,3 c1:2,3' });
     server.world.step(1, { kind: 'campaign-requested' });
     server.receive(2, vote(2, true, true));

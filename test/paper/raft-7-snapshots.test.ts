@@ -101,7 +101,7 @@ describe('7 log compaction: the leader', () => {
 });
 
 describe('7 log compaction: the follower', () => {
-  it('on installing a snapshot, "discard the entire log", and respond once the snapshot is durable', () => {
+  it('discards its entire log when it installs a snapshot, and responds once the snapshot is durable', () => {
     const server = resettingServer();
     expect(server.raft.describe().resettingTo?.position).toEqual(positionFrom('(9,0)'));
     server.world.release(1);

@@ -84,7 +84,7 @@ describe('the backup to object storage', () => {
     }));
 
   test.each(['all', 'put'])(
-    'still reports its lag after a leader change while %s requests to the object store fail',
+    'keeps reporting the correct lag after a leader change during an object store outage (failing requests: %s)',
     (failing) =>
       withArchive({ brokers: 3 }, async (world) => {
         const { broker, bucket, cluster } = world;
@@ -186,7 +186,7 @@ describe('the backup to object storage', () => {
       await world.until('the old objects are gone', () => orphansIn(world.bucket).length === 0);
     }));
 
-  test('drops a deleted key even if its tombstone was compacted away during an object store outage', () =>
+  test('no longer contains a key that was deleted during an outage, even if compaction removed the tombstone before the outage ended', () =>
     withArchive({}, async (world) => {
       await world.create('table', COMPACTED);
       await world.write('table', 'gone', 'value');
@@ -226,7 +226,7 @@ describe('the backup to object storage', () => {
       expect(tableOf(await world.archived('table')).has('key 10')).toBe(false);
     }));
 
-  test('deletes the orphaned objects of a failed upload, but keeps the objects if the manifest write that lists them was only delayed', () =>
+  test('deletes orphaned objects but loses no archived data when manifest writes fail or are delayed', () =>
     withArchive({}, async (world) => {
       await world.create('orders');
       await world.fill('orders', 1);
@@ -243,7 +243,7 @@ describe('the backup to object storage', () => {
       expect(await world.archived('orders')).toHaveLength(6);
     }));
 
-  test('keeps a deleted topic restorable for a grace period, and then deletes its objects but no unknown objects', () =>
+  test("can restore a deleted topic during a grace period, and afterward deletes only that topic's objects", () =>
     withArchive({}, async (world) => {
       const { broker, bucket } = world;
       await world.create('orders', { 'max.message.bytes': '5000' });
@@ -345,7 +345,7 @@ describe('a restore from the archive in object storage', () => {
     });
   });
 
-  test('rewinds a committed offset to the end of the archive, and repeats a scheduled delivery that was not archived', async () => {
+  test('rewinds a committed offset to the end of the archive, and redelivers a scheduled record whose first delivery was not archived', async () => {
     const bucket = new MemoryBucket();
     await withArchive({ bucket }, async (world) => {
       for (const topic of ['orders', 'invoices']) await world.create(topic);
@@ -376,7 +376,7 @@ describe('a restore from the archive in object storage', () => {
     });
   });
 
-  test('brings back the committed offsets of a topic that was deleted while the backup was collecting group offsets', () =>
+  test('restores the committed offsets of a topic that was deleted in the middle of an offsets backup', () =>
     withArchive({}, async (world) => {
       const { broker } = world;
       await world.create('orders');
@@ -531,7 +531,7 @@ describe('a tiered topic', () => {
       expect(await world.read('orders')).toHaveLength(120);
     }));
 
-  test('does not delay a fetch from another topic while its new leader cannot reach the archive bucket', () =>
+  test('whose archive is unreachable after a leader change does not delay other topics in the same fetch', () =>
     withArchive({ brokers: 3 }, async (world) => {
       await tier(world);
       await world.create('other');
@@ -592,7 +592,7 @@ describe('a tiered topic', () => {
       }),
   );
 
-  test('fails reads with a storage error if all of its archived objects, including the manifest (head object), are deleted', () =>
+  test('fails reads with a storage error if its manifest and all of its data are deleted from the archive', () =>
     withArchive({}, async (world) => {
       const { bucket, cluster } = world;
       await tier(world);
@@ -616,7 +616,7 @@ describe('a tiered topic', () => {
       expect(await world.offset('orders', 'earliest')).toBe(world.localStart('orders'));
     }));
 
-  test('that is being restored under a new name pauses while uploads to the archive fail, and completes once they succeed', () =>
+  test('can be restored under a new name, but the restore pauses while uploads to the archive fail', () =>
     withArchive({}, async (world) => {
       await tier(world, 300);
       world.bucket.faultOf = (method) => (method === 'put' ? 'fail' : undefined);

@@ -66,7 +66,7 @@ test.each([
   { when: 'after a crash during the copy', compacts: true, crashes: true },
   { when: 'after it has lost its checkpoint', compacts: true, crashes: true, losesFile: true },
 ])(
-  'a new replica does not expose an aborted record if the leader changed while the log was being copied (checked $when)',
+  'a new replica hides aborted records even if the leader changed while it was copying the log (checked $when)',
   ({ compacts, crashes, losesFile }) => {
     const settingsOf = (id: number) => (id === 2 || (id === 4 && !compacts) ? NEVER : {});
     const settings = { ...OPTIONS.settings, 'producer.id.expiration.ms': HOUR_MS };
@@ -103,7 +103,7 @@ test.each([
   },
 );
 
-test("compaction keeps a commit marker on every replica while any replica's log start is inside that transaction", () =>
+test("compaction keeps a transaction's commit marker on all replicas while any replica's log starts in the middle of that transaction", () =>
   inWorld(OPTIONS, async (world) => {
     const { cluster, simulation } = world;
     const replica = await begin(world, [1, 2, 3], CONFIGS);

@@ -45,7 +45,7 @@ function untilReady(world: SeededPods, pod: Pod, timeoutMs?: number): Promise<bo
   return world.until(async () => (await pod.probe?.reasons())?.length === 0, timeoutMs);
 }
 
-it('the readiness probe waits for a local replica to catch up even if that replica is being moved to another broker, because it remains a voter until the move ends', () =>
+it('the readiness probe waits for a local replica to catch up, even if that replica is being moved to another broker', () =>
   withStoppedBroker(4, async (world, leader, stopped) => {
     await produce(leader, LARGE, 20);
     const moves = [{ ...ORDERS, replicas: [1, 2, 4] }];
@@ -58,7 +58,7 @@ it('the readiness probe waits for a local replica to catch up even if that repli
     expect(replicaOf(stopped)?.highWatermark).toBe(21);
   }));
 
-it('a restarted broker reports ready only after it has replicated the records that were produced while it was catching up', () =>
+it('a restarted broker reports ready only once it has caught up, including on records produced since its restart', () =>
   withStoppedBroker(3, async (world, leader, stopped) => {
     await produce(leader, LARGE, 60);
     world.simulation.disk(stopped.name).syncDelayMs = 1000;

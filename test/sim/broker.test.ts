@@ -173,7 +173,7 @@ describe('when brokers crash or are isolated by a network partition', () => {
     });
   });
 
-  test('with min.insync.replicas above the majority, a write is rejected before the append while a broker is down', async () => {
+  test('a write is rejected without being appended if min.insync.replicas is 3 and one of three brokers is down', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       const configs = { 'min.insync.replicas': '3' };
       await cluster

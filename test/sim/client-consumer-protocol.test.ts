@@ -249,7 +249,7 @@ it.each([
   ['all of their work is committed', true, 'sent'],
   ['the transaction may hold work on them', false, 'REBALANCE_IN_PROGRESS'],
 ])(
-  'after a rebalance revokes partitions, a transaction can send offsets only if it holds no work from those partitions (case: %s)',
+  'after a rebalance revokes partitions, sendOffsets in an open transaction depends on whether those partitions have uncommitted work (case: %s)',
   (_, autoCommit, outcome) =>
     inCluster(async (cluster) => {
       await send(cluster);

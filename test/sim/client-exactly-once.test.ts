@@ -70,7 +70,7 @@ function replace(world: TransactionWorld, host: string, groupProtocol: Protocol)
 }
 
 test.each(SEEDS.flatMap((seed) => PROTOCOLS.map((protocol) => [seed, protocol] as const)))(
-  'a transactional consume-transform-produce application writes each output exactly once while brokers and application instances are killed 20 times (seed %i, group protocol %s)',
+  'a consume-transform-produce application writes each output exactly once despite repeated broker and application crashes (seed %i, group protocol %s)',
   (seed, groupProtocol) =>
     withTopics(
       async (world) => {

@@ -142,7 +142,7 @@ test.each([
     }, ONE),
 );
 
-test('the consumer still commits offsets automatically after a transaction that sent offsets was aborted, and after a seek', () =>
+test('auto-commit keeps working after a transaction with consumer offsets is aborted', () =>
   withTopics(async (world) => {
     const producer = await producerOf(world.kafka);
     await producer.send(to(IN, 'copied', 'aborted'));
@@ -242,7 +242,7 @@ test('sendOffsets is rejected for a consumer that processes records concurrently
   }, ONE));
 
 test.each(['a rebalance', 'a restart'])(
-  'sendOffsets fails after %s of the consumer, even if the transaction began before the consumer started',
+  'sendOffsets fails after %s of the consumer, even if the transaction is older than the consumer',
   (cause) =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka);
@@ -359,7 +359,7 @@ test.each(['has committed', 'is open'])(
     }, ONE),
 );
 
-test("a consumer's seek lowers the committed offset, even if a transaction from another client instance committed that offset", () =>
+test('a backward seek lowers the committed offset, even if another client committed that offset in a transaction', () =>
   withTopics(async (world) => {
     const producer = await producerOf(clientIn(world));
     await producer.send(to(IN, 'a', 'b', 'c', 'd', 'e'));
@@ -378,7 +378,7 @@ test("a consumer's seek lowers the committed offset, even if a transaction from 
     expect(await committed(world)).toBe(2);
   }, ONE));
 
-test('when a partition moves between two consumers of one client instance, the new owner waits for the slow handler of the old owner', () =>
+test("when a partition moves between two consumers of the same client, the new owner waits for the old owner's handler to finish", () =>
   withTopics(
     async (world) => {
       const { kafka, simulation } = world;

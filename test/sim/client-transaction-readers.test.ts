@@ -124,7 +124,7 @@ test('a consumer that starts at the latest offset during an open transaction get
     expect(seen).toEqual(['open', 'plain']);
   }, ONE));
 
-test('read(), table() and the admin client stop before an open transaction, and advance past the last transaction marker', () =>
+test('read(), table() and the admin client see records only up to an open transaction, and reach the log end once it is aborted', () =>
   withTopics(async (world) => {
     const { kafka } = world;
     const read = async (options: ReadOptions = {}): Promise<string[]> => {

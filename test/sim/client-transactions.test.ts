@@ -61,7 +61,7 @@ describe('a transaction', () => {
       expect(await written(world, IN)).toEqual(['a', 'c']);
     }, ONE));
 
-  test('prevents its producer from opening a second transaction, and does not include records from producer.send()', () =>
+  test('that is open blocks a second transaction on the same producer, but a plain producer.send() is written independently of it', () =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka, { idempotent: false });
       const [first, second] = [producer.transaction(), producer.transaction()];
@@ -84,7 +84,7 @@ describe('a transaction', () => {
       await (await producer.transaction()).abort();
     }, ONE));
 
-  test('waits for sends that were not awaited when it commits, and flushes them without waiting for lingerMs', () =>
+  test('flushes its pending sends on commit, without waiting for lingerMs', () =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka, { lingerMs: 3_600_000 });
       await producer.transaction((transaction) => {
@@ -110,7 +110,7 @@ describe('a transaction', () => {
       expect(await written(world)).toEqual(['kept']);
     }, ONE));
 
-  test('that is run as a callback waits a limited time for the previous transaction to end', () =>
+  test('that is run as a callback fails if the previous transaction does not end in time', () =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka);
       const write = (value: string) => producer.transaction(({ send }) => send(to(OUT, value)));
@@ -277,7 +277,7 @@ describe('the retries of a transactional producer', () => {
     [TRANSACTIONS_TOPIC, 'produce'],
     [TRANSACTIONS_TOPIC, 'end'],
   ])(
-    'complete the transaction when the leader of the topic %s crashes during the "%s" request',
+    'complete the transaction after a leader crash (topic: %s, request in flight: %s)',
     (topic, kind) =>
       withTopics(async (world) => {
         const producer = await producerOf(world.kafka);
@@ -403,7 +403,7 @@ describe('a producer', () => {
       expect(await written(world)).toEqual(['new']);
     }, ONE));
 
-  test('can continue after an abort request that never reached the broker', () =>
+  test('can commit a new transaction after its request to abort the previous one was lost', () =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka, { deliveryTimeoutMs: 2000 });
       const transaction = await producer.transaction();

@@ -119,7 +119,7 @@ async function run(seed: number, kill: 'nobody' | 'process' | 'power'): Promise<
 }
 
 describe('a simulated cluster of three brokers', () => {
-  test('the same seed gives the same run, byte for byte, and another seed gives a different run', async () => {
+  test('repeats a run byte for byte with the same seed, but not with a different seed', async () => {
     const first = await run(7, 'process');
     const second = await run(7, 'process');
     const other = await run(8, 'process');

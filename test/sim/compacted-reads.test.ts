@@ -158,7 +158,7 @@ describe('a Kafka client', () => {
     );
   });
 
-  test("that does not report its software name (such as aiokafka) receives no placeholder record when compaction has removed the log's tail", async () => {
+  test('that reports no software name receives an empty batch when compaction has removed the end of the log', async () => {
     await withTable(
       (batch) => (baseOffsetAt(batch) === 0 ? batch : undefined),
       async (world) => {
@@ -353,7 +353,7 @@ test('kafka.read() with until: "now" finishes even if compaction has removed the
 });
 
 describe('a subscription', () => {
-  test('is advanced to the log end by a single batch if compaction has removed the last records', async () => {
+  test('receives one batch that takes it to the log end if compaction has removed the last records', async () => {
     await withTable(
       (batch) => (baseOffsetAt(batch) === 0 ? batch : undefined),
       async (world) => {

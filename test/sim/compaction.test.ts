@@ -195,7 +195,7 @@ test('a topic that is no longer compacted keeps all its records from then on', a
   });
 });
 
-test('a compaction pass does not mark the log as compacted if a repair copies uncompacted records into the log while the pass is running', async () => {
+test('a log is not marked as compacted if a repair from another replica begins during the compaction pass', async () => {
   await inWorld({ brokers: 1 }, async (world) => {
     const { simulation } = world;
     const replica = (await begin(world, [1]))(1);

@@ -74,7 +74,7 @@ test('the coordinator does not return a member epoch until the record that store
   });
 });
 
-test('while a new coordinator is loading, heartbeats fail with retriable errors, and afterward return the same response as before the failover', async () => {
+test('heartbeats fail with retriable errors during a coordinator failover, and then return the same response as before', async () => {
   await inWorld({ brokers: 3, settings: SETTINGS }, async (world) => {
     const { simulation, cluster } = world;
     const coordinator = await withCoordinator(world);

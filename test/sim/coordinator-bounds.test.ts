@@ -84,7 +84,7 @@ test('the subscriptions of members that have left do not count toward the size l
     expect(await errorOf(join(stage, 'busy', 'replacement'))).toBe('no error');
   }));
 
-test('only the current subscription of a member counts toward the size limit of a consumer group', () =>
+test('a member that changes its subscription many times does not push its consumer group over the size limit', () =>
   onStage(SMALL, async (stage) => {
     await stage.insist(() => stage.broker.group({ kind: 'list' }));
     const member = { groupId: 'busy', ...CLIENT, rebalanceTimeoutMs: 60_000, owned: [] };

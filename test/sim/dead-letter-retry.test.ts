@@ -133,7 +133,7 @@ it.each([false, true])(
     }),
 );
 
-it('if the original record was deleted, the copy in its dead letter is requeued only when the operator sets trustsCopies', () =>
+it('requeuing a dead letter whose original record was deleted requires the trustsCopies option', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     await rejectAll(queue, stage, 3);
@@ -156,7 +156,7 @@ it('a dead letter is written for each rejected record, even if the dead letters 
     await stage.until(async () => (await open(stage)).length, 3);
   }));
 
-it('requeuing a dead letter without a copy of its record reads the source topic, and is skipped if the record was deleted there', () =>
+it('requeuing reads the original record from the source topic if the dead letter has no copy, and skips deleted records', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     await queue.configure({ 'errors.deadletterqueue.copy.record.enable': 'false' });
@@ -210,7 +210,7 @@ it('a dead letter is not requeued if it names a topic that the group does not re
     await expect(checkSources(stage.broker, found)).rejects.toThrow('does not read payments');
   }));
 
-it('requeuing is rejected until the group has fetched from the source topic, because a subscription alone does not prove read permission', () =>
+it('requeuing a dead letter is rejected until the group has fetched from the source topic', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     const member = await queue.join('ann');

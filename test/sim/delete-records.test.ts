@@ -78,7 +78,7 @@ describe('deleted records', () => {
     });
   });
 
-  test('stay deleted in a replica that is copied from the leader again after a reassignment moves it off its broker and back', async () => {
+  test('do not reappear on a broker after the partition is reassigned away from that broker and then back to it', async () => {
     await inWorld({ brokers: 4 }, async (world) => {
       const { cluster, simulation } = world;
       const { leader } = await withRecords(world);
@@ -113,7 +113,7 @@ describe('deleted records', () => {
     });
   });
 
-  test('do not move the log start of a recreated topic, even on a replica that was down when they were deleted', async () => {
+  test('do not affect the log start offset of a recreated topic on a replica that missed the deletion', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
       const { leader, away } = await withRecords(world);
@@ -183,7 +183,7 @@ describe('records that were acknowledged with acks=1 but are not replicated yet'
     });
   });
 
-  test('make DeleteRecords time out while they remain uncommitted, whereas an offset beyond the log end fails with OFFSET_OUT_OF_RANGE', async () => {
+  test('make a DeleteRecords request that includes them time out until they are committed', async () => {
     await withUncommitted(6000, async ({ cluster, simulation }, leader) => {
       const { own } = cluster.broker(leader);
       expect(await errorOf(own.deleteRecords({ ...TP, beforeOffset: 12 }))).toBe(
@@ -258,7 +258,7 @@ test('a ListOffsets lookup by timestamp searches again from the new log start if
     expect((await broker.own.listOffsets({ ...TP, at: SEARCHES[0] })).offset).toBe(SEVEN);
   }));
 
-test('an administrator can delete all records of a topic through any broker, and the request fails with UNKNOWN_TOPIC_ID if the topic was recreated', async () => {
+test('an administrator can empty a topic through any broker, but gets UNKNOWN_TOPIC_ID if the topic was recreated', async () => {
   await inWorld({ brokers: 3 }, async (world) => {
     const { leader, away } = await withRecords(world);
     const broker = world.cluster.broker(away);

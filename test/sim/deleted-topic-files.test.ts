@@ -104,7 +104,7 @@ describe('the files of a deleted topic', () => {
     });
   });
 
-  test('are still recognized as orphaned after a new topic with the same name has failed to open its replica', async () => {
+  test('are reported as orphaned even if the replica of a new topic with the same name failed to open', async () => {
     await inWorld({ brokers: 3, limits }, async (world) => {
       await create(world, 1);
       const [old] = world.cluster.replicas(3).filter(({ key }) => key !== METADATA_KEY);

@@ -114,7 +114,7 @@ describe.each([true, false])(
       });
     });
 
-    it('just before the leader is cut off, but in time for the followers to receive it', async () => {
+    it('after the leader replicates the record and is then cut off from its followers', async () => {
       await simulate({ topics: { orders: 1 }, seed: 1 }, async (cluster) => {
         const { leader, others, send } = await sending(cluster, isIdempotent);
         const sent = send();
@@ -127,7 +127,7 @@ describe.each([true, false])(
       });
     });
 
-    it("when the outage is a stalled disk on the cluster's only broker", async () => {
+    it("when the disk of the cluster's only broker stalls", async () => {
       await simulate({ brokers: 1, topics: { orders: 1 }, seed: 1 }, async (cluster) => {
         const { leader, send } = await sending(cluster, isIdempotent);
         cluster.slowDisk(leader, OUTAGE_MS);

@@ -78,7 +78,7 @@ describe('unreadable ranges in old segments', () => {
     });
   });
 
-  test('do not prevent a leader from replicating its log to a follower that has lost its copy', async () => {
+  test('do not prevent a follower that has lost its log from catching up with the leader', async () => {
     await inWorld({ brokers: 3, settings, virtualMsMax: 600_000 }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2, 3]] });
@@ -124,7 +124,7 @@ describe('unreadable ranges in old segments', () => {
     });
   });
 
-  test('do not prevent a broker from starting when they are in its metadata log', async () => {
+  test('of the metadata log do not prevent a broker from starting', async () => {
     await inWorld({ brokers: 3, settings }, async (world) => {
       const { cluster, simulation } = world;
       for (let n = 0; n < 30; n += 1) {
@@ -174,7 +174,7 @@ describe('a log that had one failed write', () => {
     });
   }
 
-  test('is reopened and catches up if it is the metadata log', async () => {
+  test('is reopened and catches up with the leader (here the metadata log)', async () => {
     await inWorld({ brokers: 3, virtualMsMax: 600_000 }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2, 3]] });
@@ -214,7 +214,7 @@ describe('a log that had one failed write', () => {
     });
   });
 
-  test('does not bring back a deleted topic when a slow read of the metadata log completes after the deletion', async () => {
+  test('does not bring back a deleted topic when an earlier, slow recovery of the metadata log finishes', async () => {
     const settings = { 'journal.bytes': 0 };
     await inWorld({ brokers: 3, settings }, async (world) => {
       const { cluster, simulation } = world;

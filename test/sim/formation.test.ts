@@ -88,7 +88,7 @@ describe('forming a new cluster', () => {
       expect(idsOf(world)).toEqual([1, 2, 4]);
     }));
 
-  it('succeeds even if the first broker is wiped right after creating the cluster, while the other brokers still hold its outdated status', () =>
+  it('succeeds if the first broker creates a cluster and is wiped before the other brokers can join it', () =>
     withEmptyPods(async (world, a) => {
       a.onFormatted = () => {
         a.onFormatted = undefined;
@@ -126,7 +126,7 @@ describe('a running cluster', () => {
     ['keeps a replica on the replacement if the better placed broker is down', 'a', false, 5],
     ['prefers the replacement if it is in the same rack as the lost broker', 'c', true, 5],
   ])(
-    'reassigns the replica of a wiped broker based on racks and broker health: it %s',
+    'that replaces a wiped broker %s',
     (_title, newRack, isSpareRunning, expected) => {
       const world = new SeededPods(1, 4);
       const [first, , lost, spare] = world.pods as [Pod, Pod, Pod, Pod];
@@ -170,7 +170,7 @@ describe('a running cluster', () => {
       expect(idsOf(world)).toEqual([undefined, undefined, 3]);
     }));
 
-  it('is not bootstrapped again by its wiped seed brokers while a non-seed broker is still running', () =>
+  it('is not replaced by a new cluster when all seed brokers are wiped, as long as another broker is running', () =>
     withCluster(async (world, ...seeds) => {
       world.add(3).settings['advertised.host'] = 'pod-3';
       await startAll(world);
@@ -231,7 +231,7 @@ describe('a running cluster', () => {
       expect(replicaOf(c)!.highWatermark).toBe(41);
     }));
 
-  it("lets a wiped broker rejoin but keeps its old id registered if that id has a partition's only replica", () =>
+  it("keeps the old id of a wiped broker that rejoins, if a partition's only replica was on that broker", () =>
     withCluster(async (world, a, b) => {
       await b.node!.broker.createTopic({ name: 'single', partitionCount: 3, replicationFactor: 1 });
       world.wipe(a);
@@ -255,14 +255,14 @@ describe('the check that a broker runs before it formats its data directory with
     return result.mayFormat;
   }
 
-  it('allows formatting if the other voters do not respond, because a majority may start a new cluster', () =>
+  it('allows formatting if none of the other voters responds', () =>
     withCluster(async (world, a, b, c) => {
       const old = a.meta!;
       world.wipe(a, b, c);
       expect(await check(world, a, old)).toBe(true);
     }));
 
-  it('keeps failing once a voter has rejected the broker, even after the broker restarts', () =>
+  it('keeps failing after a restart if a voter has rejected the broker once', () =>
     withCluster(async (world, a, b, c) => {
       const old = a.meta!;
       world.wipe(a, b);

@@ -84,7 +84,7 @@ describe('while the disks of all brokers are full', () => {
     ['has expired', 1000],
     ['expires soon', 40_000],
   ])(
-    'lowering retention.ms lets writes resume before the next periodic retention check if the data %s',
+    'lowering retention.ms lets writes resume without waiting for the periodic retention check (case: the data %s)',
     async (_, ms) => {
       await inWorld({ ...options, settings: {} }, async ({ simulation, cluster }) => {
         await fillUp(simulation, cluster);

@@ -73,7 +73,7 @@ async function caughtUp(
   }
 }
 
-test('a replica that was down during compaction catches up, and can then lead replicas that compacted away different offsets', async () => {
+test('a replica that missed a compaction catches up, and can lead followers whose logs were compacted differently', async () => {
   await inWorld({ brokers: 3, settings: SETTINGS }, async (world) => {
     const { cluster } = world;
     const replica = await begin(world);

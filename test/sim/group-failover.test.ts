@@ -245,7 +245,7 @@ describe('when the coordinator moves', () => {
     });
   });
 
-  test('a request that asks to wait (waitsForCoordinator) waits until the coordinator has loaded, whichever broker receives it', async () => {
+  test('a request with waitsForCoordinator never fails with COORDINATOR_LOAD_IN_PROGRESS, whichever broker receives it', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { simulation, cluster } = world;
       const coordinator = await withCoordinator(world);
@@ -299,7 +299,7 @@ describe('a coordinator whose writes cannot be committed', () => {
     }
   }
 
-  test('fails only the offset commits that time out, keeps its members, and later commits its pending writes in order', async () => {
+  test('keeps its members while offset commits time out, and applies those commits in order once replication resumes', async () => {
     const settings = { 'offsets.commit.timeout.ms': 300, 'group.min.session.timeout.ms': 500 };
     await inWorld({ brokers: 3, settings }, async (world) => {
       const { simulation, cluster } = world;

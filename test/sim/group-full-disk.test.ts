@@ -69,7 +69,7 @@ describe('a coordinator on a full disk stays active', () => {
     expect(ended).toBe(0);
   });
 
-  test("and keeps a member in the group even though it has to reject that member's JoinGroup requests", async () => {
+  test('and does not remove a member whose JoinGroup requests fail for lack of disk space', async () => {
     const ended = await endedIn(async (world) => {
       const { simulation, cluster } = world;
       const broker = cluster.broker(1);

@@ -91,7 +91,7 @@ test("the group metrics report states, commits, rebalances and lag, including th
   });
 });
 
-test('the lag of a group whose member is stuck at the first record equals the number of records, even after the member has left', async () => {
+test("a partition without a committed offset counts all of its records as lag, even after the group's member has left", async () => {
   await measured({}, async (world) => {
     const { simulation, cluster, numbers } = world;
     const broker = cluster.broker(1);

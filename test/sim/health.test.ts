@@ -63,7 +63,7 @@ test('a damaged metadata replica is reported with the command that fixes it, and
   });
 });
 
-test('describing a partition always queries the leader, even if the limit on forwarded requests is too low to query every replica', async () => {
+test('describing a partition queries the leader first when the limit on forwarded requests prevents querying every replica', async () => {
   const limits = { host: { forwardedMax: 2 } };
   await inWorld({ brokers: 4, limits }, async (world) => {
     const { cluster, simulation } = world;

@@ -243,7 +243,7 @@ describe('a producer that retries a batch', () => {
     });
   });
 
-  test('is deduplicated after retention has deleted the batch, even if the new leader was down when the batch was written and never replicated it', async () => {
+  test('writes no duplicate if retention has deleted the original batch and the new leader never replicated it', async () => {
     const settings = { 'log.retention.check.interval.ms': 1000 };
     await inWorld({ brokers: 3, settings }, async (world) => {
       const { cluster, simulation } = world;

@@ -49,7 +49,7 @@ describe('Metadata version 6', () => {
       expect(await leadersFor(sarama)).toEqual([1, -1, 3]);
     }));
 
-  test('names one broker as leader of all partitions to a client mistaken for kafkajs, and only that broker proxies fetches', () =>
+  test('names one broker as the leader of all partitions for a client mistaken for kafkajs, and only that broker forwards its fetches', () =>
     withSpreadTopic(async (world) => {
       const name = 'sarama for Kafka 2.0';
       const [named] = await leadersFor(await ProfiledClient.connect(world, name), ['spread']);
@@ -101,7 +101,7 @@ describe('Fetch', () => {
     ['aiokafka', 1],
     ['kafkajs', 6],
   ] as const)(
-    'with read_committed reports to %s, within %i fetches, that an open transaction has advanced the high watermark',
+    'with read_committed shows %s the current high watermark within %i fetches while a transaction is open',
     (name, n) =>
       onStage(ALONE, async (stage) => {
         const client = await ProfiledClient.connect(stage, name);

@@ -135,7 +135,7 @@ test('an offset commit is rejected if it uses an OffsetCommit version below 9, o
     expect([await fetch(epoch + 1), await fetch(epoch)]).toEqual(['STALE_MEMBER_EPOCH', 'ok']);
   }));
 
-test('Metadata finds a topic by its id, even if the request has the empty topic name that the Java client sends', () =>
+test('a Metadata request with a topic id and an empty topic name finds the topic', () =>
   atGateway(async ({ client, topicId }) => {
     const { topics } = await client.ask('Metadata', 13, { topics: [{ name: '', topicId }] });
     expect(topics).toMatchObject([{ errorCode: 0, name: JOBS, topicId }]);

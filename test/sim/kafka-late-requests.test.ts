@@ -63,7 +63,7 @@ test('kafkajs, which never retries an EndTxn, can commit after the coordinator h
     expect(await stage.values(A)).toEqual(['a']);
   }));
 
-test('kafkajs can commit on the connection that it used for an earlier transaction after the coordinator moves back to that broker', () =>
+test('kafkajs can commit a transaction over an old connection after the coordinator has moved away from that broker and back', () =>
   onStage(CLUSTER, async (stage) => {
     const first = await ProfiledClient.connect(stage, 'kafkajs');
     const second = await ProfiledClient.connect(stage, 'kafkajs', { broker: 2 });
@@ -78,7 +78,7 @@ test('kafkajs can commit on the connection that it used for an earlier transacti
     expect(await stage.values(A)).toEqual(['a']);
   }));
 
-test('the broker does not close the connection of a kafkajs client while the transaction coordinator is being elected', () =>
+test('a kafkajs client stays connected while the transaction coordinator is unavailable', () =>
   onStage(CLUSTER, async (stage) => {
     const client = await ProfiledClient.connect(stage, 'kafkajs');
     const producer = await client.start();

@@ -14,7 +14,7 @@ async function listed({ simulation }: World, name: string, version: 12 | 13): Pr
   return brokers.map(({ nodeId }) => nodeId);
 }
 
-test('a dead broker stays in Metadata responses for 9 s for recent librdkafka clients, but not for other clients', () =>
+test('only recent librdkafka clients still see a dead broker in Metadata responses during a grace period', () =>
   inWorld({ brokers: 3, hasGateways: true }, async (world) => {
     const { cluster, simulation } = world;
     for (let death = 1; death <= 2; death += 1) {

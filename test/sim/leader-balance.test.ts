@@ -86,7 +86,7 @@ it.each(['stop', 'kill'] as const)(
   },
 );
 
-it('automatic rebalancing leaves a manually chosen leader in place, and returns to the preferred leader only after the chosen one fails', async () => {
+it('automatic leader rebalancing keeps a manually chosen leader until that leader fails', async () => {
   await simulate({ topics: { orders: 1 }, seed: 1, config: OFTEN }, async (cluster) => {
     const [preferred, chosen, other] = (await topicsOf(cluster))[0]!.partitions[0]!.replicas;
     const ask = await cluster.client({ broker: other! });
@@ -102,7 +102,7 @@ it('automatic rebalancing leaves a manually chosen leader in place, and returns 
   });
 });
 
-it('automatic leader rebalancing skips a partition after an operator requests a leadership transfer to its current leader', async () => {
+it('automatic leader rebalancing does not move leadership away from a leader that an operator explicitly chose', async () => {
   await simulate({ topics: { orders: 1 }, seed: 1, config: OFTEN }, async (cluster) => {
     const preferred = await cluster.leaderOf('orders');
     await cluster.stop(preferred);

@@ -56,7 +56,7 @@ test('a broker gives up its partition leaderships if it finds its metadata log d
   });
 });
 
-test('leadership of a partition moves to its third replica when the metadata replicas on the other two brokers fail', async () => {
+test("a partition's leadership moves to the only one of its three brokers whose metadata replica has not failed", async () => {
   await inWorld({ brokers: 5 }, async ({ cluster, simulation }) => {
     await cluster.broker(3).createTopic({ name: 't', placed: [[1, 2, 3]] });
     await pause(simulation, 2000);

@@ -111,7 +111,7 @@ describe('a partition moves', () => {
     });
   });
 
-  test('back automatically to a broker whose directory for that partition was deleted', async () => {
+  test('back onto a broker automatically, replacing a replica whose directory was deleted', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2, 3]] });
@@ -126,7 +126,7 @@ describe('a partition moves', () => {
     });
   });
 
-  test('back onto a broker automatically, replacing a replica whose log was found damaged at startup', async () => {
+  test('automatically to a new replica on the same broker if that broker finds the log damaged at startup', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
       const writer = await restartWithDamage(world);
@@ -201,7 +201,7 @@ describe('a replica that lost its log is copied again', () => {
     heals({ lost: true, others: 0 }));
 });
 
-test("a reassigned replica keeps its records even if its marker file is deleted from the new broker's data directory", async () => {
+test('a reassigned replica keeps its records even if the `.here` file that tracks it is deleted from its new broker', async () => {
   await inWorld({ brokers: 4 }, async (world) => {
     const { cluster, simulation } = world;
     await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2, 3]] });
@@ -448,12 +448,12 @@ describe("a reassignment's target broker that dies before it has copied the part
     expect([early, moves, replicas]).toEqual([['4 2 3'], [], [5, 2, 3]]);
   });
 
-  test('is replaced by another broker even if the controller also dies', async () => {
+  test('is replaced by another broker even if the controller restarts in the meantime', async () => {
     const { early, moves, replicas } = await outcome('broker 1 leaves', 'controller');
     expect([early, moves, replicas]).toEqual([['4 2 3'], [], [5, 2, 3]]);
   });
 
-  test('is not replaced if an operator chose it explicitly', async () => {
+  test('remains the target if an operator chose it explicitly', async () => {
     const { moves } = await outcome('reassigned by hand');
     expect(moves.map(({ target }) => target)).toEqual([[4, 2, 3]]);
   });

@@ -94,7 +94,7 @@ test('a group whose committed offset is 0 resumes at the log start offset after 
   });
 });
 
-test('a committed offset of 0 is returned as the log start offset, or fails with a retriable error while the partition is leaderless', async () => {
+test("a group's committed offset of 0 is reported as the log start offset, so OffsetFetch fails retriably while the partition has no leader", async () => {
   await inWorld({ brokers: 3 }, async (world) => {
     const { simulation, cluster } = world;
     const coordinator = await withCoordinator(world);

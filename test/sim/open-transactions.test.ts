@@ -216,7 +216,7 @@ describe('the diagnosis of a group', () => {
       expect(groupChecks(await groupsOf(broker))).toMatchObject([{ isOk: true }]);
     }));
 
-  test('reports that the group is lagging if it has unread records at offsets below an open transaction', () =>
+  test('reports lag if the group has unread records before the start of an open transaction', () =>
     withProducer(async (scene) => {
       await produce(scene.broker, 'unread');
       const stay = await memberAt(scene, 0);

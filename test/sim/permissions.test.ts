@@ -104,7 +104,7 @@ describe('setting the dead-letter topic of a group', () => {
       expect(await configure(broker, QUEUE, { [TOPIC_NAME]: 'dlq.eve' })).toBe('no error');
     }));
 
-  test('does not let a user copy records from a topic that they cannot read, even with two concurrent config changes', () =>
+  test('does not expose records that the user cannot read, even if two config changes race', () =>
     onShareStage(ONE_BROKER, async (queue, stage) => {
       await queue.useDeadLetters();
       await queue.configure({ [COPY]: 'false' });
@@ -133,7 +133,7 @@ describe('setting the dead-letter topic of a group', () => {
     }));
 });
 
-test("a client whose token is limited to certain record keys cannot see the failure reasons of a share group's other records, and cannot change or delete the group's offsets", () =>
+test("a client that is limited to certain record keys cannot see why other records failed, or change a share group's offsets", () =>
   onShareStage(ONE_BROKER, async (queue, stage) => {
     await queue.add(['job']);
     const member = await queue.join('ann');

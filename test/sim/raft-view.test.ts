@@ -108,7 +108,7 @@ test('a request for the Raft status of a partition reports an isolated leader as
   });
 });
 
-test('the Raft view shows the servers and the leader of the metadata partition, as it does for other partitions', async () => {
+test('describing the Raft group of the metadata partition returns its servers and its leader', async () => {
   await withTopic(async ({ cluster }) => {
     const { servers } = await raftGroup(cluster.broker(3), { topic: METADATA_TOPIC, partition: 0 });
     expect(leaderOf({ servers, messages: [], ...TP })).toBeDefined();

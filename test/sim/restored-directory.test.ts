@@ -124,7 +124,7 @@ describe('a broker that is restored from an outdated copy of its data directory'
     });
   });
 
-  test('is rejected at startup even if the copy was taken while the broker was running, provided that the broker ran for a while afterward', async () => {
+  test('is rejected at startup if the copy was taken from the running broker well before it stopped', async () => {
     await operate(async (operator) => {
       await operator.write(0, 5);
       await operator.copy(3);
@@ -191,7 +191,7 @@ describe('a backup of the data directories of all brokers', () => {
     });
   });
 
-  test('is restored up to the last intact record if its files were copied while the broker was writing', async () => {
+  test('that was taken during writes is restored up to the last intact record', async () => {
     const settings = { 'journal.bytes': 5000 };
     await inWorld({ brokers: 1, settings }, async (world) => {
       const operator = new Operator(world);
@@ -219,7 +219,7 @@ describe('a backup of the data directories of all brokers', () => {
     });
   });
 
-  test('that was taken one broker at a time can be restored only after the operator confirms it on each broker', async () => {
+  test('that was taken one broker at a time must be confirmed on each broker before the restored cluster starts', async () => {
     await operate(async (operator) => {
       await operator.write(0, 5);
       for (const id of ALL) {

@@ -157,7 +157,7 @@ test('a record that is scheduled a year ahead survives compaction and a restart,
     },
   ));
 
-test('a target partition without a leader does not delay the scheduled records of other partitions, and receives its own once it has a leader', () =>
+test('when a target partition has no leader, only the scheduled records for that partition are delayed', () =>
   withMails({ brokers: 3 }, async ({ cluster, broker, sleep, logLines }) => {
     await broker.createTopic({ name: 'lonely', placed: [[nodeId(3)]] });
     await schedule(broker, 1000, [message('a'), message('b')], { topic: 'lonely' });
@@ -175,7 +175,7 @@ test('a target partition without a leader does not delay the scheduled records o
     expect(end.offset).toBe(1);
   }));
 
-test("scheduled records are still delivered after a client has written with the scheduler's producer id", () =>
+test("scheduled records are still delivered after a client has produced a batch with the same producer id as the broker's scheduler", () =>
   withMails({}, async ({ broker, sleep, logLines }) => {
     await schedule(broker, 0, [message('a')]);
     await sleep(500);

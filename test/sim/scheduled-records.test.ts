@@ -48,7 +48,7 @@ function cancel(broker: BrokerApi, ...ids: string[]) {
 }
 
 describe('the producer', () => {
-  test('schedules a record that arrives intact and on time', () =>
+  test('can schedule a record, which is then delivered unchanged at the requested time', () =>
     withMails({ brokers: 3, partitionCount: 4 }, async (world) => {
       const { broker, sleep, now } = world;
       const producer = await producerIn(world);
@@ -201,7 +201,7 @@ describe('the broker', () => {
       expect(await valuesIn(broker)).toHaveLength(2);
     }));
 
-  test('refuses to finalize an upgrade while an existing topic has the name that is reserved for the internal topic of scheduled records', () =>
+  test("refuses to finalize an upgrade while a user's topic has the name of the internal scheduling topic", () =>
     withMails({ metadataLevel: 6 }, async ({ broker, cluster }) => {
       // An older version would have created the topic for any client.
       const topicId = uuid('AAAAAAAAAAAAAAAAAAAABA');

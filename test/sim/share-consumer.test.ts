@@ -118,7 +118,7 @@ describe('a job handler of a share consumer', () => {
       expect(seen).toEqual(['long#1']);
     }));
 
-  it('that throws a value other than an Error is retried, even if the retryDelay callback throws or returns an invalid delay', () =>
+  it('is retried after it throws a non-Error value, even if the retryDelay callback throws or returns an invalid delay', () =>
     withQueue(async (world) => {
       await world.send('a');
       const delays = [() => Number.NaN, () => -5, () => JSON.parse('{') as number];
@@ -150,7 +150,7 @@ describe('a job handler of a share consumer', () => {
 });
 
 describe('a worker (share consumer)', () => {
-  it('that stops waits for its handlers during the grace period, and releases the remaining jobs', () =>
+  it('gives running handlers a grace period when it stops, and then releases the unfinished jobs', () =>
     withQueue(async (world) => {
       await world.send('quick', 'endless', 'untouched');
       const jobs: SharedMessage[] = [];
@@ -238,7 +238,7 @@ describe('a worker (share consumer)', () => {
       expect(seen).toEqual([1]);
     }));
 
-  it('rejects invalid options and arguments, and a run() call before subscribe() or while it is already running', () =>
+  it('throws an error if its options or arguments are invalid, or if run() is called at the wrong time', () =>
     withQueue(async (world) => {
       const { kafka } = world;
       expect(() => kafka.shareConsumer(undefined as never)).toThrow(/not a valid groupId/);
@@ -442,7 +442,7 @@ it.each([
   [undefined, ['committed']],
   ['read_uncommitted', ['aborted', 'committed']],
 ])(
-  "a worker without its own isolation level uses the group's isolation level %s",
+  "a share consumer that sets no isolation level uses the group's share.isolation.level (here %s)",
   (level, expected) =>
     withQueue(async (world) => {
       if (level !== undefined) {

@@ -125,7 +125,7 @@ describe('a share group consumer', () => {
       for (const worker of workers) await worker.stop();
     }));
 
-  it('respects the rate limit when it restarts as the only member of its group', () =>
+  it("does not exceed the rate limit by restarting, even as the group's only member", () =>
     withQueue(async (world) => {
       await world.send(...numbers(10));
       let started = 0;

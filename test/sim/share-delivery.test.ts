@@ -28,7 +28,7 @@ describe('records that a share group consumes', () => {
       expect(await queue.progress()).toMatchObject({ startOffset: 3, unfinished: 0, lag: 0 });
     }));
 
-  test('reach a member with a waiting fetch immediately, whichever broker leads their partition', () =>
+  test('are delivered immediately to a member whose fetch is waiting, regardless of which broker leads the partition', () =>
     onShareStage({}, async (queue, stage) => {
       const member = await queue.join('one');
       for (const tp of [A, B, A]) {
@@ -57,7 +57,7 @@ describe('records that a share group consumes', () => {
       expect(partitions.size).toBe(6);
     }));
 
-  test("are redelivered when the member releases them (immediately or with a delay), when their lock expires, or when the member's connection closes", () =>
+  test('are redelivered after the member releases them, lets their lock expire, or disconnects', () =>
     onShareStage({}, async (queue, stage) => {
       await queue.add(['a']);
       const member = await queue.join('one');
@@ -82,7 +82,7 @@ describe('records that a share group consumes', () => {
       expect(await queue.progress()).toMatchObject({ startOffset: 1, lag: 0 });
     }));
 
-  test('are delivered past an unacknowledged record until share.partition.max.record.locks records are unfinished', () =>
+  test('keep being delivered while an earlier record is unacknowledged, up to the limit of share.partition.max.record.locks', () =>
     onShareStage({}, async (queue) => {
       await queue.configure({ 'share.partition.max.record.locks': '10' });
       await queue.add(numbered(100));

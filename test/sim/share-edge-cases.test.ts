@@ -96,7 +96,7 @@ test('only the record that crashes its consumer becomes a dead letter, even if i
     );
   }));
 
-test("a new leader resumes from the share group's stored start offset instead of resetting it to the latest offset again", () =>
+test('a share group that started at the latest offset skips no records after a leader change', () =>
   onShareStage({}, async (queue, stage) => {
     const member = await queue.join('one', 1, { fromBeginning: false });
     expect(await member.fetch()).toEqual([]);

@@ -99,7 +99,7 @@ test('a cluster whose upgrade is not finalized rejects share group requests with
     );
   }));
 
-test('a coordinator at its state size limit rejects new members, and existing members continue with fewer records per fetch', () =>
+test('a coordinator whose state has reached its size limit rejects new share group members, but existing members can still fetch', () =>
   onShareStage(
     {
       settings: {

@@ -82,7 +82,7 @@ it('the diagnosis of a share group names a member that holds a record for a long
     });
   }));
 
-it("the diagnosis of a share group reports that repeatedly failing records have used up the partition's record locks, and says when those records will be dropped", () =>
+it("the diagnosis of a share group reports that repeatedly failing records have used up a partition's record locks", () =>
   onShareStage({}, async (queue, stage) => {
     await queue.configure({ 'share.partition.max.record.locks': '2' });
     await queue.add(numbered(5));

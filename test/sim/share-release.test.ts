@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { QUEUE, withQueue } from '../support/queue-world.ts';
 import { numbered } from '../support/share-stage.ts';
 
-describe('a share consumer that releases records that it has not started to process', () => {
-  it('keeps the locks on records that it has reacquired from a new leader, even if its earlier release arrives late', () =>
+describe('a share consumer that releases unprocessed records during a leader change', () => {
+  it('keeps its locks if the release arrives late, after the consumer has acquired the same records again', () =>
     withQueue(
       async (world) => {
         const { cluster } = world;

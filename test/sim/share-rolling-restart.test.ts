@@ -134,7 +134,7 @@ describe('a share group worker', () => {
       expect(new Set(seen)).toEqual(new Set(['long#1']));
     }));
 
-  it('does not use up delivery attempts for jobs that fail because the application disconnects its producer during shutdown', () =>
+  it('does not count a delivery attempt if the handler fails because its producer was disconnected during shutdown', () =>
     withQueue(async (world) => {
       await world.send(...numbers(10));
       const producer = world.kafka.producer();

@@ -66,7 +66,7 @@ test('a fetch response that never reached its member does not use up a delivery 
     expect(seen(await member.fetch(1, LONG))).toEqual(['b#1']);
   }));
 
-test('one record wakes only a few waiting members, and many records wake them all', () =>
+test("a new record wakes only a few of the share group's waiting members, but a burst of records reaches all of them", () =>
   onShareStage({ brokers: 1 }, async (queue, stage) => {
     const members = await Promise.all(numbered(40).map((id) => queue.join(id)));
     const fetches = members.map((member) => member.fetch(1, LONG));
@@ -93,7 +93,7 @@ test('a new record is delivered promptly to a waiting member, even if 30 other m
     expect(stage.simulation.now - beganMs).toBeLessThan(100);
   }));
 
-test('share fetches do not reread a large batch every time, even if the batches of all partitions do not fit into memory together', () =>
+test('share fetches rarely reread a large batch from the log, even if memory cannot hold one batch from every partition', () =>
   onShareStage({ brokers: 1 }, async (queue, stage) => {
     const [topic, partitionCount] = ['bulk', 6];
     await stage.broker.createTopic({ name: topic, partitionCount, replicationFactor: 1 });

@@ -85,7 +85,7 @@ describe('a broker that cannot reach the controller', () => {
       String,
     ],
   ])(
-    'does not delete new records based on its outdated copy of the topic config after %s',
+    'does not apply its outdated topic config to delete records that were written after %s',
     async (_, before, change, keyOf) => {
       await inWorld(options, async (world) => {
         const { leader, stale } = await isolateFollower(world, before);
@@ -139,7 +139,7 @@ test('a stalled retention check does not apply its outdated config to records th
   });
 });
 
-test('a lower retention.ms takes effect on a broker with stale metadata as soon as that broker learns of the change', async () => {
+test('a broker that missed a reduction of retention.ms deletes the expired records once its metadata catches up', async () => {
   await inWorld({ brokers: 3 }, async (world) => {
     const { cluster, simulation } = world;
     const { leader, stale } = await isolateFollower(world, { 'retention.ms': '-1' });

@@ -23,7 +23,7 @@ async function followerOfStream({ cluster, on }: StreamWorld): Promise<number> {
   return (leader! % 3) + 1;
 }
 
-test('batches that arrive during a group commit wait up to 50 ms for it to end, and are then written together', () =>
+test('stream batches wait at most 50 ms for the write in progress to finish, and are then written together', () =>
   withStreams({}, async ({ simulation, sleep }) => {
     const clock = simulation.clock('test');
     const groupCommit = new GroupCommit(clock);
@@ -83,7 +83,7 @@ test('a small streams.max is enforced exactly, even when streams are created in 
   });
 });
 
-test('a live stream reader gets no duplicates of a write that was committed while the leader loaded its checkpoint', () => {
+test('a live reader that starts at "now" does not receive an earlier write that was committed while the leader loaded its checkpoint', () => {
   const settings = { 'streams.num.partitions': 2 };
   const limits = { streams: { checkpointIntervalMs: 500, checkpointFromRecords: 1 } };
   return withStreams({ settings, limits }, async ({ on, cluster, sleep }) => {

@@ -118,7 +118,7 @@ describe('writes', () => {
       expect(await readText(on(1), name)).toBe('[12345678901234567890,[1],"]",{"a":[]}]');
     }));
 
-  test('a read is rejected if its position belongs to a deleted stream that had the same name', () =>
+  test('to a recreated stream cannot be read with a position from the deleted stream', () =>
     withStreams({}, async ({ on }) => {
       await on(1).create(text);
       // All of these records have the same timestamp.
@@ -132,7 +132,7 @@ describe('writes', () => {
       expect(await readText(on(1), name)).toBe('new');
     }));
 
-  test('streams.max and max.message.bytes are enforced', () =>
+  test('are rejected if they would exceed streams.max or max.message.bytes', () =>
     withStreams({ settings: { 'streams.max': 2, 'message.max.bytes': 4096 } }, async ({ on }) => {
       const created = ['a', 'b', 'c'].map((one) => reasonOf(on(1).create({ ...text, name: one })));
       expect(await Promise.all(created)).toEqual(['succeeded', 'succeeded', 'too-many-streams']);
@@ -197,7 +197,7 @@ describe('a write whose response is lost', () => {
       expect(await reasonOf(appendText(on(follower), name, 'x'))).toBe('outcome-unknown');
     }));
 
-  test('to create or delete a stream succeeds on retry, even if the first attempt is executed just before the retry', () =>
+  test('succeeds on retry if it creates or deletes a stream, even when the delayed first attempt runs first', () =>
     withStreams({ brokers: 3 }, async (world) => {
       const { on, cluster } = world;
       await on(1).create({ name: 'other' });
@@ -324,7 +324,7 @@ describe('the streams topic', () => {
       expect(await topicNames(world)).toEqual([]);
     }));
 
-  test('can be consumed, but rejects producers, more partitions and compaction', () =>
+  test('can be consumed, but rejects requests to produce, add partitions or enable compaction', () =>
     withStreams({}, async ({ on, cluster }) => {
       await on(1).create({ ...text, body: bytesOf('a') });
       const broker = cluster.broker(1);
@@ -352,7 +352,7 @@ describe('the streams topic', () => {
       expect(await readAll(broker, 'streams')).toEqual(['mine']);
     }));
 
-  test('can be created once an auto-created topic that took its name has been deleted', () =>
+  test('can be created after deleting an ordinary topic that was auto-created with the same name', () =>
     withStreams({ settings: { 'auto.create.topics.enable': true } }, async ({ on, cluster }) => {
       await cluster.broker(1).createTopic({ name: 'streams', isAutomatic: true });
       await expect(on(1).create(text)).rejects.toThrow('npx flotilla topic delete streams');
@@ -376,7 +376,7 @@ describe('the streams topic', () => {
       },
     ));
 
-  test('still serves the other streams after DeleteRecords removes the first record of one stream', () =>
+  test('still serves the other streams after DeleteRecords removes the record that created one stream', () =>
     withStreams({ brokers: 3 }, async ({ on, cluster, sleep }) => {
       await on(1).create({ ...text, body: bytesOf('a') });
       await on(1).create({ ...text, name: 'later', body: bytesOf('b') });

@@ -147,7 +147,7 @@ describe('subscriptions on real brokers', () => {
     });
   });
 
-  test("a subscription that is paused by flow control while its topic is recreated fails on resuming, without delivering the new topic's records", async () => {
+  test('if a topic is recreated while a subscription to it is paused, the subscription fails when it resumes', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { simulation, cluster } = world;
       await prepare(world);

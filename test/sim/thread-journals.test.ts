@@ -62,7 +62,7 @@ async function metaText(world: World): Promise<string> {
 }
 
 test.each(['stop', 'power failure'])(
-  'a broker migrates legacy per-thread journals to the current format and keeps all records across a %s',
+  'a broker that has migrated its legacy per-thread journals still has all records after a %s',
   (end) =>
     withCrashedDirectory(async (world) => {
       const { cluster } = world;
@@ -96,7 +96,7 @@ test('no records are lost if the power fails repeatedly while the per-thread jou
     await expectRecords(world);
   }));
 
-test('recovery of the per-thread journals waits while the disk is full, and the readiness check reports why', () =>
+test("a broker with a full disk waits to recover an older version's per-thread journals, and its readiness check says why", () =>
   withCrashedDirectory(async (world) => {
     const { cluster, simulation } = world;
     diskOf(world).limitFreeBytes(600_000);
@@ -107,7 +107,7 @@ test('recovery of the per-thread journals waits while the disk is full, and the 
     await expectRecords(world);
   }));
 
-test('a broker refuses to start after a crash if its per-thread write-ahead logs have been deleted', () =>
+test('a crashed broker refuses to restart if the directory with the write-ahead logs of its threads was deleted', () =>
   withCrashedDirectory(async (world) => {
     await removeTree(diskOf(world), '/data/threads');
     for (let start = 0; start < 2; start += 1) {

@@ -100,7 +100,7 @@ test("a key stays deleted on a replica that fell behind the leader's log start a
   });
 });
 
-test('after two brokers are restored from backups, a new tombstone also takes effect on a third broker that had compacted newer records', async () => {
+test('a tombstone written after two brokers are restored from backups also deletes its key on the third broker, which was not restored', async () => {
   await inWorld(TABLE_WORLD, async (world) => {
     const { cluster, simulation } = world;
     const table = await Table.create(world, [1, 2, 3]);

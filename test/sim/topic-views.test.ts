@@ -57,7 +57,7 @@ test('the topic list and the topic details report the offsets and sizes of parti
   });
 });
 
-test('the topic details list an unreachable broker under `notAsked`, and fail with UNKNOWN_TOPIC_OR_PARTITION for a missing topic', async () => {
+test('a topic description lists an unreachable broker under `notAsked`, and describing an unknown topic fails', async () => {
   await withTopic(async ({ cluster, simulation }) => {
     cluster.kill(1);
     await pause(simulation, 3000);

@@ -70,7 +70,7 @@ test('a transaction that committed after the last producer state checkpoint is s
     expect(await valuesIn(cluster.broker(1), A)).toEqual(['a=1', 'z']);
   }));
 
-test("a transaction that was open during DeleteRecords and committed later does not hold back a new replica's last stable offset", () =>
+test("a new replica's last stable offset reaches the high watermark even if DeleteRecords ran during a transaction", () =>
   inWorld({ ...OPTIONS, brokers: 3 }, async (world) => {
     const { simulation, cluster } = world;
     const replica = await begin(world, [1]);

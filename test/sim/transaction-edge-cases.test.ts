@@ -87,7 +87,7 @@ describe('a late transaction marker does not end the next transaction (KAFKA-194
       expect(await stage.offset()).toBe(1);
     }));
 
-  test('even if that transaction was idle for longer than the producer id expiration (KAFKA-9144)', () => {
+  test('even if the open transaction has been idle for longer than producer.id.expiration.ms (KAFKA-9144)', () => {
     const settings = { 'producer.id.expiration.ms': 1000 };
     const limits = { host: { producerCheckpointBytes: 1 } };
     return onStage({ ...ALONE, settings, limits }, async (stage) => {
@@ -164,7 +164,7 @@ describe('a producer gets a new id when its epochs run out (KAFKA-19367)', () =>
       }),
   );
 
-  test('during a commit, and a retry of the commit after a coordinator failover returns that same id', () =>
+  test('and gets the same new id if it retries its commit after a coordinator failover', () =>
     onStage({}, async (stage) => {
       const producer = await producerAt(stage, 32_766);
       await producer.send(A, 'last');

@@ -22,7 +22,7 @@ describe.each(OUTCOMES)('an open transaction whose eventual outcome is "%s"', (o
   const ifCommitted = (...values: string[]) => (outcome === 'commit' ? values : []);
 
   test.each(['retention', 'DeleteRecords'])(
-    'stays open when %s deletes its first records from the log',
+    'stays open when its first records are deleted by %s',
     (how) => {
       const configs = { ...SMALL, 'retention.bytes': how === 'retention' ? '2000' : '-1' };
       const settings = { 'log.retention.check.interval.ms': 200 };
@@ -47,7 +47,7 @@ describe.each(OUTCOMES)('an open transaction whose eventual outcome is "%s"', (o
     },
   );
 
-  test('is restored from the snapshots that all brokers start from after a restart (redpanda#30003)', () => {
+  test('is restored from snapshots after a restart (redpanda#30003)', () => {
     const limits = { host: { producerCheckpointBytes: 1, snapshotEveryBytes: 1 } };
     return onStage({ brokers: 1, limits }, async (stage) => {
       const producer = await stage.producer();

@@ -20,7 +20,7 @@ test('an isolated transaction coordinator returns a retriable error, not a fenci
     expect(['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE']).toContain(error);
   }));
 
-test('a repeated transaction marker is not acknowledged before the first one is committed', () =>
+test('a duplicate request to write a transaction marker is acknowledged only after the original marker is committed', () =>
   onStage({}, async (stage) => {
     const { simulation, cluster } = stage;
     const producer = await stage.producer();

@@ -45,7 +45,7 @@ describe.each([1, 2] as const)('transaction protocol version %i', (protocol) => 
       ]);
     }));
 
-  test('offsets take effect when their transaction commits', () =>
+  test('consumer offsets sent in a transaction take effect only when the transaction commits', () =>
     withTopic(async ({ simulation, cluster }) => {
       const producer = await ScriptedProducer.start(cluster.broker(2), 'pay', { protocol });
       await cluster.broker(1).findCoordinator('billing');

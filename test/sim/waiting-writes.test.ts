@@ -58,7 +58,7 @@ const BATCHES = 30;
 const KEPT_MAX = 16;
 
 test.each(['leader', 'other'] as const)(
-  'batches are not kept in memory while they wait to be committed (receiving broker: %s)',
+  'a broker does not keep produced batches in memory while they wait to be committed (broker that receives the request: %s)',
   async (via) => {
     setFlagsFromString('--expose-gc');
     const collectGarbage = runInNewContext('gc') as () => void;

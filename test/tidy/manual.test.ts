@@ -25,7 +25,7 @@ describe('the manual', () => {
     expect(found).toEqual([]);
   });
 
-  it('is checked for shell comments with a function that ignores a # inside quotes or a here-document', () => {
+  it('may use # inside quotes or a here-document without it counting as a shell comment', () => {
     const lines = ['# one', 'ls # two', "echo 'a # b' c#d", 'cat << END', '# text', 'END'];
     const page = ['```sh', ...lines, '```', '```yaml', '# three', '```'].join('\n');
     expect(shellComments(page)).toEqual(['# one', 'ls # two']);

@@ -108,7 +108,7 @@ function deadSources({ path, text }: SourceFile): string[] {
 }
 
 describe('references', () => {
-  it('are collected from more than 10 documentation pages and more than 500 source files', () => {
+  it('are checked in more than 10 documentation pages and more than 500 source files', () => {
     expect(pages.length).toBeGreaterThan(10);
     expect(pages.flatMap(({ text }) => linksOf(text)).length).toBeGreaterThan(50);
     expect(code.length).toBeGreaterThan(500);
@@ -135,7 +135,7 @@ describe('references', () => {
     expect(loaded.filter((path) => !paths.has(path))).toEqual([]);
   });
 
-  it('in the docs to scenarios of the scale test suite name only scenarios that exist', () => {
+  it('in the docs to scale test scenarios all point to existing scenarios', () => {
     const { text: manual } = pages.find(({ path }) => path === 'docs/internals/testing.md')!;
     const { text: main } = code.find(({ path }) => path === 'test/scale/main.ts')!;
     const paragraph = manual

@@ -15,7 +15,7 @@ describe('every reachable state of a small Raft model', () => {
     expect(result.voidTried).toBeGreaterThan(100);
   });
 
-  it('is visited by depth-first search, by breadth-first search, and by a search without state space reduction', () => {
+  it('is visited by each search mode: depth-first, breadth-first, and without state space reduction', () => {
     const { bounds } = WORLDS['tiny']!;
     const results = [
       search(bounds),

@@ -47,7 +47,7 @@ describe('the mutants (deliberate bugs for mutation testing)', () => {
     expect(notFound(MUTANTS)).toEqual([]);
   });
 
-  it('are listed in docs/internals/testing/mutants.md: `npm run suite -- mutants --page` regenerates it', () => {
+  it('match the list in docs/internals/testing/mutants.md (to regenerate it, run `npm run suite -- mutants --page`)', () => {
     const page = new URL('../../docs/internals/testing/mutants.md', import.meta.url);
     expect(readFileSync(page, 'utf8')).toBe(mutantsPage(MUTANTS));
   });

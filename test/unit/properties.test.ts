@@ -17,7 +17,7 @@ function reportOf(status: string, failureMessages: readonly string[]) {
   };
 }
 
-it('a failing property is reported with its seed, its path and the commands that replay it', () => {
+it('a failed fast-check property test is reported with the commands that replay it from its seed', () => {
   const property = fc.property(fc.nat(), (n) => n < 50);
   const details = fc.check(property, { seed: -17 });
   const [failure, ...others] = failuresIn(

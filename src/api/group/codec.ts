@@ -1,6 +1,6 @@
 /**
  * Encodes and decodes group requests and responses, both for the WebSocket and for forwarding to
- * the coordinator. Decoded byte fields are views of `bytes`.
+ * the coordinator. Decoding does not copy byte fields, so they share memory with the input buffer.
  */
 import { plainBytes } from '../../base/buffer-to-uint8array.ts';
 import { guarded } from '../../protocol/client-frame.ts';

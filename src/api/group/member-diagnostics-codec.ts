@@ -1,6 +1,6 @@
 /**
- * Converts the coordinator's diagnostics for a stalled consumer to and from the messages of
- * group.proto.
+ * Converts the response to a group `inspect` request to and from Protobuf (group.proto). The
+ * response contains the member and lag details that are used to diagnose a stalled consumer.
  */
 import type { flotilla } from '../../protocol/generated/group.js';
 import { connectionEnd, list, partitionFromWire, text } from './size-checked-field-codecs.ts';

@@ -43,7 +43,7 @@ export interface JoinGroupRequest {
   readonly clientHost: string;
   readonly sessionTimeoutMs: number;
   readonly rebalanceTimeoutMs: number;
-  /** 'consumer' for consumers. */
+  /** Kafka's group protocol type. Consumers send 'consumer'. */
   readonly protocolType: string;
   /** The protocols in the order of the member's preference. */
   readonly protocols: readonly GroupProtocol[];
@@ -144,13 +144,15 @@ export interface AssignedTopic extends PartitionsOfTopic {
 }
 
 /**
- * The only request of a member that uses the new consumer protocol. An absent field is unchanged. A
- * request is "full" if it has `rebalanceTimeoutMs`, `owned`, and `topics` or `regex`. A join must
- * be full and own no partitions.
+ * The heartbeat of the new consumer protocol, which members also use to join and leave the group. A
+ * member can omit fields that have not changed. A "full" request includes `rebalanceTimeoutMs`,
+ * `owned`, and either `topics` or `regex`. To join, a member must send a full request in which
+ * `owned` is empty.
  *
- * UNSUPPORTED_VERSION means that the cluster is not finalized for this protocol. GROUP_ID_NOT_FOUND
- * on a join means that the group is of another type and cannot be converted. After
- * FENCED_MEMBER_EPOCH or UNKNOWN_MEMBER_ID, the client must drop all partitions and rejoin.
+ * Errors:
+ * - UNSUPPORTED_VERSION: the cluster upgrade that enables this protocol has not been finalized.
+ * - GROUP_ID_NOT_FOUND on a join: the group is of another type and cannot be converted.
+ * - FENCED_MEMBER_EPOCH or UNKNOWN_MEMBER_ID: the client must drop all partitions and rejoin.
  */
 export interface ConsumerHeartbeatRequest {
   readonly kind: 'consumer-heartbeat';
@@ -161,8 +163,8 @@ export interface ConsumerHeartbeatRequest {
    */
   readonly memberId: string;
   /**
-   * 0 to join, -1 to leave, -2 for a static member that will return. Otherwise the epoch from the
-   * last response.
+   * The member epoch from the last response, or a special value: 0 to join, -1 to leave, or -2 to
+   * leave temporarily as a static member.
    */
   readonly memberEpoch: number;
   readonly groupInstanceId?: string;
@@ -173,16 +175,18 @@ export interface ConsumerHeartbeatRequest {
   readonly rebalanceTimeoutMs?: number;
   readonly topics?: readonly string[];
   /**
-   * In RE2 syntax, matched against whole topic names. An empty string removes the regex. Supported
-   * only on the Kafka listener.
+   * The regex for the topics to subscribe to. It uses RE2 syntax and must match the whole topic
+   * name. An empty string removes the regex subscription. Supported only on the Kafka listener.
    */
   readonly regex?: string;
   /** The server-side assignor that the member prefers: 'uniform' or 'range'. */
   readonly assignor?: string;
   /**
-   * The partitions that the member still reads or commits offsets for. A member that missed a
-   * response sends an outdated epoch, and the coordinator needs this field to decide whether to
-   * accept it. Without this field, such a member is fenced.
+   * The partitions that the member still reads or commits offsets for.
+   *
+   * A member that missed a response sends an outdated epoch. The coordinator accepts that epoch
+   * only if all these partitions still belong to the member. If this field is omitted, the member
+   * is fenced.
    */
   readonly owned?: readonly PartitionsOfTopic[];
   /**
@@ -203,9 +207,9 @@ export interface ConsumerHeartbeatResponse {
   readonly memberId: string;
   readonly memberEpoch: number;
   /**
-   * The time until the next heartbeat is due. While a member is waiting for partitions, it gets a
-   * shorter interval so that it learns of them sooner. A member that long-polls with `waitMs` keeps
-   * the normal interval.
+   * The time until the next heartbeat is due. A member that is waiting for partitions gets a
+   * shorter interval, so that it receives them sooner. This does not apply if the member long-polls
+   * with `waitMs`.
    */
   readonly heartbeatIntervalMs: number;
   /**
@@ -314,9 +318,9 @@ export interface GroupMemberDescription {
   readonly metadata: Uint8Array;
   readonly assignment: Uint8Array;
   /**
-   * Set for groups that do not use the classic protocol. For these groups, the member's
-   * subscription and assignment are also available in the classic encoding, in `metadata` and
-   * `assignment`, even during a rebalance.
+   * Set if the group does not use the classic protocol. In that case, `metadata` and `assignment`
+   * still hold the member's subscription and assignment in the classic encoding, and are filled in
+   * even during a rebalance.
    */
   readonly details?: ConsumerDetails;
 }

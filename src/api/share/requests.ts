@@ -30,7 +30,8 @@ export const REASON_LENGTH_MAX = 500;
 export const RECORD_RANGES_SHOWN_MAX = 100;
 
 /**
- * The headers in which a dead letter describes its record, with Kafka's names. The values are text.
+ * The headers of a record in a dead-letter topic. They say where the original record came from and
+ * why it failed. The names are the same as in Kafka, and the values are text.
  */
 export const DEAD_LETTER_HEADERS = {
   topic: '__dlq.errors.topic',
@@ -101,8 +102,8 @@ export interface HeartbeatRequest extends ShareMember {
    */
   readonly fromBeginning?: boolean | undefined;
   /**
-   * True if the member fetches by topic rather than by partition, in which case it is assigned all
-   * partitions.
+   * If true, the member is assigned all partitions of its topics. A client sets this if its fetch
+   * requests name topics rather than partitions.
    */
   readonly takesAll?: boolean | undefined;
   /**
@@ -118,7 +119,10 @@ export interface HeartbeatResponse {
   readonly heartbeatIntervalMs: number;
   /** The member's new assignment. Undefined if the assignment has not changed. */
   readonly assignment?: readonly TopicShare[] | undefined;
-  /** The rate limit permits granted to the member. Older brokers omit this field. */
+  /**
+   * How many records the group's rate limit allows this member to start processing. Older brokers
+   * omit this field.
+   */
   readonly permits?: Permits | undefined;
 }
 
@@ -352,21 +356,15 @@ export interface OffsetRange {
 }
 
 export interface AcquiredRecords extends OffsetRange {
-  /**
-   * True if this is the record's last delivery attempt, and the record is suspected of having
-   * crashed the members that received it before.
-   *
-   * A member that fetches with `keepsLocks` processes such a record on its own. Just before it
-   * starts, it renews the record's lock. The broker counts the attempt only after that renewal.
-   */
+  /** The number of this delivery attempt, starting at 1. Kafka calls it the delivery count. */
   readonly attempt: number;
   /**
-   * True if the record is suspected of crashing its consumers, and this is its last delivery
-   * attempt.
+   * True if this is the record's last delivery attempt, and the record is suspected of crashing its
+   * consumers.
    *
-   * A member that fetches with `keepsLocks` must process such a record on its own, with no other
-   * record in progress. Just before it starts, it renews the record's lock. That renewal tells the
-   * broker that the attempt has begun, and only then does the broker count the attempt.
+   * A member that fetches with the `keepsLocks` option must not process any other record at the
+   * same time. It must also renew the lock just before it starts on this record. The broker counts
+   * the attempt only when it receives that renewal.
    */
   readonly isSuspect?: boolean | undefined;
 }
@@ -397,7 +395,8 @@ export interface Acknowledgement extends OffsetRange {
    */
   readonly isPostponed?: boolean | undefined;
   /**
-   * The `fetchNumber` of the latest fetch whose records this acknowledgement applies to.
+   * Limits this acknowledgement to records that were acquired by the fetch with this `fetchNumber`,
+   * or by an earlier fetch.
    *
    * Suppose that an acknowledgement is delayed, and the member acquires the same record again in a
    * later fetch. The old acknowledgement must not apply to the new delivery. The broker skips the
@@ -414,16 +413,18 @@ export interface Acknowledgement extends OffsetRange {
 }
 
 /**
- * The response is sent once the acknowledgements are stored. They are applied atomically per
- * partition. INVALID_RECORD_STATE means that the member does not hold one of the records, or no
- * longer does. After any other error, the records may or may not be redelivered.
+ * Acknowledges records, atomically for each partition. The broker responds after it has stored the
+ * acknowledgements.
+ *
+ * INVALID_RECORD_STATE means that the member does not hold the lock on one of the records. After
+ * any other error, it is unknown whether the records will be redelivered.
  */
 export interface AcknowledgeRequest extends ShareMember {
   readonly kind: 'acknowledge';
   /**
-   * The new duration of the record locks that this request renews. Renewing a lock also ties it to
-   * the connection on which this request arrived. Only members that fetch with `keepsLocks` set
-   * this field.
+   * The new lock duration for the records whose locks this request renews. It is set only by
+   * members that use the fetch option `keepsLocks`. A renewed lock belongs to the connection on
+   * which this request arrived.
    */
   readonly lockMs?: number | undefined;
   readonly partitions: readonly (SharedPartition & {

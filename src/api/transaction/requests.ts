@@ -57,7 +57,7 @@ export interface InitRequest {
 export interface AddRequest extends TransactionalProducer {
   readonly kind: 'add';
   readonly partitions: readonly TopicPartition[];
-  /** The transaction will commit offsets of this group. */
+  /** The consumer group whose offsets this transaction will commit, if any. */
   readonly groupId?: string;
 }
 
@@ -70,8 +70,9 @@ export interface EndRequest extends TransactionalProducer {
    */
   readonly raisesEpoch: boolean;
   /**
-   * The number of the transaction to end, if known. If a later transaction has already begun, the
-   * request fails with TRANSACTION_ABORTABLE.
+   * Identifies the transaction to end, if known. The coordinator numbers the transactions of each
+   * transactional id consecutively. If a later transaction has already begun, the request fails
+   * with TRANSACTION_ABORTABLE.
    */
   readonly transactionNumber?: number | undefined;
 }
@@ -95,7 +96,10 @@ export interface ListRequest {
   readonly producerIds: readonly number[];
 }
 
-/** An operator aborts a transaction in one partition, because no coordinator knows it any more. */
+/**
+ * An operator's request to abort a hanging transaction in one partition. A transaction is hanging
+ * if it is still open in the partition, but no coordinator knows about it.
+ */
 export interface AbortHangingRequest extends TopicPartition, ProducerIdentity {
   readonly kind: 'abort-hanging';
   /**

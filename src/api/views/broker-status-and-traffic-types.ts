@@ -67,8 +67,8 @@ export interface Load {
   /** The number of partitions that this broker leads, including internal ones. */
   readonly leads: number;
   /**
-   * One replica that rejects writes, if there is any. One example is enough, because a full disk
-   * affects all of its partitions in the same way.
+   * A partition that rejects writes on this broker, and the reason. Only one is reported, because a
+   * full disk affects all partitions in the same way.
    */
   readonly obstacle?: LeaderBlocker;
   /** A partition that cannot be compacted. Compaction of the others continues. */

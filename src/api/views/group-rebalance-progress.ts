@@ -1,7 +1,4 @@
-/**
- * Reports how far the members of a group with the new consumer protocol have converged on their
- * target assignment.
- */
+/** Reports how close each member of a KIP-848 consumer group is to its target assignment. */
 import type { AssignedTopic, ConsumerDetails } from '../group/requests.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 

@@ -31,20 +31,20 @@ export interface HistoryEvent {
   readonly clientHost?: string;
   readonly generationId?: number;
   /**
-   * `members`, `partitions` and `offsets` are counts. The kind of event determines whether a count
-   * is the total or only the number affected.
+   * The number of members in a new generation. The next two fields are also counts: the partitions
+   * that are new to the group, and the offsets that have expired or will expire soon.
    */
   readonly members?: number;
   readonly partitions?: number;
   readonly offsets?: number;
-  /**
-   * Why the member was removed from the group, as one of the codes in group/coordinator-result.ts.
-   * `heardAtMs` is the time of the member's last request.
-   */
+  /** When the committed offsets of a group without consumers will expire. */
   readonly expireAtMs?: number;
   /**
-   * Why a member was removed, such as 'left' or 'session' (see `Loss` in
-   * group/coordinator-result.ts). `heardAtMs` is the time of that member's last request.
+   * The reason why the member was removed from the group. For example, 'left' means that it left on
+   * its own, and 'session' means that its session timed out. `Loss` in group/coordinator-result.ts
+   * lists all values.
+   *
+   * `heardAtMs` is the time of that member's last request.
    */
   readonly loss?: string;
   readonly heardAtMs?: number;

@@ -29,7 +29,7 @@ export type LeaderRow =
 
 export interface TopicLeaders {
   readonly name: string;
-  /** The rows by partition number. */
+  /** The leader and replicas of each partition, indexed by partition number. */
   readonly partitions: readonly LeaderRow[];
 }
 

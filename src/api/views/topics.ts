@@ -10,7 +10,7 @@ export interface TopicSummary {
   readonly replicationFactor: number;
   readonly withoutLeader: number;
   readonly underReplicated: number;
-  /** True if compaction removes records, in which case `records` is only an upper bound. */
+  /** True if the topic is compacted. `records` is then only an upper bound on its record count. */
   readonly isCompacted: boolean;
   /**
    * Set if the topic is known to contain transactions. `records` is then only an upper bound,

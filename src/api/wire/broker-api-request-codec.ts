@@ -86,8 +86,8 @@ export const produceRequest = {
               ...(wire.reusesSequences ? { reusesSequences: true } : {}),
             }
           : undefined,
-      // Keep an `ifEndOffset` of 0, which is a valid condition. Protobuf decodes an absent optional
-      // field as null, not as 0.
+      // Use `??` rather than `||`, because 0 is a valid end offset. An absent field is decoded as
+      // null.
       ifEndOffset: wire.ifEndOffset ?? undefined,
       records: wire.records ?? NO_BYTES,
     };

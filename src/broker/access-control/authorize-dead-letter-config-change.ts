@@ -32,17 +32,17 @@ export async function checkDeadLetterChange(
   const topic = wantedTopic === undefined ? current(TOPIC_NAME) : valueOf(TOPIC_NAME, wantedTopic);
   const startsCopying = valueOf(COPY, wantedCopy) === true && current(COPY) !== true;
   const hasTopic = typeof topic === 'string' && topic !== '';
-  // Permissions are checked if the request sets a new dead letter topic or enables copying records
-  // into dead letters.
+  // Check permissions only if the request sets a new dead letter topic or turns on record copying.
   //
-  // Enabling copying is checked even if the topic is being cleared. Suppose that request A enables
-  // copying and clears the topic. At the same time, request B sets the old topic again, which looks
-  // like no change. Without checking A, copying would be enabled with no check at all.
+  // A request that turns on copying is checked even if it also clears the topic. Otherwise a client
+  // could bypass the check with two concurrent requests. The first turns on copying and clears the
+  // topic. The second sets the same topic as before, so it appears to change nothing. Together,
+  // they would leave copying on for that topic.
   if (!startsCopying && (!hasTopic || topic === current(TOPIC_NAME))) return;
 
   if (hasTopic) await checkDestination(access, broker, topic);
   if ((await topicsOfGroup(broker, groupId)).every((one) => mayReadWhole(access, one))) return;
-  // The error does not name the topics, because the client may not be allowed to see them.
+  // The error does not name the topics, because the client might lack permission to see them.
   throw new BrokerError(
     'TOPIC_AUTHORIZATION_FAILED',
     `Dead letters contain the records of group "${groupId}", so changing where they go needs read permission on all topics of the group.`,
@@ -60,8 +60,9 @@ async function checkDestination(access: Access, broker: Broker, topic: string): 
 }
 
 /**
- * Parses a setting exactly as the broker does, so that whitespace or letter case cannot hide a
- * change. Returns undefined if the value is unset or invalid.
+ * Parses a setting exactly as the broker does when it applies the setting. Otherwise a client could
+ * bypass the permission check by varying the whitespace or letter case. Returns undefined if the
+ * value is unset or invalid.
  */
 function valueOf(name: string, text: string | null | undefined): unknown {
   if (text === null || text === undefined) return undefined;

@@ -102,8 +102,8 @@ async function allowed(access: Access, request: ShareRequest, ask: Ask): Promise
 }
 
 /**
- * Authorizes a share fetch. If any partition is unauthorized, the response has an error to report
- * for it, so the fetch returns without waiting for records.
+ * Authorizes a share fetch. If the client is not allowed to read one of the partitions, the fetch
+ * does not wait for records, so that the client gets the error right away.
  */
 async function fetch(access: Access, request: FetchRequest, ask: Ask): Promise<FetchResponse> {
   for (const topic of request.topics ?? []) checkWholeRead(access, { topic });
@@ -122,8 +122,9 @@ async function fetch(access: Access, request: FetchRequest, ask: Ask): Promise<F
 }
 
 /**
- * Removes the reasons why records failed, for a client that may not read all records of the topic.
- * A reason is the error message of a worker's handler, which often quotes the record.
+ * Removes the failure reasons from a partition's progress. This is for clients that lack permission
+ * to read every record of the topic. A reason is the error message from a consumer's handler, and
+ * it often quotes the record.
  */
 function withoutReasons(progress: PartitionProgress): PartitionProgress {
   const records = progress.records?.map((range) => ({ ...range, reason: undefined }));

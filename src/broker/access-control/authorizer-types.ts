@@ -24,8 +24,9 @@ export interface Authorizer {
   /** Throws a BrokerError if the principal is not authorized. */
   check(principal: Principal, operation: Operation, resource: Resource): void;
   /**
-   * Like `check`, but neither throws nor writes to the audit log. Use it to filter a response, or
-   * if another permission may allow the operation.
+   * Like `check`, but does not throw or write to the audit log. Use it when a denial does not fail
+   * the request: to filter a response, or to test one of several permissions that each allow the
+   * operation.
    */
   allows(principal: Principal, operation: Operation, resource: Resource): boolean;
   /**
@@ -51,7 +52,10 @@ export interface Access {
   allows(operation: Operation, resource: Resource): boolean;
   /** Writes an audit log entry for a change that the client made. */
   changed(event: AuditEvent, details: AuditDetails): void;
-  /** The keys that the client's token is limited to. Undefined if all keys are allowed. */
+  /**
+   * The record keys that the client's token allows it to read or write in this topic. Undefined if
+   * all keys are allowed.
+   */
   allowedKeys(operation: 'read' | 'write', topic: string): AllowedKeys | undefined;
   /** True if the client may do everything, so that costly checks can be skipped. */
   readonly isUnrestricted?: boolean;

@@ -26,8 +26,8 @@ export function audited(
           if (answered.principal) audit.tell('authenticated', answered.principal, { mechanism });
           return answered;
         } catch (error) {
-          // Log only messages that are meant for the client. Other errors might contain what the
-          // client sent.
+          // Log the error text only for a BrokerError, which is safe to show. Any other error might
+          // quote the client's SASL message, which can contain credentials.
           failed(error instanceof BrokerError ? error.message : 'The login could not be checked.');
           throw error;
         }

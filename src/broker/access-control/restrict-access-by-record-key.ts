@@ -112,8 +112,8 @@ export function keyNotAllowed(topic: string, { prefixes, exact }: AllowedKeys): 
 }
 
 /**
- * Fetches without filtering, which requires permission to read all keys. This is for Kafka clients,
- * which would get stuck if records were filtered out.
+ * Runs a fetch without filtering by key, so the client needs permission to read all keys. Kafka
+ * clients always use this, because they would get stuck if the broker omitted records.
  */
 export async function fetchWhole<Result>(
   access: Access,

@@ -56,8 +56,8 @@ function serverStateOf(
   { host, leaderTerms, config }: OperationContext,
 ): RaftServerState {
   const { raft, isLeader } = replica;
-  // Poll the recent messages before reading the election timer. An idle replica suspends its
-  // timers, and polling wakes it up.
+  // An idle replica suspends its election timer, and `messages.poll` wakes the replica up. So call
+  // `messages.poll` before reading the timer.
   const messages = host.messages.poll(replica.key);
   const { ticksElapsed, ticks, votes } = raft.election();
   const { runs } = raft.describe();

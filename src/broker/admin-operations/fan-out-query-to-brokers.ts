@@ -15,7 +15,10 @@ import type { OperationContext, BrokerQuery } from './operation-context.ts';
 import type { Operation } from './define-admin-operation.ts';
 import type { PeerResponse, PeerRequest } from './protobuf-mapping.ts';
 
-/** The most frequent queries come first, because each request is matched against them in order. */
+/**
+ * All queries that one broker can send to another. An incoming request is looked up by searching
+ * this list in order, so the most frequent queries come first.
+ */
 const QUERIES: readonly BrokerQuery[] = [
   streamWrite,
   appendOnce,

@@ -1,6 +1,7 @@
 /**
- * Operations that change cluster membership or partition placement. They are defined in metadata/
- * and decided by the controller, and they share the `change` field of ClusterRequest.
+ * Admin operations that change cluster membership or partition placement. Their request types are
+ * defined in metadata/, and the controller executes them. On the wire, all of them use the `change`
+ * field of ClusterRequest.
  */
 import {
   decodeMetadataRequest,

@@ -48,7 +48,7 @@ export interface OperationContext {
   readonly settings: Pick<TopicSettings, 'archive'>;
   /** Undefined unless `remote.storage.url` is set. */
   readonly archive: () => ArchiveHost | undefined;
-  /** Can be called on any broker, not only on the partition leader. */
+  /** Imports records into a partition. This broker does not have to be the partition's leader. */
   readonly importRecords: (request: ImportRequest) => Promise<void>;
   readonly queryLeader: <Asked, Own>(
     tp: TopicPartition,
@@ -103,7 +103,10 @@ export interface OperationContext {
   ) => Promise<readonly BrokerResult<Own>[]>;
 }
 
-/** Information that only the program hosting the broker has. */
+/**
+ * Information about the process and machine that the broker runs on. The code that starts the
+ * broker supplies it.
+ */
 export interface ProgramView {
   readonly version: string;
   /** The runtime and platform, such as `Node.js v24.1.0, linux x64`. */
@@ -136,11 +139,11 @@ export interface BrokerQuery<Requested = unknown, Own = unknown> {
    * that one slow broker does not hold up the result.
    */
   readonly isWatched?: boolean;
-  /** A longer timeout for slow queries. */
+  /** Overrides the default timeout, for a query that takes a long time to answer. */
   readonly waitMsMax?: number;
   /**
-   * The end of the error message "It runs an older version, which ...", which is reported for a
-   * broker that does not support this query. For example: `keeps no history`.
+   * Text for the error that is reported if a broker is too old to support this query. For example,
+   * `keeps no history` gives the message "It runs an older version, which keeps no history".
    */
   readonly olderVersion?: string;
 }

@@ -66,7 +66,7 @@ export function emptyIn(name: keyof WireRequest): PartialForm<WireRequest, Empty
   );
 }
 
-/** The empty response that most changes return. */
+/** The empty response of admin operations that make a change and have no result to return. */
 export const DONE: WireForm<WireAnswer, void> = responseIn(
   'changed',
   () => undefined,

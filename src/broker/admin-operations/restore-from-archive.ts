@@ -90,8 +90,9 @@ async function begin(
   const isInternal = configs[STREAMS_CONFIG] === STREAMS_LOG && !isOwnTopic(name);
   const topic = { ...requested, isInternal };
   await caughtUp();
-  // A new cluster has no metadata level (similar to Kafka's `metadata.version`) until all of its
-  // brokers have registered. Return a retriable error in that case.
+  // A restore requires a minimum metadata level (like Kafka's `metadata.version`). A new cluster
+  // stays at level 0 until all of its brokers have registered, so use a retriable error for that
+  // level.
   const errorName = image().level === 0 ? 'LEADER_NOT_AVAILABLE' : 'UNSUPPORTED_VERSION';
   requireLevel(image(), ARCHIVE_LEVEL, 'A restore works', errorName);
   const existing = image().topic(name);
@@ -112,8 +113,7 @@ async function begin(
       `The topic ${name} already exists; delete it, or restore it under another name with --topic and --as.`,
     );
   }
-  // Write the entry that marks the topic as being restored first, so that the topic never exists
-  // without that entry.
+  // Mark the topic as being restored before creating it, so that it never exists without the mark.
   const topicId = started?.source === source ? started.topicId : newTopicId(broker);
   const change = { set: [markEntry(RESTORING, name, { topicId, source })], removed: [] };
   const before = entriesBefore((kind) => image().entries(kind), change);

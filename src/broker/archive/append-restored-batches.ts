@@ -104,8 +104,8 @@ export async function importBatches(
     // Copy the batch, because the leader modifies its header in place and the caller may send the
     // same bytes again.
     const bytes = new Uint8Array(batch);
-    // Remove the producer id, because the cluster that is being restored will assign the same ids
-    // to new producers.
+    // Remove the producer id, which the original cluster assigned. This cluster could give the same
+    // id to a different producer.
     if (producerIdAt(bytes) !== NONE) stampProducer(bytes, NO_PRODUCER);
     replica.appendGapTo(baseOffsetAt(bytes));
     replica.append({ bytes, offsetCount: lastOffsetDeltaAt(bytes) + 1, wait: undefined });

@@ -44,8 +44,9 @@ interface Partition {
 }
 
 /**
- * The controller's state for writing and cleaning up catalogs (the archive's snapshots of the
- * metadata and group offsets) during one term. Times are on the monotonic clock.
+ * The state that the controller keeps during one term to write catalogs and clean up old ones. A
+ * catalog is an archived snapshot of the cluster metadata and the group offsets. Times are on the
+ * monotonic clock.
  */
 interface ControllerTerm {
   readonly term: number;

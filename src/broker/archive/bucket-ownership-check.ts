@@ -1,8 +1,12 @@
 /**
- * Makes sure that the bucket belongs to this cluster before anything is read from it or written to
- * it. The controller claims a bucket in three steps, each of which the next controller can repeat:
- * it stores a random token in the metadata, writes the token to an object in the bucket that
- * identifies the owner, and records in the metadata that it has done so.
+ * Checks that the archive bucket belongs to this cluster before the broker reads from it or writes
+ * to it. The controller claims a bucket in three steps:
+ *
+ *   1. It stores a random token in the cluster metadata.
+ *   2. It writes the token to an object in the bucket, which identifies this cluster as the owner.
+ *   3. It records in the metadata that the object has been written.
+ *
+ * After a failover, the new controller can safely repeat any step.
  */
 import { ownerKey } from '../../archive/object-key-layout.ts';
 import {

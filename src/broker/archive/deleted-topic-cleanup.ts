@@ -47,9 +47,9 @@ async function advance(
     // topic's key prefix has stayed empty for a while.
     if (emptyAtMs === undefined) return { ...deleted, emptyAtMs: Math.floor(clock.now()) };
     if (ageOf(emptyAtMs) < limits.cleanupIntervalMs) return deleted;
-    // Delete the partition markers last. Each marker is an object that records that a partition was
-    // archived. If a restore finds a marker but no data, it fails. Without the marker, it would
-    // silently create an empty topic.
+    // Delete the marker objects last. A marker records that a partition was archived, so a restore
+    // fails if it finds the marker without the data. If the markers were deleted first, a restore
+    // could silently create an empty topic.
     for (let partition = 0; partition < partitionCount; partition += 1) {
       await store.delete(partitionMarkerKey(clusterId, topicId, partition));
     }

@@ -9,9 +9,9 @@ import { segmentsOf } from './read-log-for-upload.ts';
 import type { PartitionHead } from './partition-manifest-cache.ts';
 
 /**
- * The largest possible ordinal. A log position consists of an offset and an ordinal, which counts
- * the Raft entries that take up no offset. A position with this ordinal comes after all such
- * entries at its offset.
+ * A log position is a pair (offset, ordinal). Raft's own entries take up no offset, so the ordinal
+ * tells them apart. The position (offset, LAST_ORDINAL) comes after all Raft entries at that
+ * offset.
  */
 const LAST_ORDINAL = Number.MAX_SAFE_INTEGER;
 
@@ -30,8 +30,8 @@ export function exceedsLocalRetention({ log }: Replica, local: Retention, nowMs:
 }
 
 /**
- * Deletes local segments that are archived and past local retention. Every replica reads the
- * archive's current state from the object store itself, right before it deletes anything.
+ * Deletes local segments that are archived and past local retention. Before it deletes anything,
+ * each replica reads from the object store how much of the log is archived.
  */
 export async function dropArchivedSegments(
   replica: Replica,

@@ -72,8 +72,8 @@ export class PartitionHead {
   }
 
   /**
-   * The end offset of the archived records when this replica last read or wrote the manifest
-   * (head), whether or not it was the leader.
+   * The end offset of the archived records, according to the cached manifest, or 0 if none is
+   * cached. Unlike `current`, this is available on followers too, so it can be stale.
    */
   get lastKnownEnd(): number {
     return this.known?.head.end ?? 0;
@@ -113,9 +113,9 @@ export class PartitionHead {
   }
 
   /**
-   * Writes a marker object which records that this partition has an archive manifest. Without the
-   * marker, an archive whose objects were all deleted would look like one that was never written.
-   * Call this once the manifest exists, and before the first data object is uploaded.
+   * Writes a marker object to record that this partition has been archived. If the manifest and the
+   * data objects are later lost, the marker shows that they once existed. Call this after the
+   * manifest is created and before the first data object is uploaded.
    */
   async ensureMarker(): Promise<void> {
     if (!this.hasWrittenMarker) await this.stored.writeMarker();
@@ -142,10 +142,11 @@ export class PartitionHead {
   }
 
   /**
-   * Runs `work`, which reads objects that the archive manifest `head` lists. An object can be
-   * missing just because a newer manifest has dropped it. So if `work` throws ArchiveDamage, this
-   * method reloads the manifest. If the manifest has changed, it throws HeadConflict. Otherwise it
-   * rethrows the error.
+   * Runs `work`, which reads objects that are listed in the manifest `head`.
+   *
+   * If `work` throws ArchiveDamage, the cause might just be that `head` is outdated and lists an
+   * object that has since been deleted. So this method reloads the manifest. It throws HeadConflict
+   * if the manifest has changed, and the original error otherwise.
    */
   async unlessOutdated<T>(head: Head, work: () => Promise<T>): Promise<T> {
     try {

@@ -30,9 +30,9 @@ export async function runRound(settings: ArchiveSettings, modules: RoundModules)
   await requireSameHistory(base, modules);
   if (base.etag === undefined) {
     if (!settings.isCopied || replica.lastStableOffset === 0) return true;
-    // Write an empty manifest (`head`) before the first upload. Even an interrupted upload then
-    // leaves a manifest behind, so objects without a manifest always mean that the archive is
-    // damaged.
+    // Write an empty manifest (`head`) before the first upload. That way, a partition never has
+    // objects without a manifest, even if the upload is interrupted. If such objects are found
+    // later, the archive must be damaged.
     base = await head.commit(head.update(base));
   }
   await head.ensureMarker();
@@ -79,8 +79,8 @@ async function applyRetention(
   modules: RoundModules,
 ): Promise<void> {
   const { replica } = modules;
-  // If the archive is only a backup (the topic is not tiered), the archive starts where the local
-  // log starts. Read `isTiered` from the archive itself, because this broker's metadata may be
+  // If the topic is not tiered, the archive is only a backup, so drop whatever the local log has
+  // already deleted. `isTiered` is read from the archive, because this broker's metadata might be
   // outdated.
   if (!base.isTiered) return update.advanceStart(replica.log.logStartOffset);
   await update.advanceStart(replica.producers?.deletedBefore ?? 0);
@@ -96,8 +96,8 @@ async function applyRetention(
 async function dropExpired(update: HeadUpdate, { replica, context }: RoundModules): Promise<void> {
   const { clock, settings, skippedSince, metadataCaughtUp } = context;
   const nowMs = clock.now();
-  // Leave out segments that overlap the archive, so that no offset counts twice toward the
-  // retention size.
+  // The retention size covers the archive plus the local segments that come after it. Skip local
+  // segments that are already fully or partly archived, so that no record is counted twice.
   const unarchivedBytes = bytesOf(
     segmentsOf(replica.log).filter(({ from }) => from.nextOffset >= update.next.end),
   );
@@ -111,8 +111,9 @@ async function dropExpired(update: HeadUpdate, { replica, context }: RoundModule
   const [first] = update.entries;
   if (first === undefined) return;
   if (first.kind === 'object' && !isExpired(first, bytesOf(update.entries) - first.bytes)) return;
-  // Delete objects only if this broker has caught up with the controller, because its retention
-  // config could otherwise be stale. If catching up fails, uploads still continue.
+  // Catch up with the cluster metadata before deleting objects, because this broker's copy of the
+  // retention config could be stale. If catching up fails, skip the deletion but continue with the
+  // upload.
   const isConfirmed = await metadataCaughtUp().then(
     () => true,
     () => false,

@@ -14,7 +14,7 @@ import type { ArchiveLimits } from './archiver-limits-and-context.ts';
 
 export interface LogPart {
   readonly builder: ObjectBuilder;
-  /** The offset at which the next part of the log to be archived starts. */
+  /** The end offset of this part (exclusive). The next part starts here. */
   readonly end: number;
   /** False if compaction has removed records from this part. */
   readonly isIntact: boolean;

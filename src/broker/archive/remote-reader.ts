@@ -126,10 +126,10 @@ export class RemoteReader implements RemoteLog {
     for (let attempt = 1; ; attempt += 1) {
       try {
         const base = await head.load();
-        // Write the new start offset to the archive's manifest (`head`), even if the partition is
-        // not tiered yet. An upload that is already in progress might make the partition tiered.
-        // Readers would then find the deleted records in the archive if the manifest still had the
-        // old start offset.
+        // Always advance the start offset in the archive's manifest (`head`), even if consumers
+        // cannot read this partition from the archive yet. An upload that is already in progress
+        // could make the archive readable at any moment. With the old start offset, consumers would
+        // then see the deleted records again.
         if (base.head.start >= before) return;
         const update = head.update(base);
         await head.unlessOutdated(base.head, () => update.advanceStart(before));
@@ -199,8 +199,8 @@ export class RemoteReader implements RemoteLog {
   }
 
   /**
-   * Returns an empty batch that advances a consumer past the transaction markers and aborted
-   * records at the end of the archived range.
+   * Returns an empty batch that advances a consumer to the start of the local log. It is used when
+   * the rest of the archived range holds only transaction markers and aborted records.
    */
   private endOfArchive(): Uint8Array {
     const { replica } = this;
@@ -214,8 +214,9 @@ export class RemoteReader implements RemoteLog {
     replica.refuseUnlessReadable();
     if (head.current === undefined) {
       const key = `${replica.key} ${replica.raft.currentTerm}`;
-      // Load the archive manifest into `head`. This goes through the download cache only to reuse
-      // its retry handling, so the cached value is just `true`.
+      // Start loading the archive manifest. The load goes through the download cache because the
+      // cache handles retries. `head` keeps the manifest itself, so the cache stores only the
+      // placeholder `true`.
       this.cached({ key, bytes: INDEX_BYTES, load: () => head.load().then(() => true) });
     }
     return head.current ?? PENDING;

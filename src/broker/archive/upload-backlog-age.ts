@@ -23,9 +23,9 @@ export class BacklogAge {
   }
 
   /**
-   * Suppose that the archive holds all records below `offset`. This returns the time up to which
-   * the archive is known to be complete. That is the time of the latest sample whose high watermark
-   * is at or below `offset`.
+   * Returns the time up to which the archive is known to be complete, given that it holds all
+   * records below `offset`. For example, if the latest sample at or below `offset` was taken at
+   * 10:00, every record committed by 10:00 is archived.
    */
   completeAt(offset: number): number | undefined {
     return this.marks.findLast((mark) => mark.offset <= offset)?.atMs;

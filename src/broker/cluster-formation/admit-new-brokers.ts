@@ -106,10 +106,12 @@ function nodeIdFor(joining: BrokerRegistration, { meta, metadata, host }: Member
 }
 
 /**
- * A new cluster accepts more brokers only after all its founders (the initial voters) have
- * registered. A founder that lost its disk before registering can never register itself. This
- * function submits the registration for that founder, so that the founder can then be replaced as
- * usual.
+ * Completes the registration of a new cluster's initial voters (its founders). No other broker can
+ * join until all of them have registered.
+ *
+ * Suppose that an initial voter loses its disk before it has registered. It can then never register
+ * itself. So this function registers it, after which it can be replaced like any other broker that
+ * lost its disk.
  */
 async function finishFounding({ host, broker }: JoinRequest, parts: MemberParts): Promise<void> {
   const { admin, metadata } = parts;

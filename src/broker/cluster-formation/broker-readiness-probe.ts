@@ -26,7 +26,7 @@ import { predecessorsOf } from './replace-wiped-broker.ts';
 const RESPONSE_TIMEOUT_MS = 2000;
 /**
  * The probe stops waiting for a partition that has had no leader for this long. Such a partition
- * has lost its majority, which waiting cannot fix.
+ * has lost its quorum, so waiting longer would not help.
  */
 const LEADERLESS_TIMEOUT_MS = 15_000;
 /**
@@ -40,7 +40,10 @@ const REASONS_MAX = 10;
 
 interface Pending extends TopicPartition {
   readonly key: PartitionKey;
-  /** A broker that this one replaces, and that still has a replica of the partition. */
+  /**
+   * The id of the old broker that this broker is replacing, if the old broker still has a replica
+   * of the partition.
+   */
   readonly predecessor: NodeId | undefined;
   /**
    * The partition's voters. During a partition move these are the old replicas, which keep voting
@@ -109,10 +112,11 @@ export class BrokerProbe {
   }
 
   /**
-   * Returns the partitions that must catch up before this broker is ready. A replica that a
-   * reassignment is still adding to this broker is left out, because no quorum depends on it yet.
-   * The exception is a partition that still has a replica on one of the `predecessors`, the brokers
-   * that this broker replaces.
+   * Returns the partitions that this broker must wait for before it is ready. There are two kinds:
+   *
+   * - Partitions in which this broker is a voter. A replica that a reassignment is still adding
+   * does not count, because no quorum depends on it yet.
+   * - Partitions that still have a replica on a broker that this one replaces (`predecessors`).
    */
   private partitions(predecessors: readonly NodeId[]): Pending[] {
     const { meta, metadata } = this.parts;

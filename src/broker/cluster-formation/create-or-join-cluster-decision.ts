@@ -1,16 +1,17 @@
 /**
  * Decides whether a broker with an empty data directory joins a cluster or creates one.
  *
- * If any seed broker belongs to a cluster, the broker joins that cluster. Otherwise the first seed
- * creates a cluster once every seed reports that it is empty. There is no timeout, because a seed
- * that does not respond might hold the cluster's data.
+ * Each empty broker polls the seed brokers. If any seed belongs to a cluster, the broker joins that
+ * cluster. Otherwise the first seed creates a cluster once every seed reports that it is empty.
+ * There is no timeout, because a seed that does not respond might hold the cluster's data.
  *
  * Seeds respond at different times, so one poll does not prove that they were all empty at once.
  * The first seed therefore polls twice, and requires the same directory ids both times.
  *
- * Suppose that seed B learns of an old cluster from seed C, and C's disk is then wiped. The first
- * seed finds every seed empty and creates a new cluster, while B is about to join the old one. To
- * prevent this, a seed that receives the second poll discards the results of its own current poll.
+ * One race remains. Suppose that seed B polls seed C and learns of an old cluster, and C's disk is
+ * then wiped. The first seed finds every seed empty and creates a new cluster, while B is about to
+ * join the old one. To prevent this, B discards the results of its own poll when it receives the
+ * first seed's second poll.
  */
 import { showSeed } from '../../config/parse-seed-addresses.ts';
 import { nodeId, type NodeId, type Uuid } from '../../model/branded-id-and-offset-types.ts';
@@ -39,11 +40,17 @@ export interface EmptyBroker {
 export type FormationStep =
   | { readonly kind: 'wait'; readonly reasons: readonly string[] }
   | { readonly kind: 'found'; readonly founders: readonly MetaVoter[]; readonly level: number }
-  /** The cluster already exists, and this data directory is one of its founding voters. */
+  /**
+   * The cluster already exists, and it lists this broker's directory id as one of its initial
+   * voters.
+   */
   | { readonly kind: 'adopt'; readonly cluster: ClusterIdentity; readonly nodeId: NodeId }
   | { readonly kind: 'join'; readonly clusterId: Uuid; readonly contacts: readonly Address[] };
 
-/** `statuses` has one entry for each seed, in the order of the `seeds` setting. */
+/**
+ * Decides whether this broker should wait, join an existing cluster or create a new one. `statuses`
+ * holds the response of each seed broker, in the order of the `seeds` setting.
+ */
 export function nextStep(self: EmptyBroker, statuses: readonly SeedStatus[]): FormationStep {
   const members = statuses.filter(isMember);
   if (members.length > 0) return stepIntoCluster(self, members);

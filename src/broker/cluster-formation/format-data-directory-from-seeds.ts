@@ -40,8 +40,8 @@ import type {
 
 const RETRY_MS = 500;
 /**
- * After a broker of an existing cluster has connected to this one, no new cluster may be founded
- * for this long.
+ * If a broker of an existing cluster connects to this broker, this broker will not create a new
+ * cluster for this long afterward.
  */
 const MEMBER_MEMORY_MS = 15_000;
 
@@ -121,8 +121,8 @@ class Formation {
   private readonly startedMs: number;
   private member: { readonly name: string; readonly seenMs: number } | undefined;
   /**
-   * True if, during the current attempt, a seed broker has announced that it is about to found a
-   * new cluster (a `prepare` request). The responses that this broker has collected from the seeds
+   * True if a seed broker sent a `prepare` request during the current attempt, which means that it
+   * is about to create a new cluster. The statuses that this broker has collected from the seeds
    * might then be stale, so it must not use them to join a cluster.
    */
   private isFenced = false;
@@ -236,8 +236,9 @@ class Formation {
   }
 
   /**
-   * Determines this broker's own host. Without `advertised.host`, it looks for the seed that
-   * responded with this broker's directory id.
+   * Returns this broker's own host name or address. If `advertised.host` is not set, the broker
+   * looks for itself in the seed list: the seed that responded with this broker's directory id is
+   * this broker.
    */
   private ownHost(statuses: readonly SeedStatus[]): string | undefined {
     const { advertisedHost, peerHost } = this.config;

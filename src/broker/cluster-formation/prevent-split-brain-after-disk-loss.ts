@@ -4,11 +4,12 @@
  * could form an empty cluster that has the original cluster's id.
  *
  * So before a broker formats an empty data directory, it asks the other voters whether they have
- * seen its node id with a different directory. It uses the startup identity check request for this,
- * because every released version supports that request.
+ * seen its node id with a different directory. It reuses the request from
+ * detect-stale-or-duplicate-broker.ts, because every released version supports that request.
  *
- * If some voters do not respond in time, the broker formats anyway, because a majority of the
- * voters must be able to start a new cluster. Starting from `seeds` does not have this weakness.
+ * If some voters do not respond in time, the broker formats anyway, because a new cluster must be
+ * able to start with only a majority of its voters. In that case a wiped disk can go undetected.
+ * Brokers that use the `seeds` setting instead of `--voters` do not run this risk.
  */
 import { showSeed } from '../../config/parse-seed-addresses.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
@@ -62,8 +63,9 @@ export async function checkVoters(
   const { dataDir } = config;
   await requireUnformatted(disk, dataDir);
   const marker = `${dataDir}/${FORMAT_REJECTED}`;
-  // Once another broker has reported that this disk was wiped, never format the disk just because
-  // some voters do not respond. The marker file records that report, so that it survives a restart.
+  // Normally the broker formats the disk after a timeout, even if some voters have not responded.
+  // That is unsafe once another broker has reported that this disk was wiped. The marker file
+  // records such a report, so that it survives a restart.
   let wasRejected = (await readWholeFile(disk, marker)) !== undefined;
   const others = meta.voters.filter(({ nodeId }) => nodeId !== meta.nodeId);
   const startedMs = clock.monotonic();

@@ -84,7 +84,10 @@ export interface Rejection {
   readonly reason: string;
 }
 
-/** "FLFM". The handshake between members starts with a different magic number. */
+/**
+ * The magic number that starts each of these frames ("FLFM" in ASCII). It distinguishes them from
+ * the regular handshake between brokers.
+ */
 const MAGIC = 0x464c464d;
 const VERSION = 1;
 const REQUEST_KINDS = ['status', 'prepare', 'join'] as const;

@@ -38,9 +38,9 @@ export interface EmptyListenerHandlers {
  */
 export const NOT_FORMATTED = 'the data directory of this broker is not formatted yet';
 /**
- * How long a broker with an empty data directory waits before it formats the directory. During the
- * wait, it listens for connections to find out whether a cluster already exists. The brokers of an
- * existing cluster keep redialing a lost peer, so they would connect within half of this time.
+ * How long a broker with an empty data directory listens for an existing cluster before it formats
+ * the directory. If this broker used to belong to a cluster, the other brokers keep trying to
+ * reconnect to it. They would connect within half of this time.
  */
 export const LISTEN_FIRST_MS = 3000;
 

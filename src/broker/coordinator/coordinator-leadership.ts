@@ -65,7 +65,10 @@ export class CoordinatorLeadership<Coordinator extends ActiveCoordinator> {
     void this.load(replica, replica.raft.currentTerm);
   }
 
-  /** Throws NOT_COORDINATOR, or COORDINATOR_LOAD_IN_PROGRESS. */
+  /**
+   * Returns the active coordinator. Throws COORDINATOR_LOAD_IN_PROGRESS if it is still loading, or
+   * NOT_COORDINATOR if this replica is not the leader.
+   */
   requireActive(): Coordinator {
     const { currentCoordinator } = this;
     if (currentCoordinator !== undefined) return currentCoordinator;
@@ -107,8 +110,9 @@ export class CoordinatorLeadership<Coordinator extends ActiveCoordinator> {
   private async load(replica: Replica, term: Term): Promise<void> {
     this.loadingTerm = term;
     try {
-      // Wait until the first entry of this term and all earlier entries are applied. If an earlier
-      // coordinator was active in the same term, also wait for the entries that it appended.
+      // Wait until the whole log is applied, not just the first entry of this term. This replica
+      // might already have been the coordinator in this term, and resigned because an append
+      // failed. The entries that it appended before it resigned must be applied too.
       await replica.appliedUpTo(replica.raft.lastPosition);
     } catch {
       // The replica has failed or is stopping, so nothing is left to load.

@@ -103,10 +103,9 @@ export class StateTopic {
   }
 
   /**
-   * Returns the replication factor for the new topic: the configured factor, limited to the number
-   * of brokers. That number includes expected brokers that have not registered yet. Otherwise a
-   * topic that is created while the cluster is forming would keep too few replicas. Throws until
-   * enough brokers have registered.
+   * Returns the configured replication factor, capped at the expected size of the cluster. Throws
+   * if fewer brokers than that result have registered. Otherwise a topic that is created while the
+   * cluster is forming would be left with too few replicas.
    */
   private replicationFactor(): number {
     const { name, replicationFactor, brokersExpected } = this.options;

@@ -114,8 +114,8 @@ export class Streams implements api.StreamService {
       await host.topics.find();
       await Promise.all(host.partitions.map(({ partition }) => partition.catchUp()));
     });
-    // Keep only the names that sort first, because sorting all of them would block the broker. One
-    // name more than the page size is kept, to show whether there is another page.
+    // Sorting all stream names would block the broker, so keep only the lowest `limit + 1` names
+    // during the scan. The extra name shows whether there is another page.
     let lowest: string[] = [];
     let highest: string | undefined;
     let total = 0;
@@ -151,8 +151,8 @@ export class Streams implements api.StreamService {
   }
 
   /**
-   * Throws if the body exceeds the topic's `max.message.bytes`. This is also called before a body
-   * is validated, because parsing oversized JSON would block the broker.
+   * Throws if the request body exceeds the topic's `max.message.bytes`. Call this before parsing
+   * the body, because parsing a huge JSON document would block the event loop.
    */
   private checkSize(bytes: number): void {
     const topicId = this.host.partitions[0]?.partition.id.topicId;

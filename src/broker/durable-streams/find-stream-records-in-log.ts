@@ -37,8 +37,8 @@ type Links = Pick<StreamChange, 'previousSpan' | 'previousSkip'>;
 const CACHED_LINKS_MAX = 4096;
 const FETCH_BYTES_MAX = 1024 * 1024;
 /**
- * Used to estimate the size in bytes of a span (a range of offsets with a stream's records),
- * because that size is not stored.
+ * The assumed size of a record. It is used to estimate how many bytes to fetch for a range of
+ * offsets, because the actual size of the range is not stored.
  */
 const TYPICAL_RECORD_BYTES = 512;
 /**
@@ -67,9 +67,9 @@ export class SpanReader {
     const found: FoundData = { values: [], nextOffset: from };
     if (from >= row.endOffset) return found;
     let [foundBytes, scannedBytes] = [0, 0];
-    // After a retriable error, return the data found so far, so that the reader makes progress. If
-    // this threw, each retry would start from the beginning. A read that needs more archived data
-    // than the download cache can hold would then never finish.
+    // After a retriable error, return the data found so far, so that the next read continues from
+    // there. If the error were thrown, each retry would start over. A read of archived data that
+    // does not fit in the download cache would then never finish.
     const endPageOrThrow = (error: unknown): undefined => {
       if (foundBytes > 0 && error instanceof BrokerError && error.retriable) return undefined;
       throw error;
@@ -104,9 +104,9 @@ export class SpanReader {
   }
 
   /**
-   * Returns the offset ranges ("spans") that contain the stream's records from offset `from`
-   * onward, in log order. For a long stream it returns only the first part, because it stops at the
-   * next skip link. Skip links are 256 spans apart.
+   * Returns the spans (offset ranges) that contain the stream's records from offset `from` onward,
+   * in log order. For a long stream, the result stops at the next skip link, so it covers only
+   * about 256 spans.
    */
   private async spansFrom(row: StreamRow, from: number): Promise<readonly Span[]> {
     let span: Span | undefined = [row.spanStart, row.endOffset];

@@ -36,8 +36,8 @@ export class StreamsTopics {
   }
 
   /**
-   * The streams topic according to this broker's metadata. A client's topic of that name does not
-   * count, and neither does a topic that is still being restored from the archive.
+   * The streams topic, as found in this broker's metadata. Undefined if the topic is missing, is
+   * still being restored from the archive, or is an ordinary topic that has the same name.
    */
   get known(): Topic | undefined {
     const topic = this.log.known;

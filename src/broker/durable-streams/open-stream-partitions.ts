@@ -32,9 +32,9 @@ import type { WriteRequest, WriteResponse } from './stream-write-and-expiry-rule
 const BYTES_PER_STREAM = 512;
 const TABLE_BYTES_MIN = 16 * 1024 * 1024;
 /**
- * The broker counts as close to the `streams.max` limit when there is room for fewer than this many
- * new streams. It then updates its tables of streams without pausing, because it enforces the limit
- * by counting the streams in those tables.
+ * The broker enforces `streams.max` by counting the streams in its in-memory tables, which can lag
+ * slightly behind the log. Once there is room for fewer than this many new streams, it updates the
+ * tables without delay, so that the count is current.
  */
 const NEARLY_FULL_STREAMS = 10_000;
 

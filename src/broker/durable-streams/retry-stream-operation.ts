@@ -4,7 +4,10 @@ import { Backoff, sleep } from '../../platform/sleep-timeout-backoff.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { StreamError } from './durable-streams-interface.ts';
 
-/** Some clients give up at the first error, so a request waits much longer than an election takes. */
+/**
+ * How long an operation is retried. This is much longer than an election takes, because some
+ * clients give up as soon as they get an error.
+ */
 const RETRY_MS_MAX = 20_000;
 export const RETRY_BACKOFF = { initialMs: 10, maxMs: 250 };
 

@@ -16,11 +16,11 @@ export class SpanPlanner {
   private readonly tuning: Tuning;
   private writtenBytes = 0;
   /**
-   * For each stream, the value that `writtenBytes` had after the stream's last data record. If
-   * `writtenBytes` has since grown by more than `spanGapBytes`, the stream's next record starts a
-   * new span.
+   * Maps each stream to the value of `writtenBytes` just after its last data record. If more than
+   * `spanGapBytes` have been written since then, the stream's next record starts a new span.
    *
-   * To bound memory, `recent` periodically replaces `older`, which drops all old entries at once.
+   * The entries are kept in two maps so that old ones are cheap to drop. Periodically, `older` is
+   * discarded and `recent` takes its place.
    */
   private recent = new Map<string, number>();
   private older = new Map<string, number>();
@@ -31,9 +31,9 @@ export class SpanPlanner {
   }
 
   /**
-   * If the stream's next data record starts a new span (a range of offsets in which the stream's
-   * records lie close together), returns the pointers to earlier spans that the record must carry.
-   * Returns undefined if the record continues the current span.
+   * Returns the links to earlier spans that the stream's next data record must carry. A span is a
+   * range of offsets in which the stream's records are close together. Only the first record of a
+   * new span carries links, so this returns undefined if the record continues the current span.
    */
   linksFor(
     name: string,

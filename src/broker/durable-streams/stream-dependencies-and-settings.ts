@@ -41,9 +41,9 @@ export interface StreamModules extends StateTopicModules {
  */
 export interface StreamTuning {
   /**
-   * If more than this many bytes were written to the partition since a stream's last data record,
-   * its next record starts a new span. A span is a range of offsets in which the stream's records
-   * lie close together (find-stream-records-in-log.ts).
+   * Many streams share one partition, so each stream's records are grouped into spans: offset
+   * ranges in which they lie close together (find-stream-records-in-log.ts). A new span starts when
+   * more than this many bytes separate a record from the stream's previous data record.
    */
   readonly spanGapBytes: number;
   readonly spansPerSkip: number;

@@ -88,8 +88,9 @@ async function readStored(
   const broker = partition.modules.broker();
   const tp = { topic, topicId, partition: partition.id.partition };
   const values = new Map<string, string>();
-  // During the read, compaction may remove an unread value because a newer one was written after
-  // `end`. So keep reading until the end offset no longer moves.
+  // Keep reading until the end offset stops moving. Suppose that a key gets a new value beyond
+  // `end`. Compaction might then remove its old value before this loop reaches it, so stopping at
+  // `end` would miss the key.
   for (let offset = 0; ;) {
     const end = (await broker.listOffsets({ ...tp, at: { kind: 'latest' } })).offset!;
     if (offset >= end) return { values, endOffset: offset };
@@ -118,8 +119,8 @@ export class CheckpointWriter {
   private readonly stopping: Condition;
   private isStopped = false;
   /**
-   * The expected end offset of the checkpoint partition, on which the next write is conditional.
-   * Undefined until the writer has read the rows that are stored in that partition.
+   * The end offset that this writer expects the checkpoint partition to have. The next write fails
+   * if the actual end offset differs. Undefined until the writer has read the partition.
    */
   private endOffset: number | undefined;
   private storedCheckpoint: string | undefined;

@@ -58,8 +58,8 @@ export class StreamPartition {
   private readonly demand: Condition;
   private readonly isNearlyFull: () => boolean;
   /**
-   * One callback for each request that is waiting for the current leader. Calling it rejects that
-   * request.
+   * The `reject` functions of the requests in flight to the partition leader. They are called if
+   * the leader changes, because the old leader might never respond.
    */
   private readonly interrupts = new Set<(error: BrokerError) => void>();
   /** False until the checkpoint has been restored and `follow` has started. */
@@ -94,15 +94,16 @@ export class StreamPartition {
     return isExpired(row, { nowMs: clock.now(), retentionMs, skippedSince });
   }
 
-  /** Returns committed batches, from the local replica if it has them. */
+  /** Fetches batches below the high watermark, from the local replica if it has them. */
   fetch(offset: number, bytesMax: number, waitMsMax = 0): Promise<FetchResult> {
     const request = { ...this.id, offset, bytesMin: 1, bytesMax, waitMsMax, readUncommitted: true };
     return this.untilLeaderChanges(this.reads.fetch(request));
   }
 
   /**
-   * Waits until the table has every record that was committed before the call. Resolves with the
-   * epoch of the leader that confirmed the end of the log.
+   * Asks the partition leader for the latest offset, and waits until the table has reached it. The
+   * table then has every record that was committed before this call. Resolves with that leader's
+   * epoch.
    */
   async catchUp(): Promise<number> {
     // Do not reuse a ListOffsets query that is already in flight, because it may miss a recent

@@ -20,9 +20,15 @@ export interface StreamRow {
   createOffset: number;
   /** The offset of the stream's newest record of any kind. */
   lastOffset: number;
-  /** The offset after the newest record with data, or `createOffset` if there is none. */
+  /**
+   * One past the offset of the stream's newest data record. Equals `createOffset` if the stream has
+   * no data yet.
+   */
   endOffset: number;
-  /** The start of the newest span (a range of offsets in which the data records lie close together). */
+  /**
+   * The first offset of the stream's newest span. A span is a range of the partition's offsets in
+   * which this stream's data records are close together.
+   */
   spanStart: number;
   spanCount: number;
   /**
@@ -32,9 +38,12 @@ export interface StreamRow {
    */
   skipOffset: number;
   /**
-   * Whether the stream is closed. It is `''` while the stream is open, `'by-producer'` if an
-   * idempotent producer closed it, and `'yes'` if another client did. With `'by-producer'`, the
-   * closing request is the last entry of `producers`.
+   * Whether the stream is closed, and by whom:
+   *
+   * - `''`: the stream is open.
+   * - `'by-producer'`: an idempotent producer closed it. That request is the last entry of
+   * `producers`.
+   * - `'yes'`: any other client closed it.
    */
   closed: '' | 'yes' | 'by-producer';
   ttlSeconds: number | undefined;
@@ -157,12 +166,12 @@ export function decodeRow(text: string): StreamRow {
 
 /**
  * Converts a log offset to the position string that clients see. The string includes the stream's
- * creation time, so positions differ between a deleted stream and a new stream with the same name.
+ * creation time, so a stream that is deleted and created again does not reuse its old positions.
  */
 export function positionAt({ createdMs }: StreamRow, offset: number): StreamPosition {
-  // Append a padding digit, which is ignored when a position is parsed. The Yjs server adds 1 to a
-  // position to read what follows it. Without the padding, adding 1 would change the offset and
-  // skip a record.
+  // Append a "0", which is ignored when the position is parsed. This is needed for the server of
+  // Yjs (a collaborative editing library), which adds 1 to a position to read the data after it.
+  // Without the extra digit, it would increment the offset and skip a record.
   return `${String(createdMs).padStart(16, '0')}_${String(offset).padStart(15, '0')}0`;
 }
 

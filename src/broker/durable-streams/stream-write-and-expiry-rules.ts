@@ -205,8 +205,9 @@ export function isExpired(row: StreamRow, clock: ExpiryClock): boolean {
   const hasPassed = (sinceMs: number, atMs: number): boolean =>
     nowMs >= atMs && nowMs - skippedSince(sinceMs) >= atMs;
   return (
-    // Wait 110 % of the TTL. A read extends the TTL, but is recorded in the log at most once per
-    // tenth of the TTL (see `isTouchDue`), so the last read may be that much later than `usedMs`.
+    // A stream expires after 110% of its TTL. A read restarts the TTL, but `usedMs` is updated at
+    // most once per 10% of the TTL (see `isTouchDue`). With a TTL of 100 s, the last read can
+    // therefore be up to 10 s later than `usedMs`.
     (ttlSeconds !== undefined && hasPassed(usedMs, usedMs + ttlSeconds * 1100)) ||
     (expiresAtMs !== undefined && hasPassed(createdMs, expiresAtMs)) ||
     (retentionMs >= 0 && hasPassed(createdMs, createdMs + retentionMs))

@@ -170,7 +170,10 @@ export class StreamWriter {
     return rules;
   }
 
-  /** Removes as many requests from the queue as fit, and at least one. */
+  /**
+   * Dequeues as many requests as fit in `bytesMax`. The first request is always taken, even if it
+   * is larger.
+   */
   private take(bytesMax: number): readonly Pending[] {
     let [count, bytes] = [0, 0];
     for (const pending of this.queue) {
@@ -220,9 +223,9 @@ export class StreamWriter {
   }
 
   /**
-   * The offset below which records count as deleted. If size-based retention deletes the first
-   * records of a stream, the whole stream is deleted. So any stream that was created below this
-   * offset no longer exists.
+   * The first offset that retention has not deleted. A stream that was created before this offset
+   * no longer exists, because a stream is deleted as a whole once size-based retention deletes its
+   * first records.
    */
   private get startOffset(): number {
     return Math.max(this.confirmedLogStart, this.partition.table.firstOffset);

@@ -26,8 +26,8 @@ import type {
 } from './stream-write-and-expiry-rules.ts';
 
 export const streamWrite: BrokerQuery<WriteRequest, WriteResponse> = {
-  // Allow for two commits, because the request may have to wait until the previous batch is
-  // committed.
+  // The timeout covers two Raft commits. The leader might have to wait for the previous batch to be
+  // committed before it can append and commit this write.
   waitMsMax: 2 * COMMIT_MS_MAX,
   asked: {
     toWire: ({ topicId, partition, leaderEpoch, command }) => ({
@@ -78,9 +78,9 @@ export async function sendWrite(
   }
   const requestId = command.change.id;
   const { resets } = table;
-  // True if this request is a retry of a create or delete. In that case the leader might still
-  // execute the earlier attempt. Appends do not have this problem, because an append is retried
-  // only when its earlier attempt has definitely failed.
+  // True if this request is a retry of a create or delete, whose earlier attempt the leader might
+  // still execute. Appends are excluded, because an append is retried only after its earlier
+  // attempt has definitely failed.
   const isRepeated =
     requestId !== undefined &&
     command.change.op !== 'append' &&
@@ -121,7 +121,11 @@ interface LostWrite {
   readonly deadlineMs: number;
 }
 
-/** Returns the outcome if the record was committed, and undefined if the command may be sent again. */
+/**
+ * Finds out what happened to a write whose response was lost. Returns the write's outcome if it was
+ * committed, or undefined if it is safe to send the write again. Throws if neither can be
+ * established.
+ */
 async function awaitOutcome(
   partition: StreamPartition,
   { command: { change }, leaderEpoch, resets, deadlineMs }: LostWrite,
@@ -129,12 +133,12 @@ async function awaitOutcome(
   const { table, modules } = partition;
   const isRepeatable = change.op !== 'append';
   const backoff = new Backoff(RETRY_BACKOFF);
-  // Before retrying, catch up with a newer leader. This takes two `catchUp` responses with a newer
-  // leader epoch, because the first one can still come from the old leader.
+  // Counts the `catchUp` responses that have a newer leader epoch. Retrying an append is safe only
+  // after catching up with a newer leader, and it takes two such responses to be sure of that.
   //
-  // Suppose that the old leader confirms its log end and then steps down before it responds. Its
-  // response then carries the new leader's epoch. The second response is certain to come from a
-  // newer leader.
+  // Suppose that the old leader confirms its log end offset and then steps down before it responds.
+  // The first response then has the newer epoch, although it comes from the old leader. The second
+  // response always comes from a newer leader.
   let laterEpochs = 0;
   while (!partition.isStopped && modules.clock.monotonic() < deadlineMs) {
     const epoch = await partition.catchUp().catch(() => undefined);

@@ -88,10 +88,13 @@ interface Deferred {
 const WAITING_MAX = 20_000;
 const MEMBER_ID_BYTES = 16;
 /**
- * The kinds of requests that have no timeout. JoinGroup and SyncGroup wait for other members, and
- * some clients accept only a few error codes in those responses. A classic heartbeat waits only if
- * it is rejected, until the record that caused the rejection is committed. A heartbeat of the new
- * consumer protocol may be held until there is an update for the member.
+ * The requests that are exempt from the commit timeout:
+ *
+ * - JoinGroup and SyncGroup wait for other members. Also, some clients accept only a few error
+ * codes in these responses.
+ * - A classic heartbeat normally gets its response at once. A rejection is held until the record
+ * that caused it is committed.
+ * - A KIP-848 heartbeat can be held until there is an update for the member.
  */
 const UNTIMED_REQUESTS: ReadonlySet<string> = new Set([
   'join',
@@ -154,7 +157,10 @@ export class ActiveGroupCoordinator {
     this.tasks.setTimer();
   }
 
-  /** Passes the request to the coordinator synchronously. */
+  /**
+   * Handles one request. The coordinator processes the request before this method returns, which
+   * keeps requests in arrival order. Only the response is asynchronous.
+   */
   handle(request: CoordinatorRequest, signal?: AbortSignal): Promise<GroupResponse> {
     this.tasks.runPostponed();
     const rejection = this.rejection(request);
@@ -194,7 +200,9 @@ export class ActiveGroupCoordinator {
     );
   }
 
-  /** Lists the groups for metrics. Includes decisions that are not committed yet. */
+  /**
+   * Lists the groups for the metrics. The list includes state changes that are not committed yet.
+   */
   listings(): readonly GroupListing[] {
     const { replies } = this.coordinator.handle({ kind: 'list' }, 0, this.nowMs());
     const [reply] = replies;
@@ -224,8 +232,8 @@ export class ActiveGroupCoordinator {
   }
 
   /**
-   * How far the wall clock is ahead of `nowMs`, which happens after the machine was suspended or
-   * the clock was changed. Group records use the wall-clock time in that case.
+   * How far the wall clock is ahead of `nowMs`. It can get ahead if the machine is suspended or the
+   * system time is changed. The coordinator then uses the wall clock to timestamp its records.
    */
   clockAheadMs(): number {
     return Math.max(0, this.clockDifferenceMs());
@@ -334,8 +342,8 @@ export class ActiveGroupCoordinator {
   }
 
   /**
-   * Fails the request if its commit times out. The decision is not undone and may still be
-   * committed.
+   * Fails the request if its records are not committed in time. The state change is not rolled
+   * back, and might still be committed later.
    */
   private withCommitTimeout(
     response: Promise<GroupResponse>,

@@ -98,13 +98,14 @@ export class CoordinatorTasks {
   }
 
   private scheduleTick(delayMs: number, dueMs: number): void {
-    // The postponed work that just ran may have shut the coordinator down.
+    // The timer callback below runs the postponed work and then calls this method again. That work
+    // might have shut down the coordinator.
     if (this.isClosed) return;
     const timer = this.modules.clock.setTimer(delayMs, () => {
       this.timer = undefined;
-      // If the log is still not writable, retry after `RETRY_MS`. `setTimer` replaces the timer
-      // whenever it finds an earlier deadline, so a deadline of -Infinity keeps the retry timer in
-      // place.
+      // If the log is still not writable, retry after `RETRY_MS`. Pass -Infinity as the deadline so
+      // that `setTimer` leaves the retry timer alone. That method replaces a timer only when it has
+      // an earlier deadline.
       if (this.runPostponed()) this.modules.decide(this.modules.tick);
       else this.scheduleTick(RETRY_MS, Number.NEGATIVE_INFINITY);
     });

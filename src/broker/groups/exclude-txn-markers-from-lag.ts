@@ -1,7 +1,8 @@
 /**
- * Detects when the tail of a log contains no readable records. Transaction markers and aborted
- * records take up offsets, but most clients commit the offset after their last record. Such a group
- * has read everything and must not show a permanent lag.
+ * Reports a lag of 0 for a group that has only transaction markers and aborted records left to
+ * read. Most clients commit the offset after the last record that they received. Markers and
+ * aborted records after that record still take up offsets, so the group would otherwise appear to
+ * lag forever.
  */
 import type { Host } from '../../host/multi-raft-host.ts';
 import type { MetadataImage } from '../../metadata/image.ts';

@@ -91,9 +91,9 @@ export class GroupLagView {
       });
     };
     for (const position of storedPositions(this.groups)) examine(position);
-    // Next, compute the lag of partitions for which a group has no committed offset. They come last
-    // and have their own limit, because there can be many of them. For example, a group that
-    // commits to one partition of a 1,000-partition topic adds the other 999.
+    // Next, compute the lag of the partitions that have no committed offset. There can be many of
+    // them, so they come last and have their own limit. For example, if a group has committed to
+    // only one partition of a 1,000-partition topic, the other 999 are all checked here.
     let remaining = EXAMINED_MAX;
     for (const { activeCoordinator, image } of this.groups.runtime.shards) {
       if (activeCoordinator === undefined) continue;

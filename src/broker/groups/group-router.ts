@@ -80,8 +80,9 @@ export class GroupRouter {
   }
 
   /**
-   * Call this after each metadata change and before the next one, so that the deletion of a topic
-   * is noticed even if the topic is created again.
+   * Notifies the group coordinators of deleted topics and changed partition counts. Call this after
+   * every metadata change, so that the coordinators learn of each deletion before the next change
+   * is applied.
    */
   metadataChanged(): void {
     const { image } = this.modules.metadata;

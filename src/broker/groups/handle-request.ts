@@ -1,7 +1,7 @@
 /**
- * Handles one group request on the coordinator's broker. Requests that write are passed to the
- * coordinator synchronously. Requests that read first confirm that this broker is still the
- * coordinator.
+ * Handles one group request on the broker that hosts the group's coordinator. Before a read or a
+ * deletion, it confirms that this broker is still the coordinator. Other requests go to the
+ * coordinator without waiting for that confirmation.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { AdmittedCommit } from '../../group/commit-offsets.ts';
@@ -55,10 +55,12 @@ export async function handleRequest(
       await shard.leadership.confirmActive();
       await waitForStableOffsets(shard, request);
       const response = fetchOffsets(shard.image, request);
-      // For a consumer, replace a committed offset of 0 with the log start offset, so that it does
-      // not get an out-of-range error if retention has deleted the first records. Consumers always
-      // list their partitions. A request without a partition list comes from an admin tool, which
-      // gets the offsets exactly as they were committed.
+      // A request without a partition list comes from an admin tool, so return the offsets exactly
+      // as they were committed.
+      //
+      // A request with a list can come from a consumer, so replace any committed offset of 0 with
+      // the log start offset. Otherwise, the consumer would get an out-of-range error if retention
+      // has deleted the first records.
       if (request.partitions === undefined) return response;
       return { ...response, offsets: await modules.logStarts.clampToLogStart(response.offsets) };
     }
@@ -137,8 +139,10 @@ async function waitForStableOffsets(
 
 /**
  * Asks the transaction coordinator to confirm that the offset commit belongs to an open
- * transaction. The transaction could end while this request is in flight, so the group coordinator
- * later checks that its marker has not arrived.
+ * transaction.
+ *
+ * The transaction could end before the confirmation arrives. So before the group coordinator writes
+ * the offsets, it checks that it has not received the transaction's commit or abort marker.
  */
 async function verifyTransaction(
   { id }: GroupShard,
@@ -172,10 +176,10 @@ async function list(
   const groups = listed.map((group) => {
     const { groupId } = group;
     const measured = { ...group, members: members.get(groupId) ?? 0, ...lags.get(groupId) };
-    // Report the lag trend as `unread` if nobody is consuming for the group. That is always the
-    // case for a share group without members. A consumer group without members can still have
-    // consumers that commit offsets without joining. So it keeps its trend if that is `draining` or
-    // `keeping-up`.
+    // Report the lag trend as `unread` if a group without members is not being consumed. A share
+    // group cannot be consumed without members. A consumer group can, because consumers can commit
+    // offsets without joining. A trend of `draining` or `keeping-up` shows that such consumers
+    // exist.
     const isRead = measured.trend === 'draining' || measured.trend === 'keeping-up';
     const isUnread = group.state === 'Empty' && (group.type === 'share' || !isRead);
     return isUnread ? { ...measured, trend: 'unread' as const } : measured;

@@ -31,7 +31,10 @@ interface GroupHistory {
   readonly total: readonly LagSample[];
   /** When the latest sample in `total` was appended. */
   readonly totalAppendedAtMs: number;
-  /** True if the latest sample in `total` comes from the latest measurement. */
+  /**
+   * True if the latest measurement found the lag of every partition. If false, the samples in
+   * `total` are out of date.
+   */
   readonly isTotalKnown: boolean;
 }
 
@@ -68,8 +71,9 @@ const GROUPS_MAX = 20_000;
 /** If more partitions than this are tracked, only each group's total lag is kept. */
 const PARTITIONS_MAX = 50_000;
 /**
- * A request to list groups refreshes the lag of about this many partitions at most. The oldest
- * measurements are refreshed first, so later requests cover the remaining partitions.
+ * Limits the work of one request to list groups. The request stops refreshing lag once it has
+ * measured about this many partitions. It starts with the oldest measurements, so later requests
+ * refresh the rest.
  */
 const MEASURED_PER_REQUEST_MAX = 5000;
 
@@ -240,9 +244,9 @@ export class LagHistory {
     this.keepDetails(groupId, details);
     if (details.size === 0) return 0;
     const isTotalKnown = sum !== undefined;
-    // The total lag may be unknown, because the measurement after an offset commit does not query
-    // other brokers for log end offsets. In that case no sample is appended to `total`, and the
-    // earlier samples still show the trend.
+    // If the total lag is unknown, do not append a sample to `total`, so that the earlier samples
+    // still show the trend. This can happen when the lag is measured after an offset commit,
+    // because that measurement does not ask other brokers for their log end offsets.
     const appendedMs = before?.totalAppendedAtMs ?? -Infinity;
     const isNewTotal = isTotalKnown && atMs - appendedMs >= INTERVAL_MS;
     const total = withSample(before?.total, { atMs, lag: sum, isNew: isNewTotal });
@@ -279,7 +283,7 @@ interface Measurement {
   readonly endOf: LogEnds['get'];
 }
 
-/** The newest sample is the current lag. */
+/** Returns the current lag, which is the newest sample, and the trend of the samples. */
 function lagIn(samples: readonly LagSample[]): GroupLag {
   const lag = samples.at(-1)?.lag;
   const trend = trendOf(samples);

@@ -24,8 +24,9 @@ export class DisconnectWatcher {
   }
 
   /**
-   * `signal` is aborted when the connection ends. Its reason is a `ConnectionEnd`, unless the
-   * broker closed the connection itself.
+   * Remembers which group member sent this request, so that its coordinator can be notified when
+   * the connection ends. `signal` is aborted at that moment. No notification is sent if the broker
+   * closed the connection itself.
    */
   track(request: GroupRequest, { signal, returnsSoon = false }: GroupCallOptions): void {
     if (signal === undefined || signal.aborted) return;

@@ -1,7 +1,7 @@
 /**
- * The group coordinator for one partition of `__consumer_offsets`, called a shard. Every replica
- * replays the log into an in-memory image of the groups, and the leader also runs the active
- * coordinator for them.
+ * The group coordinator for one partition of `__consumer_offsets`. The code calls such a partition
+ * a shard. Every replica replays the log to keep the state of the groups in memory, but only the
+ * leader acts as their coordinator.
  */
 import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
 import { partitionKey, type PartitionId } from '../../model/topic-partition.ts';
@@ -109,16 +109,16 @@ export class GroupShard implements CoordinatorShard {
   }
 
   /**
-   * The group coordinator that runs on this replica. Undefined unless this replica is the active
-   * coordinator.
+   * The running group coordinator. Undefined unless this replica is the partition's leader and has
+   * finished loading the groups.
    */
   get activeCoordinator(): ActiveGroupCoordinator | undefined {
     return this.leadership.activeCoordinator;
   }
 
   /**
-   * Removes the offsets of deleted topics. Call this for every metadata change, before the next
-   * change is replayed.
+   * Removes the committed offsets of deleted topics. Call this right after the metadata change that
+   * deleted them, before the next metadata change is applied.
    */
   topicsDeleted(names: readonly string[]): void {
     for (const name of names) {

@@ -12,19 +12,20 @@ interface Sources {
 }
 
 /**
- * Yields the partitions of a group's topics in which the group has no committed offset. All their
- * records count as lag, so that a consumer that fails on its first record does not appear to be
+ * Yields the partitions for which the group has no committed offset. All records in these
+ * partitions count as lag. Otherwise, a consumer that fails on its first record would appear to be
  * caught up.
  *
- * This checks every partition of those topics, not only the assigned ones, because a new
- * coordinator does not know the last assignment of an empty group.
+ * Unassigned partitions of the group's topics are included too. An empty group has no current
+ * assignment, and a new coordinator does not know its previous one.
  */
 export function* uncommittedPartitions(
   groupId: string,
   { image, activeCoordinator, partitionCountOf }: Sources,
 ): Generator<TopicPartition, void, undefined> {
   const topics = new Set(image.topicsOf(groupId));
-  // An assignment may name partitions that this broker's metadata does not have yet.
+  // Yield the assigned partitions first. They can include partitions that are not in this broker's
+  // metadata yet, which the second loop would miss.
   const assigned = new Set<string>();
   for (const { topic, partition } of activeCoordinator.assignedTo(groupId)) {
     topics.add(topic);

@@ -59,9 +59,11 @@ export class EndTimes {
 }
 
 /**
- * Returns the index of the sample to evict. Evicting a sample leaves a time gap between its two
- * neighbors. The sample with the smallest ratio of that gap to its own age is chosen, so older
- * samples end up further apart. The first and last samples are never chosen.
+ * Returns the index of the sample to evict, which is never the first or the last one.
+ *
+ * Each sample's score is the time between its two neighbors divided by its age, and the lowest
+ * score is evicted. For example, if two samples both have neighbors that are 10 seconds apart, the
+ * older sample is evicted. So old samples end up further apart than recent ones.
  */
 function leastUseful(samples: readonly Sample[], nowMs: number): number {
   let chosen = 1;

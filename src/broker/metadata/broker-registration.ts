@@ -54,9 +54,10 @@ export class Registration {
    * True if the cluster supports share groups and the new consumer protocol, or is about to. Both
    * require a minimum metadata level (feature version).
    *
-   * Right after startup, this broker's metadata can be out of date. A client asks for the supported
-   * APIs only once, so it would keep a wrong answer. Until the metadata has caught up, the format
-   * version of the data directory therefore also counts as evidence of support.
+   * Right after startup, this broker's metadata might still show an older level. A client that
+   * connects then would treat these APIs as unsupported, because it asks only once. So until the
+   * metadata has caught up, this also returns true if the data directory already has the format of
+   * the required level.
    */
   get hasModernGroups(): boolean {
     const { formatVersion, metadataLevel = 0 } = this.meta;
@@ -86,10 +87,12 @@ export class Registration {
         const done = await Promise.all([this.raiseLevel(), this.catchUp()]);
         const known = image().broker(nodeId);
         const isWhole = known !== undefined && isSameRegistration(known, broker);
-        // Register again if the metadata does not contain the whole registration. An older
-        // controller drops the fields that it does not know, so the retries continue until a newer
-        // controller takes over. It is also possible that this broker has not applied the metadata
-        // record yet, in which case registering again is harmless.
+        // Register again if the metadata lacks part of this broker's registration. That happens
+        // when an older controller drops fields that it does not know, so keep retrying until a
+        // newer controller takes over.
+        //
+        // The metadata might also just be lagging on this broker. The extra registration is
+        // harmless in that case.
         if (!isWhole || done.includes(false))
           this.scheduleRegistration(REGISTER_INTERVAL_MS, endpoint);
       },
@@ -121,9 +124,10 @@ export class Registration {
   }
 
   /**
-   * Raises the metadata level (feature version) of a new cluster. This is safe because a new
-   * cluster has no older broker that might return. The new level takes effect when the last broker
-   * registers. Returns false if the call must be retried.
+   * Asks the controller to raise the metadata level of a new cluster, which is like Kafka's
+   * metadata.version. This is safe because a new cluster has no broker with an older release that
+   * could rejoin later. The controller raises the level only after all initial brokers have
+   * registered. Returns false if the call must be retried.
    */
   private async raiseLevel(): Promise<boolean> {
     const { metadataLevel = 0, voters } = this.meta;

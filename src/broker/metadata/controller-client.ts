@@ -111,8 +111,8 @@ export class MetadataAdmin {
   }
 
   /**
-   * Resolves when every partition has a leader, or after a timeout, in which case some elections
-   * are still pending.
+   * Creates the topic, and waits until every partition has a leader. If that wait times out, the
+   * call still succeeds.
    */
   async createTopic(request: CreateTopicRequest): Promise<CreatedTopic> {
     const illegal = illegalName(request.name);

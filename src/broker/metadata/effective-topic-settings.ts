@@ -99,7 +99,9 @@ export class TopicSettings {
     return this.metadata.image.topicById(topicId) && this.of(topicId).archive;
   }
 
-  /** True if old records of the topic may be only in the archive. */
+  /**
+   * True if the topic uses tiered storage, so that its old records might exist only in the archive.
+   */
   hasRemoteLog(topicId: Uuid): boolean {
     const { image } = this.metadata;
     if (!hasArchive(image) || image.topicById(topicId) === undefined) return false;
@@ -116,8 +118,8 @@ export class TopicSettings {
   }
 
   /**
-   * Rejects deletion by offset on a compact-only topic, as Kafka does: its readers could not tell
-   * which keys were lost.
+   * Rejects DeleteRecords if the topic's `cleanup.policy` is only `compact`, as Kafka does.
+   * Otherwise keys could disappear, and consumers could not tell which ones.
    */
   rejectDeletion(topicId: Uuid, name: string): void {
     if (!this.of(topicId).isOnlyCompacted) return;

@@ -1,8 +1,10 @@
 /**
  * Finds the cluster's brokers at startup by reading the whole metadata log, including uncommitted
- * entries. The broker cannot wait for the commit position, because only a leader can provide it. To
- * elect a leader, the voters first need each other's addresses, and those are in the log. An
- * address that was never committed does no harm, because only members of the Raft group can vote.
+ * entries.
+ *
+ * Waiting for those entries to be committed would deadlock. A commit requires a leader, and the
+ * voters can elect one only after they have read each other's addresses from the log. An address
+ * that was never committed does no harm, because only members of the Raft group can vote.
  */
 import type { BrokerRegistration } from '../../metadata/broker-and-topic-types.ts';
 import { MetadataImage } from '../../metadata/image.ts';

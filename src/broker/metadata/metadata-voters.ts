@@ -20,11 +20,13 @@ export interface MetadataBroker extends ReplicaId {
 }
 
 /**
- * Chooses the voters of the metadata partition. A broker remains a voter unless it has left the
- * cluster, has been unreachable for too long and can be replaced, or shares its rack with too many
- * other voters. An even number of voters tolerates no more failures than the odd number below it,
- * so voters are added in pairs. A broker never becomes a voter if another broker on the same
- * machine is one.
+ * Chooses the voters of the metadata partition. A broker stops being a voter only if:
+ * - it has left the cluster,
+ * - it has been unreachable for too long and a replacement is available, or
+ * - its rack has too many voters.
+ *
+ * Voters are added in pairs, because four voters, for example, tolerate no more failures than
+ * three. A new voter is never chosen from a machine that already has one.
  */
 export function wantedVoters(
   voters: readonly ReplicaId[],

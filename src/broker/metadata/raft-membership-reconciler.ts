@@ -24,9 +24,9 @@ export interface MetadataMembersModules {
 
 const CHECK_INTERVAL_MS = 1000;
 /**
- * Once every this many membership checks, the leader tells one removed broker that it has been
- * removed, in case that broker is running again. The removed brokers are notified in round-robin
- * order.
+ * The number of membership checks between two removal notices. A removal notice tells a broker that
+ * it was removed from the cluster, in case that broker is running again. Each notice goes to one
+ * removed broker, in round-robin order.
  */
 const REMOVAL_NOTICE_CHECKS = 10;
 /**

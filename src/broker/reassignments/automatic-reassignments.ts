@@ -92,8 +92,9 @@ export class AutomaticMoves {
     for (const { nodeId } of image.brokers) {
       if (known.has(nodeId)) continue;
       known.add(nodeId);
-      // Only existing partitions need to be rebalanced. Topics that are created later are spread
-      // over all brokers anyway, unless they are assigned manually.
+      // If the cluster has no partitions yet, there is nothing to move to the new broker. Topics
+      // that are created later are spread over all brokers anyway, unless they are assigned
+      // manually.
       if (image.partitionCount > 0) newcomers.add(nodeId);
     }
     if (newcomers.size === 0) return;

@@ -111,9 +111,9 @@ export class LeaderBalance {
   }
 
   /**
-   * Call this when an operator chose this broker to lead the partition, perhaps to relieve the
-   * preferred leader. Rebalancing would undo that within seconds, so it is suspended for the
-   * partition until this broker loses leadership or restarts.
+   * Suspends leader rebalancing for the partition until this broker loses leadership or restarts.
+   * Call this when an operator has made this broker the leader. Otherwise, rebalancing would undo
+   * the operator's choice within seconds.
    */
   keep(replica: BalancedReplica): void {
     this.kept.set(replica, replica.raft.currentTerm);

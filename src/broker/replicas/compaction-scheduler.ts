@@ -181,9 +181,12 @@ export class Compaction {
     let pauseMs = this.options.swapIntervalMs;
     try {
       if (need.needsOpen) await replica.log.rewriter.closeOpen();
-      // Catch up with the metadata before compacting. This broker may be cut off from the
-      // controller, in which case its copy of the topic config may be stale. The config can also
-      // change right after the catch-up, so compact only the records that were committed before it.
+      // Catch up with the metadata before compacting, because this broker's copy of the topic
+      // config might be stale.
+      //
+      // Compact only the records that were committed before the catch-up. Suppose that compaction
+      // is turned off just after the catch-up. This broker might not know that yet, but it must not
+      // compact the records that follow the change.
       const committed = replica.commitIndex;
       if (await this.confirmMetadata()) {
         await this.passOver(this.inspect(replica, committed));

@@ -43,8 +43,9 @@ const CHECK_INTERVAL_MS = 1000;
 
 interface KnownStart {
   /**
-   * The directory id of the replica that reported `logStart`. If that replica is recreated, the
-   * deleted records might be copied to it again. So the report is valid only for this directory id.
+   * The directory id of the replica that reported `logStart`. A recreated replica has a new
+   * directory id, and might have received the deleted records again. The old report does not apply
+   * to it.
    */
   readonly directoryId: Uuid;
   readonly logStart: Offset;

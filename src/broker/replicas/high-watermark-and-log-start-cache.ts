@@ -1,8 +1,10 @@
 /**
- * Provides log start offsets and high watermarks without waiting, as metrics require. For a
- * partition with a local replica, the value is at most one heartbeat behind the leader. For other
- * partitions it is what the leader reported a few seconds ago, and a lookup triggers a refresh in
- * the background.
+ * Provides log start offsets and high watermarks for metrics, which cannot wait for a request to
+ * the leader.
+ *
+ * If this broker has a replica of the partition, the offsets come from that replica and are at most
+ * one heartbeat old. Otherwise they come from a cache, which lookups refresh in the background
+ * every few seconds.
  */
 import {
   partitionKey,

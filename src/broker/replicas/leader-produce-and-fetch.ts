@@ -345,7 +345,10 @@ export class PartitionService {
   }
 }
 
-/** A deposed leader would return stale data, so this confirms leadership first. */
+/**
+ * Returns the high watermark, or the last stable offset if `isStable` is set. It confirms
+ * leadership first, because a deposed leader would return a stale offset.
+ */
 async function confirmedEnd(replica: Replica, isStable = false): Promise<Offset> {
   const end = highWatermark(await replica.confirmLeadership());
   return isStable ? offset(Math.min(end, replica.lastStableOffset)) : end;
@@ -504,10 +507,11 @@ function listed(replica: Replica, found: ListedOffset['offset']): ListedOffset {
  * Rejects a fetch if the consumer has read records that are not in this log, for example after a
  * truncation.
  *
- * Suppose that the consumer last read from epoch 5, and that epoch 5 starts at offset 100 and ends
- * at offset 200 in this log. Fetch offsets from 100 to 200 are then valid. Offset 100 is included
- * because a consumer can start at the end offset that a new leader reported. If this log has no
- * epoch 5, the consumer's records are not in it.
+ * Suppose that the consumer's last fetched epoch is 5, and that epoch 5 runs from offset 100 to
+ * offset 200 in this log. The fetch offset must then be between 100 and 200, inclusive. A consumer
+ * can be at offset 100 if it started at the log end just after the leader of epoch 5 was elected.
+ *
+ * If this log has no epoch 5, the consumer has read records that this log does not contain.
  */
 function rejectWhenTruncated(replica: Replica, request: FetchRequest): void {
   const { lastFetchedEpoch, offset: next } = request;

@@ -240,8 +240,9 @@ export class LocalReplicas implements OwnReplicas {
     this.modules.shares.handle(request, options);
 
   /**
-   * Returns the local replica for a read. If the read names a topic id, this makes sure that it
-   * does not get records of a recreated topic with the same name.
+   * Returns the local replica that serves a read. If the read includes a topic id, that id must
+   * match the topic name. This prevents reading from a topic that was deleted and recreated under
+   * the same name.
    */
   private leaderOf(read: PartitionRead): Replica {
     rejectReadOfScheduleTopic(read.topic);

@@ -59,8 +59,8 @@ interface Poll {
 const NOTHING_YET = new BrokerError('NOT_LEADER_OR_FOLLOWER');
 
 /**
- * A reader's position in one partition. There can be very many cursors, so to save memory the
- * cursor itself is registered as the waiter for new records.
+ * A reader's position in one partition. The cursor also implements `Waiter`, so waiting for new
+ * records needs no extra object. That saves memory, because there can be very many cursors.
  */
 class Cursor implements FollowedPartition, Waiter {
   read: PartitionRead;
@@ -193,8 +193,7 @@ export class MultiPartitionReads implements PersistentReader {
       const leftMs = deadlineMs - clock.monotonic();
       if (isEnough(poll) || leftMs <= 0 || limits.signal.aborted || this.isStopped) break;
       if (this.due.size === 0) await this.untilDue(leftMs, limits.signal);
-      // If no partition changed during the wait, the loop ends and the poll returns what it has
-      // found so far.
+      // Repeat only if a partition needs to be checked again. Otherwise, return the results so far.
     } while (this.due.size > 0);
     for (const cursor of poll.visited) this.recheck(cursor);
     this.requeue(poll.visited);

@@ -138,9 +138,9 @@ export class Assignment {
   }
 
   /**
-   * Finds replicas that an earlier broker process left on disk and that are no longer assigned to
-   * this broker. It adds them to `opened`, so that they are removed like any other unassigned
-   * replica. This runs only once.
+   * Finds replicas that are still on disk from before the restart, but are no longer assigned to
+   * this broker. They are added to `opened`, so that the reconciler removes them like any other
+   * unassigned replica. This runs once per broker start.
    */
   private async takeLeftovers(): Promise<void> {
     try {

@@ -3,14 +3,14 @@
  * ahead by weeks, records and group offsets would expire immediately.
  *
  * So for one day after a jump, the skipped time does not count toward their age. That leaves time
- * to correct the clock. After that day, the jump is accepted as real, as it is when the broker was
- * down or its machine was suspended.
+ * to correct the clock. After that day, the skipped time counts again, because it might really have
+ * passed: broker downtime and a suspended machine also look like jumps.
  *
  *   timestamp ---- running ---- | skipped: not counted yet | ---- running ---- now
  *
  * The file `clock` stores the recent jumps, and when this broker was last running. Older broker
- * versions do not update that file. Running one for a while therefore looks like a jump, and delays
- * deletions by a day.
+ * versions do not update that file. So time spent running an older version looks like a jump, and
+ * delays deletions by a day.
  */
 import type { Clock } from '../../platform/clock.ts';
 import type { Disk } from '../../platform/disk.ts';

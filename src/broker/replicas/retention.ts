@@ -76,11 +76,11 @@ export class Retention {
   }
 
   /**
-   * Deletes expired segments. It catches up with the metadata first, because a broker that is cut
-   * off from the controller keeps replicating while its topic configs become stale.
+   * Deletes expired segments. It first catches up with the metadata log, because a broker that is
+   * cut off from the controller might have stale retention configs.
    *
-   * The configs are only known to be current as of the start of the catch-up. So a record is
-   * deleted only if it was already committed and expired at that time.
+   * The configs could change again while the broker is catching up. So a record is deleted only if
+   * it was already committed and expired when this method was called.
    */
   private async enforce(replicas: readonly Replica[]): Promise<void> {
     const { clock, logger, settingsOf, skippedTime } = this.modules;

@@ -1,8 +1,10 @@
 /**
- * Appends a batch of due scheduled records on the leader of the target partition, unless the log
- * already contains it. Each such batch (a "claim", see due-record-delivery.ts) has a unique combination of
- * producer id and epoch, so the producer state usually detects a duplicate. If that state has
- * expired, the log itself is searched.
+ * Runs on the leader of the target partition, and appends a batch of scheduled records that are
+ * due. The batch is skipped if the log already contains it.
+ *
+ * Each batch has a unique combination of producer id and epoch (see due-record-delivery.ts), so the
+ * producer state usually detects a duplicate. If that state has expired, the leader searches the
+ * log for the batch.
  */
 import { topicConfigOf } from '../../metadata/topic-configs.ts';
 import { idFromWire, idToWire } from '../../metadata/protobuf-field-conversions.ts';
@@ -36,12 +38,13 @@ export interface AppendResponse {
   /** True if the batch is committed, by this request or an earlier one. */
   readonly isWritten: boolean;
   /**
-   * Where the next request should start searching the log for a duplicate of its batch. Meaningful
-   * only if `isWritten` is false, which happens in two cases:
+   * The offset at which the next request should start searching the log for a duplicate batch. It
+   * is meaningful only if `isWritten` is false.
    *
-   * - The request had no batch. This offset is then the high watermark.
-   * - The leader could not rule out a duplicate, because the producer state might have expired and
-   * retention or compaction has removed records. The log is complete from this offset on.
+   * If the request had no batch, this is the high watermark.
+   *
+   * Otherwise the leader had to search for a duplicate, but retention or compaction had removed
+   * part of the range to search. This is then the offset from which the log is still complete.
    */
   readonly fromOffset: number;
 }
@@ -96,8 +99,8 @@ async function append(broker: OperationContext, request: AppendRequest): Promise
     count: recordsCountAt(bytes),
   };
   const producers = replica.producers!;
-  // Reject the request until a new leader is ready to serve reads. Before that, the leader does not
-  // know the high watermark, up to which it must search the log for a duplicate.
+  // The search for a duplicate below needs the high watermark. A new leader does not know its high
+  // watermark until it is ready to serve reads, so reject the request until then.
   if (!replica.isServing) throw new BrokerError('LEADER_NOT_AVAILABLE');
   // The producer state normally detects a duplicate. If this producer's state might have expired,
   // search the log for the batch. The search stops at the high watermark, because the state of

@@ -28,8 +28,8 @@ interface Progress {
 /** Limits concurrent deliveries, because each one holds a batch in memory. */
 const DELIVERIES_MAX = 32;
 /**
- * The longest timer delay. Due times follow the wall clock, which may be changed while a timer is
- * running.
+ * The longest timer delay. Due times are wall-clock times, and the wall clock might be changed
+ * while a timer is running. This limit ensures that such a change is noticed soon.
  */
 const SLEEP_MS_MAX = 10_000;
 /**

@@ -1,15 +1,15 @@
 /**
- * Delivers due scheduled records to one target partition. Delivery takes three steps, and after a
- * failover the new leader can resume at any of them.
+ * Delivers due scheduled records to one target partition, in three steps. After a failover, the new
+ * leader can resume at any step.
  *
- *   1. The scheduler writes a claim: one atomic write to the internal topic removes the pending
- *      records and stores the batch that was built from them.
- *   2. Once the claim is committed, the target partition appends that batch unless it already has
- *      it (append-due-records-once.ts).
- *   3. A tombstone removes the claim.
+ * 1. The scheduler builds a batch from the due records and saves it in the internal topic. The
+ * saved batch is called a claim. The same atomic write removes the records from the pending ones.
+ * 2. Once the claim is committed, the target partition appends the batch, unless it already has it
+ * (append-due-records-once.ts).
+ * 3. The scheduler deletes the claim by writing a tombstone.
  *
- * A deposed leader cannot commit a claim, so it can only send a batch that the new leader sends
- * too.
+ * A deposed leader cannot commit a new claim. At worst, it sends the same batch as the new leader,
+ * and step 2 drops the duplicate.
  */
 import { invariant } from '../../base/invariant.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
@@ -84,9 +84,9 @@ export class Delivery {
   }
 
   /**
-   * Delivers one batch. The target partition searches its log from `fromOffset` to find out whether
-   * it already has the batch. `fromOffset` must be a high watermark that the target reported before
-   * this call.
+   * Delivers one batch. `fromOffset` must be a high watermark that the target partition reported
+   * before this call. To detect a duplicate of the batch, that partition searches its log starting
+   * at that offset.
    */
   async deliver(target: Target, topic: Topic, fromOffset: number): Promise<void> {
     const { append, count, logger } = this.modules;
@@ -109,11 +109,12 @@ export class Delivery {
       count('delivered', records);
       return;
     }
-    // The target partition cannot tell whether it already has the batch. Arrange to send the batch
-    // again, because a duplicate is better than a lost record.
+    // The target partition cannot tell whether it already has the batch. A duplicate is better than
+    // a lost record, so the batch must be sent again.
     //
-    // To do that, rewrite the claim (the record in the internal topic that holds the batch). If
-    // this broker is no longer the leader, that write fails to commit, and nothing is resent.
+    // Rewriting the claim (the record in the internal topic that holds the batch) causes that
+    // resend. If this broker is no longer the leader, the new claim cannot be committed, so nothing
+    // is resent.
     const changes =
       response === 'fenced'
         ? { batch: await this.withNewProducerId(batch), fromOffset }
@@ -193,8 +194,8 @@ export class Delivery {
     let bytes = BATCH_HEADER_BYTES;
     for await (const [entry, record] of this.log.read(entries)) {
       if (record?.value == null) {
-        // Compaction has removed this record from the log. Compaction removes a record only if a
-        // later record has replaced it, so this index entry is stale.
+        // This index entry is stale. Its record is missing from the log, which means that a later
+        // record replaced it and compaction then removed it.
         index.remove(entry);
         continue;
       }

@@ -52,7 +52,7 @@ const STORE = {
     // Keep recent records uncompacted, because a new leader needs their request ids to recognize
     // retries.
     'min.compaction.lag.ms': '300000',
-    // A new leader has to read every tombstone, so they are not kept long.
+    // Remove tombstones after 10 minutes, because a new leader has to read all of them.
     'delete.retention.ms': '600000',
     'segment.ms': '3600000',
   },

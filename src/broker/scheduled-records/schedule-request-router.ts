@@ -92,8 +92,8 @@ export class ScheduleRouter implements Scheduling {
   }
 
   /**
-   * Catches up with the metadata first. Otherwise, a record could be scheduled for a deleted topic
-   * that had the same name.
+   * Looks up the topic after catching up with the metadata. If the topic was just deleted and
+   * re-created, stale metadata would return the old topic, and records would be scheduled for it.
    */
   private async findTopic(name: string): Promise<Topic> {
     await this.modules.metadataCaughtUp();
@@ -124,8 +124,8 @@ function divide<Item>(
 }
 
 /**
- * Rejects only after all parts have settled, so that none is still in flight when the caller sends
- * its next request.
+ * Like `Promise.all`, but waits for every promise to settle before it rejects. This ensures that no
+ * part of a failed request is still in flight when the caller sends its next request.
  */
 async function allSettled<Result>(parts: readonly Promise<Result>[]): Promise<Result[]> {
   await Promise.allSettled(parts);

@@ -1,4 +1,7 @@
-/** The requests and responses of scheduled records (docs/guides/scheduling.md). schedule-request-codec.ts translates them to protobuf. */
+/**
+ * The requests and responses for scheduling, canceling and listing scheduled records
+ * (docs/guides/scheduling.md). schedule-request-codec.ts converts them to Protobuf.
+ */
 import type { AllowedKeys } from '../../model/token-permission-restrictions.ts';
 import type { RecordHeader } from '../../record/record-cursor.ts';
 
@@ -81,7 +84,8 @@ export interface SchedulerResponse {
 
 export interface SchedulerHost extends Scheduling {
   /**
-   * Executes the call on this broker's replica of the internal topic partition that the call names.
+   * Handles a schedule, cancel or list request on this broker. `call.partition` is the partition of
+   * the internal topic that stores the scheduled records.
    */
   handle(call: SchedulerCall): Promise<SchedulerResponse>;
 }

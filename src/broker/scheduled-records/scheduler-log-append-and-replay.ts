@@ -89,7 +89,10 @@ export class SchedulerLog {
     }
   }
 
-  /** Yields the record at each offset in log order, or undefined if compaction has removed it. */
+  /**
+   * Reads the records at the given offsets, in offset order. Yields each location together with its
+   * record. The record is undefined if compaction has removed it.
+   */
   async *read<Location extends { readonly offset: number }>(
     locations: readonly Location[],
   ): AsyncGenerator<readonly [Location, RecordView | undefined]> {

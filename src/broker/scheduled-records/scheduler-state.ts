@@ -21,16 +21,17 @@ export interface Target {
   readonly partition: number;
   readonly heap: DueHeap;
   /**
-   * Before due records are delivered to this partition, they are written to the scheduler's log as
-   * one record, called a claim. This is the offset of that record, or undefined if no delivery is
-   * in progress.
+   * The offset of the current claim in the scheduler's log, or undefined if no delivery is in
+   * progress. A claim is a log record that holds a batch of due records. It is written before that
+   * batch is delivered to this partition.
    */
   claimOffset: number | undefined;
 }
 
 /**
- * Each batch in a schedule request has a unique token, so that a retried batch is not stored twice.
- * The scheduler remembers the most recent tokens in two sets, each of at most this size.
+ * To detect retries, the scheduler remembers the unique tokens of recently stored batches. When the
+ * set of tokens reaches this size, a new set is started. Only the current set and the previous one
+ * are kept.
  */
 const TOKENS_KEPT = 25_000;
 

@@ -187,8 +187,9 @@ export class Scheduler {
     // has accepted.
     await this.log.replica.confirmLeadership();
     const cancelled = await this.withForeignIds(keys, allowedKeys, (foreign) => {
-      // Ignore duplicates of a request. If the original request arrives after its retry, it must
-      // not cancel records that were scheduled in between.
+      // Ignore a request that was already handled. Suppose that a cancel request is delayed, its
+      // retry succeeds, and the client then schedules a new record with the same id. When the
+      // delayed request arrives, it must not cancel the new record.
       if (state.hasToken(requestId)) return [];
       const found = [...keys].filter(([id, key]) => !foreign.has(id) && state.index.find(key));
       if (found.length > 0) state.write(found.map(([, key]) => ({ key, value: null })));
@@ -200,9 +201,11 @@ export class Scheduler {
   }
 
   /**
-   * Calls `change` with the set of ids that the client is not allowed to modify. An id is in the
-   * set if it belongs to a pending scheduled record whose record key is not in `allowedKeys`. There
-   * is no await between the final check and the call, so the set is up to date.
+   * Determines which of the requested scheduled records the client is not allowed to modify,
+   * because their record keys are not in `allowedKeys`. Then calls `change` with the ids of those
+   * records.
+   *
+   * `change` is called synchronously after the last check, so the ids are up to date.
    */
   private async withForeignIds<Result>(
     keys: ReadonlyMap<string, Uint8Array>,

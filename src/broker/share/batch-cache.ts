@@ -28,8 +28,8 @@ const BATCH_OVERHEAD_BYTES = 200;
 const RUNS_MAX = 3;
 
 /**
- * The cache budget that all readers of a broker share. The batches of the oldest read are evicted
- * first.
+ * Limits the total size of the batches that a broker's readers have cached. When the limit is
+ * exceeded, the batches that were cached first are evicted first.
  */
 export class RecentBatches {
   private readonly runs = new Set<BatchRun>();
@@ -86,8 +86,8 @@ export class BatchReader {
   }
 
   /**
-   * Returns the cached batch that contains `offset`. If there is no readable record at that offset,
-   * it can return the next batch. Returns undefined on a cache miss.
+   * Returns the cached batch that contains `offset`, or undefined on a cache miss. If `offset`
+   * falls in a gap between batches, the result is the batch after the gap.
    */
   known(offset: number, readCommitted: boolean): OpenBatch | undefined {
     for (const run of this.runs) {

@@ -1,6 +1,6 @@
 /**
- * Produces a batch of dead letters to the dead letter topic. The broker writes with its own
- * permissions, so the topic has to opt in with `errors.deadletterqueue.group.enable`.
+ * Produces a batch of dead letters to the dead-letter topic. This write is not subject to a
+ * client's ACLs, so the topic must explicitly allow it with `errors.deadletterqueue.group.enable`.
  */
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { MetadataImage } from '../../metadata/image.ts';

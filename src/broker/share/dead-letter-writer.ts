@@ -125,8 +125,8 @@ async function compressedIfLarge(batch: Uint8Array): Promise<Uint8Array> {
     const { bytes, compression } = await compressAgainInBackground(GZIP, records);
     return compression === 0 ? batch : replaceRecords(batch, bytes, compression);
   } catch (error) {
-    // Codecs are missing only in tests. Without codecs the original record cannot have been
-    // compressed, so the dead letter does not need compression either.
+    // Codecs are missing only in tests. Such a test cannot produce compressed records either, so
+    // decompression cannot have made this batch larger. Write it uncompressed.
     if (error instanceof CodecMissing) return batch;
     throw error;
   }

@@ -35,9 +35,9 @@ export interface PreparedWrite {
 }
 
 /**
- * A write stops collecting share partition states once it reaches this size. The last state added
- * can take the write over this limit. The limit is therefore well below the coordinator's batch
- * size, leaving room for one state of the maximum size.
+ * Share partition states are added to a write until it reaches this size. The last state can exceed
+ * the limit, so the limit is well below the coordinator's maximum batch size. That leaves room for
+ * the largest possible state.
  */
 const WRITE_BYTES_MAX = 128 * 1024;
 /** An upper bound on the size of a record's key. */
@@ -48,8 +48,8 @@ export class StateWrites {
   private readonly clock: Clock;
   private readonly ask: CallCoordinator;
   /**
-   * The groups that have a write in flight, each with the share partitions (writers) that are
-   * waiting for the group's next write.
+   * Has an entry for each group with a write in flight. The value is the set of share partitions
+   * whose state will go into that group's next write.
    */
   private readonly waiting = new Map<string, Set<Writer>>();
 

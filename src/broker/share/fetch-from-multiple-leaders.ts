@@ -37,9 +37,9 @@ export interface WorkerModules {
 /** The interval at which the worker refreshes its topics, partitions and leaders. */
 const RECHECK_MS = 1000;
 /**
- * The timeout of a long poll at a partition leader. It is high because the leader has to do work
- * for every partition each time a poll starts. The poll returns early when records are available or
- * the leader's partitions change.
+ * The timeout of a long poll at a partition leader. Each new poll makes the leader do work for
+ * every partition, so a long timeout reduces its load. A poll returns early when records are
+ * available or the leader's partitions change.
  */
 const WAIT_AT_LEADER_MS = 10_000;
 const AFTER_ERROR_MS = 200;
@@ -48,7 +48,10 @@ const RELEASE_TRIES = 10;
 export class Worker {
   readonly id: WorkerId;
   private readonly modules: WorkerModules;
-  /** The partition leaders from which this worker may have acquired records that it still holds. */
+  /**
+   * The partition leaders that this worker has asked for records. The worker might still hold
+   * record locks at any of them.
+   */
   private readonly requested = new Set<NodeId>();
   /**
    * The leaders to which this worker has an outstanding long poll. A long poll keeps waiting for
@@ -58,17 +61,17 @@ export class Worker {
   private readonly changed: Condition;
   private serial = 0;
   /**
-   * The record that this worker holds for its final delivery attempt, if any. Such a record might
-   * have crashed the consumers that received it earlier, so a worker holds only one at a time. The
-   * worker can get another after it finishes this one, or after `untilMs`.
+   * The record that this member is processing on its final delivery attempt, if any. Such a record
+   * might have crashed earlier consumers, so a member gets only one at a time. It can get the next
+   * one when it finishes this record, or when the lock expires at `untilMs`.
    */
   private last:
     | (TopicPartition & { readonly offset: number; readonly untilMs: number })
     | undefined;
   /**
-   * Identifies the latest request for records that was sent to a leader. If the client ignores the
-   * result of its last fetch, `end` releases the records of this request without counting a
-   * delivery attempt.
+   * The leader and serial number of the most recent request to acquire records. A client can
+   * disconnect without having processed those records. If it reports that it has ignored its last
+   * fetch, `end` uses this field to release the records without counting a delivery attempt.
    */
   private latest: { readonly leader: NodeId; readonly serial: number } | undefined;
   private keepsLocks = false;
@@ -138,11 +141,11 @@ export class Worker {
   }
 
   /**
-   * Called when the member renews record locks on this leader. Adds the leader to `requested`, the
-   * leaders that are asked to release the member's locks when this worker ends.
+   * Called when the member renews its record locks on `leader`. Remembers that leader, so that it
+   * is asked to release the locks when this worker ends.
    *
-   * A fetch adds its leader too, but the member might have fetched these records over another
-   * connection.
+   * Usually a fetch has already added the leader to `requested`. But the member might have fetched
+   * these records over another connection.
    */
   renewsAt(leader: NodeId): void {
     this.keepsLocks = true;
@@ -165,17 +168,18 @@ export class Worker {
     );
     if (!isOver) return;
     this.last = undefined;
-    // A member can hold only one record that is on its last delivery attempt. While it held this
-    // one, its long polls ignored all other such records. Restart the polls so that they include
-    // those records again.
+    // The member has acknowledged a record that was on its last delivery attempt. A member can hold
+    // only one such record at a time, so its long polls have been ignoring all the others. Restart
+    // the polls so that they can find the next one.
     this.awaited.clear();
     this.changed.notifyAll();
   }
 
   /**
-   * Ends the worker because its connection stopped responding. The member may only be busy with a
-   * job that blocks its event loop. So if the member has set `keepsLocks`, its record locks are not
-   * released and stay in place until they expire.
+   * Stops fetching for this member because its connection has stopped responding.
+   *
+   * If the member fetched with `keepsLocks`, its records stay locked until the locks expire. The
+   * member might still be processing them, in a job that blocks its event loop.
    */
   async fallSilent(): Promise<void> {
     if (this.keepsLocks) this.requested.clear();
@@ -209,11 +213,11 @@ export class Worker {
     try {
       const { response, isLast } = await leaderAt(leader).acquire(fetch);
       const held = isLast && response.partitions.find(({ acquired }) => acquired.length > 0);
-      // Remember a record that is on its last delivery attempt, so that the worker holds only one
-      // such record at a time.
+      // A worker may hold only one record at a time that is on its last delivery attempt. Remember
+      // this record, so that later fetches skip other such records.
       //
-      // Kafka clients are exempt, because they renew their locks and fetch from each leader
-      // separately. They are recognized by the absence of `lockMs` in their requests.
+      // The limit does not apply to Kafka clients, because they renew their locks and fetch from
+      // each leader separately. Their requests have no `lockMs`.
       if (held && request.lockMs !== undefined) {
         const { topic, partition, acquired } = held;
         const untilMs = clock.monotonic() + response.lockMs;
@@ -248,9 +252,11 @@ export class Worker {
   }
 
   /**
-   * Releases records at a leader. Resolves after the first attempt, and retries in the background.
-   * A leader that loses its connection to this broker releases all of the worker's records by
-   * itself.
+   * Asks a leader to release the record locks that this member holds. Resolves after the first
+   * attempt, and retries in the background if that attempt fails.
+   *
+   * If the leader loses its connection to this broker, it releases the member's locks without being
+   * asked.
    */
   private async release(leader: NodeId, serial?: number, tries = RELEASE_TRIES): Promise<void> {
     const { clock, leaderAt } = this.modules;

@@ -1,6 +1,7 @@
 /**
- * Forwards the calls of partition-leader-interface.ts to another broker, encoded as LeaderCall and LeaderAnswer
- * (delivery.proto).
+ * Forwards share group calls (partition-leader-interface.ts) to the broker that leads the
+ * partition. Requests and responses are encoded as the LeaderCall and LeaderAnswer messages of
+ * delivery.proto.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { plainBytes } from '../../base/buffer-to-uint8array.ts';
@@ -63,8 +64,8 @@ export function remoteLeader(
 }
 
 /**
- * Passes the request to the share partition's leader before the first await, so that the requests
- * from one broker stay in order.
+ * Handles a request that another broker has forwarded to this leader. Do not await anything before
+ * `execute`, or the requests from one broker could be reordered.
  */
 export async function handleLeaderCall(
   leader: ShareLeader,

@@ -1,6 +1,6 @@
 /**
- * The interface between the broker that holds a client's connection and a broker that leads
- * partitions. Both may be the same broker.
+ * The share group calls that a broker makes to a partition leader on behalf of a connected client.
+ * The leader can be the same broker.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
@@ -14,9 +14,9 @@ import type {
 } from '../../api/share/requests.ts';
 
 /**
- * Identifies a share group member on one connection. `broker` is the broker that holds the
- * connection, and `worker` is the number that this broker assigned to the member on that
- * connection.
+ * Identifies a worker, which is a share group member on one client connection. `broker` is the
+ * broker that the client is connected to, and `worker` is the number that this broker gave the
+ * worker.
  */
 export interface WorkerId {
   readonly broker: NodeId;
@@ -25,8 +25,8 @@ export interface WorkerId {
 
 export interface WorkerFetch extends WorkerId {
   /**
-   * The sequence number of this fetch. Each worker (a share group member on one connection) numbers
-   * its own fetches.
+   * The sequence number of this fetch, counted separately for each share group member on each
+   * connection.
    */
   readonly serial: number;
   /**
@@ -66,9 +66,11 @@ export interface ShareLeader {
   ready(fetch: WorkerFetch): Promise<void>;
   acknowledge(request: WorkerAcknowledge): Promise<AcknowledgeResponse>;
   /**
-   * Releases all of the worker's records. If `serial` is given, releases only the records of that
-   * one acquire request. This is used when the request's response was lost, and works even if the
-   * request is still running.
+   * Releases all of the worker's records.
+   *
+   * If `serial` is given, only the records of the acquire request with that number are released.
+   * Use this when the worker will never get that request's response. It works even if the request
+   * is still running.
    */
   release(worker: WorkerId, serial?: number): Promise<void>;
   /**

@@ -1,7 +1,7 @@
 /**
- * Sends a call to the coordinator of a share group. An unresponsive coordinator would block the
- * call until its timeout, and with it all of the group's acknowledgements. So the call fails as
- * soon as another coordinator is elected.
+ * Sends a call to the coordinator of a share group. The call fails as soon as another coordinator
+ * is elected. Without this, an unresponsive coordinator would hold up all of the group's
+ * acknowledgements until the call timed out.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';

@@ -1,8 +1,7 @@
 /**
- * Routes share group requests from all gateways.
- *
- *   route    finds the coordinator or the leaders, and forwards the request at most once
- *   handle   serves the request from the local replicas
+ * Routes share group requests from all gateways. The `route` method finds the coordinator or the
+ * partition leaders, and forwards the request at most once. The `handle` method never forwards, and
+ * uses only this broker's replicas.
  */
 import { checkGroupId } from '../../group/validate-requests.ts';
 import type { GroupConfig } from '../../metadata/group-configs.ts';
@@ -195,8 +194,9 @@ export class ShareRouter {
   }
 
   /**
-   * Sends one request to each leader. All requests are started before the first `await`. The
-   * responses are in the order of `requested`.
+   * Groups the partitions in `requested` by leader, and sends one request to each leader. All
+   * requests are started synchronously. Returns one result per partition, in the order of
+   * `requested`.
    */
   private async atLeaders<Requested extends SharedPartition, Answer>(
     requested: readonly Requested[],

@@ -73,12 +73,12 @@ export interface SharePartitionModules {
 /** The properties of a fetch that determine which records it can receive. */
 export interface Fetcher {
   /**
-   * When the member first contacted this broker over its current connection, as a counter value
-   * from `nextStamp`.
+   * The logical time (from `nextStamp`) of the member's first request on its current connection.
+   * The member gets no records until the coordinator has validated this broker's delivery state at
+   * a later time.
    *
-   * Suppose that an operator resets the group's offsets and then starts a consumer. This broker
-   * might still have the delivery state from before the reset. So the member gets no records until
-   * the coordinator has confirmed, after this point, that the state is still valid.
+   * Suppose that an operator resets the group's offsets and then starts a consumer. Without this
+   * check, the consumer could be served from the state before the reset.
    */
   readonly stamp: number;
   readonly takesLast: boolean;
@@ -116,9 +116,11 @@ export class SharePartition implements Writer {
   private letters: DeadLetters | undefined;
   private token = '';
   /**
-   * The logical time (from `nextStamp`) of the last successful check with the coordinator that this
-   * leader's delivery state is still current. A member that connected after that time gets no
-   * records until the next check, because the group's offsets might have been reset in between.
+   * When the coordinator last confirmed that this leader's delivery state is current, as a logical
+   * time from `nextStamp`.
+   *
+   * A member that connected later gets no records until the next confirmation, because the group's
+   * offsets might have been reset before it connected.
    */
   private confirmedStamp = 0;
   /**
@@ -214,8 +216,8 @@ export class SharePartition implements Writer {
   }
 
   /**
-   * Asks the share coordinator whether this leader's fencing token for the partition is still
-   * valid. If the token is valid, the leader's copy of the delivery state is still current.
+   * Asks the share coordinator whether this leader's copy of the delivery state is still current.
+   * The coordinator decides this by checking the leader's fencing token for the partition.
    */
   confirm(): void {
     if (this.delivery !== undefined) this.modules.writes.add(this);
@@ -232,8 +234,8 @@ export class SharePartition implements Writer {
   }
 
   /**
-   * Acquires records for a fetch and adds them to `collected`. Calls run one at a time, so that two
-   * fetches never read the same records. Rejects with a BrokerError on failure.
+   * Acquires records for a fetch and adds them to `collected`. Concurrent calls are serialized, so
+   * that two fetches never read the same records. Rejects with a BrokerError on failure.
    */
   acquire(
     fetch: { budget: FetchBudget; lease: Lease; isWanted: () => boolean },
@@ -375,9 +377,9 @@ export class SharePartition implements Writer {
       this.letters = this.lettersOf(delivery);
       if (begun.isNew) delivery.version += 1;
       if (delivery.version === 0) this.confirmedStamp = stamp;
-      // A new member gets no records until the coordinator has confirmed that our fencing token is
-      // still valid. Such a member may have sent a fetch while the partition was opening, so ask
-      // for that confirmation now.
+      // Check with the coordinator that the loaded delivery state is still current. A member might
+      // have sent its first fetch while the partition was opening, and that member gets no records
+      // until this check succeeds.
       this.confirm();
       this.changed();
     } catch (error) {

@@ -46,7 +46,7 @@ interface Holder {
   readonly broker: NodeId;
   readonly stamp: number;
   turn: number;
-  /** The partitions in which this worker may hold acquired records. */
+  /** The partitions from which this worker might have acquired records. */
   readonly partitions: Set<SharePartition>;
   /** The callbacks that wake this worker's waiting fetches when the worker is removed. */
   readonly waiters: Set<() => void>;
@@ -139,9 +139,9 @@ export class LeaderPartitions implements ShareLeader {
       sources.set(partitions.at(-1)!, partition!);
       if (collected.leavesLargeBatch) this.rotation.stay(groupId, tp);
     }
-    // Wait until the record locks are stored, so that a new leader will not redeliver the records
-    // while they are being processed. A member that prefetches (`aheadMax`) skips this wait,
-    // because its jobs are short enough to finish before a failover completes.
+    // Wait until the record locks are persisted. Otherwise, after a failover, the new leader could
+    // redeliver records that the member is still processing. Skip the wait if the member prefetches
+    // (`aheadMax`), because such a member processes its records in less time than a failover takes.
     if (request.keepsLocks && !request.aheadMax) partitions = await onceStored(partitions, sources);
     const isDelivered = holder.running.delete(serial);
     for (const { batches } of partitions) this.modules.fetched(batches);
@@ -166,9 +166,9 @@ export class LeaderPartitions implements ShareLeader {
     if (partitions.some((partition) => partition.hasRecordsFor(fetcher))) return sleep(clock, 1);
     const changed = new Condition(clock);
     const woken = changed.wait({ timeoutMs: waitMsMax });
-    // A woken worker must leave the queue of waiting workers (`Readers`) synchronously, so `wake`
-    // calls `stop` directly. The queue wakes only a few workers at a time, and would otherwise pick
-    // the same workers again.
+    // The queue of waiting workers (`Readers`) wakes only a few workers at a time. If a woken
+    // worker stayed in the queue, it would be picked again instead of another one. So `wake` calls
+    // `stop` synchronously, which removes this worker from the queue.
     const stop = (): void => {
       for (const unwatch of watches) unwatch();
       holder.waiters.delete(wake);
@@ -223,9 +223,9 @@ export class LeaderPartitions implements ShareLeader {
       let replica: Replica;
       try {
         replica = this.leaderOf(progress);
-        // The previous leader may not have finished writing some records to the dead-letter topic.
-        // If so, open the share partition now, so that those writes do not wait for a member's next
-        // fetch.
+        // A record in the `archiving` state still has to be written to the dead-letter topic, for
+        // example because the previous leader did not finish the write. Opening the share partition
+        // resumes these writes. Open it now, or they would be delayed until a member's next fetch.
         const hasLetters = progress.records?.some(({ state }) => state === 'archiving');
         if (hasLetters) this.partitionOf(groupId, progress);
       } catch (error) {
@@ -238,8 +238,9 @@ export class LeaderPartitions implements ShareLeader {
   }
 
   /**
-   * Releases the records of members that are connected through an unreachable broker, because that
-   * broker cannot report when their connections close.
+   * Releases the records held by members that are connected through a broker for which `isLost`
+   * returns true. An unreachable broker cannot report that a member has disconnected, so its
+   * members are treated as gone.
    */
   releaseThrough(isLost: (broker: NodeId) => boolean): void {
     for (const [key, holder] of this.holders) if (isLost(holder.broker)) this.end(key, holder);

@@ -83,11 +83,15 @@ const WAITING_MAX = 20_000;
 /** The minimum interval between scans of all open transactions. */
 const SWEEP_MS_MIN = 100;
 const EXPIRY_CHECK_MS_MAX = 600_000;
-/** Limits the ids expired in one scan, because the scan blocks the broker. */
+/**
+ * The maximum number of transactional ids that one scan expires. The limit keeps the scan from
+ * blocking the broker for too long.
+ */
 const EXPIRED_PER_SCAN_MAX = 1000;
 /**
- * Once the coordinator's state exceeds this multiple of `stateBytesMax`, even existing
- * transactional ids cannot add partitions to their transactions.
+ * When the coordinator's state reaches `stateBytesMax`, new transactional ids are rejected.
+ * Existing ids can keep adding partitions to their transactions until the state reaches this
+ * multiple of that limit.
  */
 const GROWTH_MAX = 2;
 
@@ -98,7 +102,10 @@ export class ActiveTransactionCoordinator {
   private readonly options: ActiveTransactionCoordinatorOptions;
   private readonly modules: ActiveTransactionCoordinatorModules;
   private readonly log: TransactionLog;
-  /** A steady clock, so that changing the wall clock does not time out any transaction. */
+  /**
+   * A clock that starts at the wall-clock time and never jumps, so that changing the system time
+   * cannot make a transaction time out.
+   */
   private readonly dates: { now(): number };
   /** The state of each transactional id, including the decisions that are not committed yet. */
   private readonly states: Map<string, TransactionState>;
@@ -148,10 +155,12 @@ export class ActiveTransactionCoordinator {
   }
 
   /**
-   * Calls `decision` synchronously with the current state of the transactional id. If the decision
-   * changes no state, the coordinator confirms that it is still the leader before it responds,
-   * because its state could be stale. `skipConfirmation` skips that check, for callers that detect
-   * a stale response themselves.
+   * Handles one request for a transactional id. `decision` gets the id's current state and computes
+   * the response and any state change.
+   *
+   * If the state does not change, nothing is written, so a deposed coordinator could respond from
+   * stale state. In that case, the coordinator first confirms that it is still the leader. A caller
+   * that can detect a stale response itself can set `skipConfirmation`.
    */
   async decide<Answer>(
     transactionalId: string,
@@ -167,8 +176,8 @@ export class ActiveTransactionCoordinator {
         if (step instanceof BrokerError || step.kind === 'answer') {
           await this.log.waitForCommit(transactionalId, deadlineMs);
           const isRejected = step instanceof BrokerError;
-          // Confirm leadership first: a rejection from a deposed coordinator would be fatal for a
-          // healthy producer.
+          // Confirm leadership before responding. A deposed coordinator has stale state, so it
+          // could reject a valid request, and the producer would treat that error as fatal.
           if (isRejected || (step.state === undefined && !skipConfirmation))
             await this.confirmLeadership();
           if (isRejected) throw step;

@@ -82,11 +82,12 @@ export class TransactionVerifier {
           await this.verify(replica, queue[0]!);
         queue.shift()!.append();
       } catch (error) {
-        // Reject this batch and the producer's batches that are queued behind it, because appending
-        // those would leave a gap in the sequence numbers.
+        // Verification failed, so reject this batch. Reject the batches queued behind it as well,
+        // because appending them would leave a gap in the sequence numbers.
         //
-        // If the error is not retriable, keep the batches that arrived after the verification
-        // request was sent. They may belong to the producer's next transaction.
+        // There is one exception. After a non-retriable error, the batches that arrived during the
+        // verification stay in the queue, because they might belong to the producer's next
+        // transaction.
         let left = error instanceof BrokerError && error.retriable ? queue.length : queuedBefore;
         for (; left > 0 && isSameProducer(queue[0]!.verification, verification); left -= 1) {
           queue.shift()!.reject(error);

@@ -81,16 +81,18 @@ export interface ClientReport {
 
 export interface CeilComparison extends CeilReport {
   /**
-   * Flotilla's throughput divided by that of the baseline pipeline, both measured in batch bytes.
-   * The ratio is meaningless for a fixed-rate benchmark, in which both run at the requested rate.
+   * Flotilla's throughput divided by the baseline's, both measured in batch bytes. The baseline is
+   * a pipeline that replicates batches without any broker logic. The ratio is meaningless in a
+   * fixed-rate benchmark, because both then run at the requested rate.
    */
   readonly throughputRatio: number;
   /** Flotilla's latency divided by the baseline pipeline's. Below 1, Flotilla is faster. */
   readonly p50Ratio: number;
   readonly p99Ratio: number;
   /**
-   * The CPU time that all brokers use per batch, divided by the same figure for the replicas of the
-   * baseline pipeline. This ratio is the least sensitive to noise on the machine.
+   * The brokers' total CPU time per batch, divided by that of the baseline (plain replication
+   * without any broker logic). Of all the ratios, this one is the least sensitive to noise on the
+   * machine.
    */
   readonly cpuRatio: number | undefined;
 }

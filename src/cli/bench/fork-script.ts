@@ -15,8 +15,8 @@ export function forkScript(callerUrl: string, name: string, directory = '.'): Ch
     const loader = createRequire(callerUrl).resolve('tsx');
     execArgv.push('--import', pathToFileURL(loader).href);
   }
-  // The child has its own process group, so Ctrl-C reaches only this process, which has to clean up
-  // first. The child exits when the IPC channel closes.
+  // Run the child in its own process group, so that Ctrl-C does not kill it before this process has
+  // cleaned up. The child exits when the IPC channel closes.
   const stdio: StdioOptions = ['ignore', 'ignore', 'inherit', 'ipc'];
   const child = fork(path, { execArgv, stdio, detached: true });
   // Sending to a child that has exited emits an error event. Ignore it, because the exit is already

@@ -127,9 +127,9 @@ class Load {
     if (this.failures >= FAILURES_MAX || signal?.aborted === true) return false;
     if (batches !== undefined && this.issued >= batches) return false;
     if (durationMs === undefined) return true;
-    // At a fixed rate (open loop), a batch belongs to the run if it was due before the run ended. A
-    // stall at the end of the run then shows in the latencies, because the batches that it delayed
-    // are still sent.
+    // At a fixed rate (open loop), send every batch that was due before the end of the run, even if
+    // it is sent late. Otherwise, a stall near the end of the run would be missing from the
+    // measured latencies.
     const at = this.dueAt(this.issued) ?? this.clock.monotonic();
     return at - this.startedAt < durationMs;
   }

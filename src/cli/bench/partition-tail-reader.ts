@@ -7,7 +7,10 @@ import { mayReadAgain } from '../connect/cluster-client.ts';
 
 export interface TailHandlers {
   arrived(value: Uint8Array): void;
-  /** Called after every response, so that the caller can check for overdue records. */
+  /**
+   * Called after every fetch, so that the benchmark can check for produced records that are taking
+   * too long to arrive.
+   */
   idle(): void;
   /** Called at most once, when reading fails. No records arrive afterwards. */
   failed(error: unknown): void;

@@ -82,7 +82,10 @@ function e2eCommand(): Command {
   );
 }
 
-/** The command that bench/ceil.ts runs. */
+/**
+ * Defines the command that measures the baseline (`ceil` is short for ceiling). The script
+ * bench/ceil.ts runs it.
+ */
 export function ceilCommand(): Command {
   return new Command('ceil')
     .description(

@@ -106,8 +106,8 @@ export function benchOptions(
     recordBytes: flags.recordSize,
     warmupMs: flags.warmup * 1000,
     durability: flags.durability,
-    // Measure the baseline (the throughput ceiling that the result is compared with) only for
-    // --verbose and --json, because the default report does not show it.
+    // The baseline is the throughput ceiling that the result is compared with. Only --verbose and
+    // --json show it, so do not measure it otherwise.
     ceilMs: flags.ceil && (flags.verbose ?? flags.json) ? flags.ceilSeconds * 1000 : 0,
     partitionCount: flags.partitions ?? 1,
     connections: flags.connections ?? 1,

@@ -131,8 +131,9 @@ async function brokerUrls(
 }
 
 /**
- * Returns no connections if the leader is unreachable. The benchmark then uses another broker,
- * which forwards.
+ * Opens `times` connections to a partition leader, and returns those that succeeded. If the leader
+ * is unreachable, the benchmark sends its requests to another broker, which forwards them to the
+ * leader.
  */
 async function connectTimes<C extends Connection>(
   url: string | undefined,

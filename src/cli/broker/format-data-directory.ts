@@ -23,8 +23,9 @@ export interface FormatOptions {
 }
 
 /**
- * Formats `directory` as a broker's data directory. The directory id comes from the broker's entry
- * in the voter list.
+ * Formats `directory` as a broker's data directory. The directory id is taken from this broker's
+ * entry in `options.voters`. If the entry has none, the id is derived from the cluster id and the
+ * node id.
  */
 export async function formatBroker(
   directory: string,

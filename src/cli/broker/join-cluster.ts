@@ -91,10 +91,11 @@ export async function joinCluster(config: BrokerConfig, options: JoinOptions): P
 }
 
 /**
- * Renews the registration of a broker that has run before. Rejects if the directory belongs to
- * another cluster, or if its node id belongs to another directory. Any other failure is ignored and
- * not retried: this broker must be able to start while the other brokers are down, because they may
- * need its vote.
+ * Renews the registration of a broker that has run before. Throws if the data directory belongs to
+ * another cluster, or if the node id is registered with a different data directory.
+ *
+ * Any other failure is ignored, without a retry. This broker must be able to start while the other
+ * brokers are down, because they might need its vote to elect a leader.
  */
 async function checkMember(config: BrokerConfig, urls: readonly string[]): Promise<void> {
   const directory = resolve(config.dataDir);

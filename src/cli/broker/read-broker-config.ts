@@ -21,8 +21,9 @@ export async function readBrokerConfig(options: LocalOptions): Promise<BrokerCon
       : [{ origin: '--data', settings: { 'data.dir': resolve(options.data) } }];
   const { config: file } = options;
   const settings = {
-    // By default, use the command that started this broker. Health messages show it to the operator
-    // as the way to restart another broker, which was probably started in the same way.
+    // Health messages suggest this command to the operator when another broker needs a restart. The
+    // default is the command that started this broker, because all brokers were probably started in
+    // the same way.
     'restart.command': startCommand(options),
     'flush.concurrency': defaultFlushConcurrency(process.env),
   };

@@ -15,7 +15,10 @@ function stopFileOf(directory: string): string {
   return join(directory, 'lock', 'stop');
 }
 
-/** Returns a signal that aborts with `signal`, or when `broker stop` is run for `directory`. */
+/**
+ * Returns a signal that aborts when `signal` does, or when the user runs `broker stop` for
+ * `directory`.
+ */
 export function withStopFile(signal: AbortSignal, directory: string): AbortSignal {
   if (process.platform !== 'win32') return signal;
   const path = stopFileOf(directory);

@@ -45,8 +45,8 @@ export interface CertificateRequest extends Validity {
   /** The broker's host names and IP addresses. Empty for a user's certificate. */
   readonly hosts: readonly string[];
   /**
-   * A broker's certificate is also a client certificate, for connecting to peers. A user's
-   * certificate cannot be used as a broker's.
+   * Who the certificate is for. A user's certificate allows only client authentication. A broker's
+   * allows both server and client authentication, because brokers also connect to each other.
    */
   readonly owner: 'broker' | 'user';
 }

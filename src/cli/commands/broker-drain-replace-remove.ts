@@ -1,6 +1,7 @@
 /**
- * `broker drain`, `undrain`, `replace` and `remove`: change the cluster's membership and which
- * brokers take on work.
+ * The commands `broker drain`, `undrain`, `replace` and `remove`. The first two move leadership
+ * away from a broker and let it lead again. The last two move a broker's replicas elsewhere and
+ * remove it from the cluster.
  */
 import type { Command } from 'commander';
 import { setBrokerState } from '../../broker/admin-operation-registry.ts';

@@ -251,9 +251,11 @@ const HEAP_LIMIT = '--heap-growing-percent=250';
 const ONE_COLLECTOR = '--no-parallel-scavenge';
 
 /**
- * Runs one broker until it is stopped or the cluster excludes it. If this machine runs several
- * brokers, the first broker gets all their configs in `toEnroll`, and registers the other brokers
- * with the cluster.
+ * Runs one broker until it is stopped or the cluster excludes it.
+ *
+ * If this machine runs several brokers, the first one registers the others with the cluster.
+ * `toEnroll` is passed only to that broker, and holds the configs of all the brokers on the
+ * machine.
  */
 async function serve(
   config: BrokerConfig,

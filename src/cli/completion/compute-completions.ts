@@ -120,8 +120,8 @@ async function valuesOf(line: CommandLine, readNames: ReadNames): Promise<Candid
 }
 
 /**
- * The `topic` commands call their topic argument `name`. `topic create` needs a new name, so it
- * gets no completions.
+ * Returns the kind of name to suggest for an argument. In the `topic` subcommands, the argument
+ * `name` is an existing topic. The exception is `topic create`, which gets no suggestions.
  */
 function argumentKind(command: Command, argument: Argument | undefined): NameKind | undefined {
   const name = argument?.name() ?? '';

@@ -159,8 +159,8 @@ export async function retrying<T>(attempt: () => Promise<T>, options: RetryOptio
 const START_CONNECT_MS_MAX = 1_000;
 const START_MS_MAX = 5_000;
 /**
- * How long to retry an unknown topic. A broker learns of a topic that was created through another
- * broker only with the next heartbeat.
+ * How long to keep retrying after UNKNOWN_TOPIC_OR_PARTITION. If the topic was just created through
+ * another broker, the connected broker does not learn about it until the next heartbeat.
  */
 const METADATA_WAIT_MS_MAX = 300;
 

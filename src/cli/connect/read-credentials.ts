@@ -21,8 +21,9 @@ export function addLoginOptions(command: Command): Command {
 }
 
 /**
- * Returns the logins to try, in order, because a user may have a password for only one SCRAM
- * mechanism. Without credentials, returns one empty login.
+ * Returns the login options to try, in order. A password gives one entry per SCRAM mechanism,
+ * because the user might be registered for only one of them. If there are no credentials, the only
+ * entry is an empty object.
  */
 export async function loginsOf(flags: LoginFlags): Promise<readonly LoginOptions[]> {
   const { passwordFile, tokenFile } = flags;

@@ -133,8 +133,8 @@ async function addBatch(
 }
 
 /**
- * Returns false if the flush is still blocked shortly after Ctrl-C, which happens when nothing
- * reads the output.
+ * Flushes the output and returns true. After Ctrl-C, it waits only briefly, and returns false if
+ * the flush has not finished by then. A flush blocks when no process is reading the output.
  */
 export async function isFlushed(output: RecordOutput, interrupted: AbortSignal): Promise<boolean> {
   const flushed = output.flush().then(() => true);

@@ -27,7 +27,10 @@ export interface RangeReaderOptions {
 
 export interface Outage {
   readonly tp: TopicPartition;
-  /** The latest error. Undefined if no broker accepts a connection. */
+  /**
+   * The most recent error from reading the partition. Undefined if the client cannot connect to any
+   * broker.
+   */
   readonly error: Error | undefined;
   /** When the outage began, on the monotonic clock. */
   readonly sinceMs: number;
@@ -88,7 +91,10 @@ export class RangeReader extends TopicReader {
     return { tp, error: undefined, sinceMs: this.disconnectedSinceMs };
   }
 
-  /** Decodes the records itself, because `KafkaBatch.records` takes a third more CPU time. */
+  /**
+   * Prints the records of a batch. It decodes them directly from the batch's bytes, because using
+   * `KafkaBatch.records` would take a third more CPU time.
+   */
   private async print(batch: KafkaBatch, signal: AbortSignal): Promise<void> {
     const { output, decode } = this.options;
     const end = this.endOf(batch.partition);

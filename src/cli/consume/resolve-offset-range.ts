@@ -27,8 +27,9 @@ export async function resolveRange(
   const list = async (at: ListOffsetsRequest['at'], readCommitted = !readUncommitted) =>
     (await broker.listOffsets({ ...partition, at, readCommitted })).offset;
   const earliest = (await list({ kind: 'earliest' })) ?? 0;
-  // Query the high watermark before the last stable offset, so that records produced between the
-  // two requests do not appear to be held back by a transaction.
+  // Query the high watermark first and the last stable offset second. The gap between them is
+  // reported as held back by an open transaction. In the opposite order, records produced between
+  // the two requests would be counted in that gap.
   const latest = (await list({ kind: 'latest' }, false)) ?? earliest;
   const end = readUncommitted
     ? latest

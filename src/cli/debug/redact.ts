@@ -11,8 +11,8 @@ const WORD = `(?:"(?:[^"\\\\]|\\\\.)*"?|'[^']*'?|[^\\s"',;]+)`;
 const KEY_END = '-----END [A-Z ]*PRIVATE KEY-----';
 
 /**
- * Applied in order, so later patterns do not see what earlier ones removed. No pattern starts with
- * a wildcard, which keeps long lines cheap.
+ * The patterns are applied in order, each to the output of the previous one. To keep matching fast
+ * on long lines, no pattern starts with an unanchored wildcard.
  */
 const PATTERNS: readonly (readonly [pattern: RegExp, replacement: string])[] = [
   [new RegExp(`-----BEGIN [A-Z ]*PRIVATE KEY-----[\\s\\S]*?(?:${KEY_END}|$)`, 'g'), REMOVED],

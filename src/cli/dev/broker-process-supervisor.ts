@@ -209,8 +209,8 @@ export class DevBrokers {
   }
 
   /**
-   * Fails until the metadata partition has a leader and every broker has registered. The caller
-   * retries.
+   * Creates the demo topic. This fails if the metadata partition has no leader yet or if too few
+   * brokers have registered, so the caller retries.
    */
   private async createDemo(broker: BrokerApi): Promise<void> {
     await broker.createTopic({

@@ -229,7 +229,9 @@ async function untilAborted(signal: AbortSignal): Promise<void> {
   clearInterval(hold);
 }
 
-/** `flotilla dev restart N` sends the request to the running `flotilla dev`. */
+/**
+ * Implements `flotilla dev restart N`: asks the running `flotilla dev` process to restart broker N.
+ */
 export async function restartBroker(data: string, nodeId: number): Promise<string> {
   const directory = resolve(data);
   const running = readRunningDev(directory);

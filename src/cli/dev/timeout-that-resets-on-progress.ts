@@ -12,7 +12,10 @@ export class ProgressTimeout {
     this.endsMs = nowMs + ms;
   }
 
-  /** Returns true, and restarts the timeout, if `amount` is a new maximum. */
+  /**
+   * `amount` is the total progress so far. If it is higher than in all earlier calls, this restarts
+   * the timeout and returns true.
+   */
   recordProgress(amount: number, nowMs: number): boolean {
     if (amount <= this.most) return false;
     this.most = amount;

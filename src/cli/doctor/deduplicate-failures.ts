@@ -1,13 +1,13 @@
 /**
- * Several checks can fail for the same cause. This marks the duplicates, so that the cause is
- * reported once, with its fix.
+ * Several `flotilla doctor` checks can fail for the same reason, such as a broker being down. This
+ * module marks the duplicate failures, so that the problem and its fix are reported only once.
  */
 import type { Check } from './check-result.ts';
 
 export interface KnownCauses {
   /** The brokers that neither this command nor the other brokers can reach. */
   readonly away: readonly number[];
-  /** The reasons from the cluster health report. */
+  /** The problems that the cluster health report lists. */
   readonly reasons: readonly string[];
 }
 
@@ -22,8 +22,8 @@ function isExplained({ name, broker, finding }: Check, { away, reasons }: KnownC
     reasons.some((reason) => words.every((word) => reason.includes(word)));
   switch (name) {
     case 'health':
-      // A finding about missing replicas on a broker is always a duplicate. The health report
-      // includes it only together with the problem on that broker that caused it.
+      // Missing replicas are always a duplicate finding, because the health report also lists the
+      // broker problem that caused them.
       return / missing (?:its replica|their replicas) on broker /.test(finding);
     case 'websocket':
     case 'kafka-port':

@@ -22,9 +22,9 @@ const GROUPS_MAX = 10;
 const CHECKED_MAX = 100;
 
 /**
- * A finding of one of these kinds means that the group is stuck, even if its lag trend does not
- * show it. A group without members does not count as stuck, because it may be left over from a
- * test.
+ * The kinds of diagnostic findings that mean that a group is stuck, whether or not its lag is
+ * growing. Having no members is deliberately not in this list, because an empty group might just be
+ * left over from a test.
  */
 const STUCK: ReadonlySet<string> = new Set([
   ...['dead-letters-blocked', 'delivery-blocked', 'locks-taken', 'records-fail', 'records-held'],

@@ -155,9 +155,9 @@ async function certificateOfBroker(config: BrokerConfig): Promise<Check[]> {
     const own = [...voters, ...others].find((broker) => broker.nodeId === nodeId);
     const ports = { http: [config.httpPort], kafka: [] };
     const { host } = endpointOf(config, ports, own?.host ?? config.peerHost);
-    // Accept a certificate for the broker's current host or for the host in meta.properties. The
-    // exception is when both are IP addresses. If they differ, the broker has moved, so only the
-    // current address is accepted.
+    // The certificate may name either the broker's current host or the host in meta.properties. But
+    // if those are two different IP addresses, the broker has moved, and the certificate must name
+    // the current address.
     const hasMoved = own !== undefined && isIP(host) !== 0 && isIP(own.host) !== 0;
     const hosts = own === undefined || hasMoved ? [host] : [host, own.host];
     if (peerSslNames.length > 0 || hosts.some((one) => isFor(certificate, one)))

@@ -80,7 +80,10 @@ interface ClusterContext {
   readonly connector: Connector;
 }
 
-/** `answer` is undefined if the broker is unreachable. */
+/**
+ * Checks that a broker is reachable at its advertised WebSocket address. The result includes the
+ * broker's response as `answer`, if it responded.
+ */
 async function examineBroker(
   broker: BrokerDescription,
   { cluster, scheme, connector }: ClusterContext,

@@ -10,7 +10,10 @@ import { ok, problem, type Check } from './check-result.ts';
 const OWN_SETTINGS =
   /^(?:node\.id|broker\.(?:id|rack)|connections\.max|(?:data|log)\.dirs?|log\.level|restart\.command|.*\.(?:host|port)|.*listeners|ssl\..*\.location|flush\.concurrency|threads|leader\.replication\.throttled\.rate)$/;
 
-/** `upgrade` is undefined if the cluster cannot report its upgrade state at the moment. */
+/**
+ * Checks that the brokers agree on their version and settings. `upgrade` is the state of the
+ * cluster's upgrade, or undefined if that state is currently unavailable.
+ */
 export function agreementChecks(
   brokers: readonly SelfDescription[],
   upgrade?: UpgradeState,
@@ -22,7 +25,8 @@ export function agreementChecks(
 function checkVersions(brokers: readonly SelfDescription[], upgrade?: UpgradeState): Check {
   const where = { name: 'versions' };
   const next = 'finish the upgrade: restart the older ones with the new version, one at a time.';
-  // Two builds can have the same version number and still support different features.
+  // Check the upgrade state before comparing version numbers, because two builds can have the same
+  // version number and still support different features.
   if (upgrade !== undefined && upgrade.older.length > 0)
     return problem(where, upgrade.sentence, next);
   const versions = brokersByValue(brokers, ({ version }) => version);
@@ -42,7 +46,8 @@ function checkSettings(brokers: readonly SelfDescription[]): Check[] {
   );
   const names = new Set(brokers.flatMap(({ settings }) => settings.map(({ name }) => name)));
   const differing = [...names]
-    // A broker on another version may not have the setting.
+    // Skip machine-specific settings. Also skip a setting that some broker lacks, which can happen
+    // when the brokers run different versions.
     .filter((name) => !OWN_SETTINGS.test(name) && [...maps.values()].every((one) => one.has(name)))
     .map((name) => {
       return { name, values: brokersByValue(brokers, (broker) => maps.get(broker)!.get(name)!) };

@@ -30,7 +30,10 @@ export interface GroupPartition extends TopicPartition {
   readonly unreadSinceMs?: number | undefined;
 }
 
-/** A broker handles this many concurrent requests per connection without queueing them. */
+/**
+ * The maximum number of requests to send at once. A broker handles this many per connection without
+ * queueing them.
+ */
 const CONCURRENT_REQUESTS_MAX = 100;
 
 /** Returns the group's description, or undefined if the group does not exist. */
@@ -70,7 +73,10 @@ export function partitionsOf({
   return assignedPartitions(assignment).toSorted(byTopicAndPartition);
 }
 
-/** Limits concurrency, because a group may have thousands of partitions. */
+/**
+ * Calls `ask` for each item and returns the results in order. The number of concurrent calls is
+ * limited, because a group can have thousands of partitions.
+ */
 export async function eachOf<T, U>(
   items: readonly T[],
   ask: (item: T) => Promise<U>,

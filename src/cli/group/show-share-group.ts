@@ -96,7 +96,10 @@ export function renderQueue({ view, coordinator }: FoundQueue): string {
     .join('\n');
 }
 
-/** Sorts by most delivery attempts, then by longest held. */
+/**
+ * Renders the table of unfinished records. Those with the most delivery attempts come first, and
+ * ties are broken by how long a member has held them.
+ */
 function renderRanges(partitions: readonly PartitionView[]): string {
   const ranges = rangesOf(partitions)
     .toSorted((a, b) => b.attempts - a.attempts || (b.heldMs ?? 0) - (a.heldMs ?? 0))

@@ -28,7 +28,7 @@ interface Seen {
   readonly urls: readonly string[];
 }
 
-/** Resolves on Ctrl-C with the result of the last health check. */
+/** Runs until Ctrl-C. Returns true if the cluster was healthy at the last check. */
 export async function watchHealth(
   options: ReadingOptions,
   interrupted: AbortSignal,

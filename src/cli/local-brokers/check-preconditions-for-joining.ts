@@ -33,8 +33,9 @@ export function joinBlocker(
   const older = members.find((broker) => broker.level < MACHINE_AWARE_LEVEL);
   if (older !== undefined) return `Broker ${older.nodeId} runs an older version. Upgrade it first.`;
   const own = members.find(({ nodeId }) => nodeId === self);
-  // Wait until this machine's first broker has registered its rack. Until then, it counts as a
-  // separate rack, so two replicas of one partition could be placed on this machine.
+  // Wait until this machine's first broker has registered its rack. Until then, that broker would
+  // seem to be in a different rack than the additional brokers, so two replicas of one partition
+  // could be placed on this machine.
   if (own === undefined || own.rack !== config.brokerRack) {
     return `Broker ${self} has not registered its rack yet.`;
   }

@@ -16,8 +16,8 @@ export interface BoundAddress {
   readonly host: string;
   readonly port: number;
   /**
-   * Describes what the address is used for in error messages, such as `the peer listener of local
-   * broker 2`.
+   * The purpose of the address, such as `the peer listener of local broker 2`. It is shown in error
+   * messages.
    */
   readonly use: string;
 }

@@ -1,4 +1,8 @@
-/** One child of the supervisor. It is restarted with backoff whenever it exits, unless the cluster has excluded it. */
+/**
+ * A broker that runs as a child process of the supervisor. Whenever the broker exits, it is
+ * restarted with backoff. The exception is a broker that the cluster has rejected, for example
+ * because it was removed.
+ */
 import type { Logger } from '../../platform/logger.ts';
 import { EXCLUDED, type BrokerMessage } from '../broker/parent-ipc-messages.ts';
 import { BrokerProcess, type Death } from '../broker/spawn-child-broker.ts';
@@ -58,8 +62,9 @@ export class SupervisedBroker {
   }
 
   /**
-   * Starts the broker if it has not been started yet. Also restarts a broker that exited because
-   * the cluster excluded it, since its directory might have been given to a new broker.
+   * Starts the broker for the first time, or restarts it after the cluster has rejected it (state
+   * `excluded`). Such a restart can succeed if the broker's data directory has since been
+   * registered as a new broker.
    */
   start(): void {
     if (this.state === 'new' || this.state === 'excluded') this.spawn();

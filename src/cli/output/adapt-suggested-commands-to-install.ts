@@ -10,7 +10,7 @@ import { shellOf } from './platform-shell-commands.ts';
 const NPX = 'npx flotilla';
 
 export interface Invocation {
-  /** The path that Node was given, before symbolic links are resolved. */
+  /** The path of the CLI script (`process.argv[1]`). Symbolic links in it are not resolved. */
   readonly script: string;
   readonly env: NodeJS.ProcessEnv;
   readonly cwd: string;

@@ -56,7 +56,7 @@ const SYSTEM_SENTENCES: Readonly<Record<string, (path: string) => string>> = {
 
 export interface RenderOptions {
   readonly isDebug?: boolean;
-  /** The command that prints the relevant usage. */
+  /** The help command that a usage error tells the user to run. */
   readonly helpCommand?: string;
 }
 

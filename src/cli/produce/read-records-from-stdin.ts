@@ -47,8 +47,8 @@ const CARRIAGE_RETURN = 13;
  */
 const JSON_BYTES_PER_BYTE = 16;
 /**
- * Extra space for a JSON line, which may contain the schema-decoded key and value as well as the
- * raw ones.
+ * Extra bytes to allow in a JSON input line. The output of `flotilla consume` can have `keyDecoded`
+ * and `valueDecoded` fields in addition to the raw key and value.
  */
 const DECODED_FIELDS_BYTES_MAX = 2 * DECODED_BYTES_MAX;
 

@@ -12,7 +12,9 @@ export interface InputText {
   readonly chunks: AsyncIterable<Uint8Array>;
 }
 
-/** `bytes`, or a name that TextDecoder knows. */
+/**
+ * An encoding name that TextDecoder accepts, or the string "bytes" to leave the input unchanged.
+ */
 export type Encoding = string;
 
 interface Mark {

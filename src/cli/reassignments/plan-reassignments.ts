@@ -16,9 +16,11 @@ import { CliError } from '../cli-error.ts';
 const SHOWN_MAX = 5;
 
 /**
- * Plans to move every replica off the broker `leaving`. A replica goes to the broker `to`, if that
- * is given and does not already host the partition. Otherwise, it goes to the broker whose rack has
- * the fewest replicas of the partition, and ties go to the broker with the fewest replicas overall.
+ * Plans the moves that take every replica off the broker `leaving`.
+ *
+ * If a target broker (`to`) is given, it receives each partition that it does not already host. Any
+ * other replica goes to a broker in the rack with the fewest replicas of that partition. Among
+ * those brokers, the one with the fewest replicas overall is chosen.
  */
 export function planToLeave(
   placements: readonly ReplicaPlacement[],

@@ -34,8 +34,9 @@ export function parseRate(text: string): CopyRate {
 }
 
 /**
- * Applies the new `--rate` to the running moves that an earlier run of the same command started.
- * They are recognized by their `reason`. Returns the number of these moves.
+ * Applies a new `--rate` to the partition moves that an earlier run of this command started and
+ * that are still in progress. Those moves have the same `reason` as this run. Returns how many
+ * there are.
  */
 export async function changeRates(
   planned: readonly TopicPartition[],

@@ -1,11 +1,12 @@
 /**
- * Restores the offsets of consumer groups and share groups from a catalog, which is a periodic
- * snapshot of the metadata and group offsets in the archive.
+ * Restores the offsets of consumer groups and share groups from a catalog. A catalog is a snapshot
+ * of the metadata and group offsets that is periodically written to the archive.
  *
  * The newest catalog is not always safe to use. Suppose that a group read a record and wrote a
- * result to another topic, but that result was never archived. The newest offsets would make the
- * group skip the record. So the restore uses a catalog that is old enough for all records written
- * before it to be in the archive. A group might then process some records twice.
+ * result to another topic, but that result was never archived. With the newest offsets, the group
+ * would skip the record, and the result would be lost. So the restore uses a catalog only if the
+ * archive has all records that were written before that catalog. A group might then process some
+ * records twice.
  */
 import type {
   Catalog,
@@ -35,9 +36,11 @@ const IN_USE: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Chooses the catalog (a periodic snapshot of the metadata and group offsets) from which to restore
- * the offsets. It is the newest one whose log end offsets are all covered by the archived records.
- * If there is none, this warns and returns the oldest.
+ * Chooses the catalog from which to restore the group offsets. A catalog is a periodic snapshot of
+ * the metadata, the group offsets and the log end offsets.
+ *
+ * A catalog is safe if the archive has all records up to its log end offsets. This function returns
+ * the newest safe catalog. If none is safe, it warns and returns the oldest one.
  *
  * `catalogs` is ordered newest first, and `newest` is its first entry, already loaded. `topics`
  * must list all restored topics, including any that an earlier attempt restored.
@@ -83,9 +86,9 @@ export async function restoreGroups(
       if (topic === undefined) return [];
       const { partition } = latest;
       const { start = 0, end = 0 } = topic.heads[partition] ?? {};
-      // Normally use the offset from the `safe` catalog (`earlier`), or the log start if that
-      // catalog has none. If the newest catalog has a lower offset, the group was rewound in
-      // between, so use that lower offset.
+      // Use the lower of two committed offsets: the one in the older, safe catalog and the one in
+      // the newest catalog. The newest one is lower if the group was rewound in between. If the
+      // safe catalog has no offset for this partition, use the log start.
       const { offset = start, metadata = '' } = earlier.get(keyOf(latest)) ?? {};
       const chosen = latest.offset <= offset ? latest : { offset, metadata };
       const clamped = Math.min(Math.max(chosen.offset, start), end);

@@ -49,9 +49,9 @@ export async function restoreRecords(
       return false;
     }
   };
-  // Find out where the log ends by appending nothing. Each failed attempt sets `logEnd` to the
-  // actual log end offset. The attempt that succeeds also waits until the log is committed up to
-  // that offset.
+  // Find the log end offset with an empty conditional append. If `logEnd` is wrong, the append
+  // fails and corrects `logEnd`, so try again. The append that succeeds also waits until the log is
+  // committed up to that offset.
   while (!(await append([], logEnd)));
   let reportedTo = 0;
   const report = (to: number, bytes: number): void => {

@@ -51,10 +51,11 @@ export async function restoreScheduled(
 }
 
 /**
- * Returns the scheduled records that the restore must schedule again. These are the undelivered
- * records, and the records that were delivered too late to be in their target partition's archive.
+ * Returns the scheduled records that the restore must schedule again. These include all records
+ * that were never delivered. They also include records that were delivered after the target
+ * partition was last archived, because the restored partition might not have them.
  *
- * See broker/scheduled-records/due-record-delivery.ts for how the log records a delivery.
+ * See broker/scheduled-records/due-record-delivery.ts for how a delivery is recorded in the log.
  */
 async function pendingIn(
   partition: StoredPartition,
@@ -64,9 +65,9 @@ async function pendingIn(
   const decoder = new TextDecoder();
   const pending = new Map<string, Pending>();
   /**
-   * The scheduled records whose delivery is in progress, grouped by claim key. A claim is a log
-   * record that holds a batch of due records until the batch has been written to its target
-   * partition.
+   * The scheduled records that are being delivered, grouped by the key of their claim. A claim is
+   * the record that the scheduler writes to the schedule topic before it delivers a batch. A
+   * tombstone removes the claim once the batch is in its target partition.
    */
   const claims = new Map<string, Map<string, Pending>>();
   for await (const object of partition.objectsOf(entries)) {

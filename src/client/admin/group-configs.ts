@@ -36,8 +36,8 @@ export async function changeGroupConfigs(
 const SET_BY_WORKERS = /^(?:errors\.deadletterqueue\.|share\.isolation\.level$)/;
 
 /**
- * Settings that are not in `configs` return to their defaults, except for those that share
- * consumers set themselves.
+ * Replaces the group's configs with `configs`, and resets all others to their defaults. The configs
+ * that share consumers set automatically (SET_BY_WORKERS) are not reset.
  */
 export async function replaceGroupConfigs(
   cluster: Cluster,

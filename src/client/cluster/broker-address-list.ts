@@ -127,8 +127,8 @@ export class BrokerList {
 
   private secured(url: string): string {
     const scheme = /^(\w+):\/\//.exec(url)?.[1]?.toLowerCase();
-    // The `!url` check catches an unset environment variable, which would otherwise cause a slow
-    // lookup of ws://undefined.
+    // `url` is undefined if the application took it from an unset environment variable. Reject it
+    // here, to avoid a slow DNS lookup for ws://undefined.
     if (!url || (scheme !== undefined && !SCHEMES.has(scheme))) {
       throw new KafkaJSNonRetriableError(
         `"${url}" is not a broker address; use one such as ws://127.0.0.1:8081.`,

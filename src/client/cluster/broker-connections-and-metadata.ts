@@ -75,14 +75,14 @@ interface ConnectionListener {
 }
 
 /**
- * Users who migrate from kafkajs often configure port 9092 by mistake, and browsers do not report
- * why a connection failed.
+ * A hint that is appended to the error when a connection to port 9092 fails. Users who migrate from
+ * kafkajs often configure that port by mistake, and browsers do not report why a connection failed.
  */
 const KAFKA_PORT_HINT =
   ' Port 9092 is for Kafka clients; use http.port of the broker, such as 8081.';
 /**
- * After a round of connection attempts times out, the next one gets twice as long, up to this
- * limit, because some links are slow.
+ * The maximum timeout for one round of connection attempts. Some links are slow, so the timeout
+ * doubles each time that a round times out, until it reaches this value.
  */
 const ROUND_MS_MAX = 8000;
 /**
@@ -96,7 +96,8 @@ const RECONNECT_MS_MAX = 20_000;
  */
 const STEADY_MS = 1000;
 /**
- * Extra time that the client allows after the shutdown deadline that a draining broker announces.
+ * A broker that is shutting down tells the client its deadline. The client waits this much longer
+ * before it closes the connection itself.
  */
 const DRAIN_GRACE_MS = 1000;
 /**
@@ -179,9 +180,8 @@ export class Cluster {
       const { platform, retry: options } = this.options;
       const attempt = (retryCount: number) => this.firstOpen(life.signal, retryCount);
       const connection = await retry(platform, options, attempt, life.signal);
-      // Close the new connection if the application called `disconnect` while it was being opened.
-      // Check the local `life` rather than `this.life`, because a later `connect` call may have
-      // replaced `this.life`.
+      // Close the new connection if the application called `disconnect` in the meantime. Do not use
+      // `this.life` for this check, because it might already belong to a later `connect` call.
       if (life.signal.aborted) void connection.close();
       throwIfAborted(life.signal);
       this.adopt(connection);
@@ -196,7 +196,10 @@ export class Cluster {
     }
   }
 
-  /** Requests in flight fail. `connect` works again afterwards. */
+  /**
+   * Closes the connection and fails all requests in flight. The client can call `connect` again
+   * later.
+   */
   async disconnect(): Promise<void> {
     const { current, life } = this;
     if (!life) return;
@@ -367,9 +370,11 @@ export class Cluster {
   }
 
   /**
-   * Closes the old connection after a grace period. The close waits for long-running requests, such
-   * as JoinGroup, but not for Produce requests. A pending Produce request blocks later writes to
-   * its partition to preserve ordering, so it must be retried on the next broker promptly.
+   * Closes the old connection after a grace period. If requests such as JoinGroup are still in
+   * flight at that point, it waits for them, up to the request timeout.
+   *
+   * If a Produce request is in flight, it does not wait. That request blocks later writes to its
+   * partition, so it must be retried on the next broker soon.
    */
   private closeInTime(connection: FlotillaConnection): void {
     const { platform, requestTimeoutMs } = this.options;
@@ -378,8 +383,8 @@ export class Cluster {
     const unlisten = listenForAbort(life, close);
     const latest = platform.clock.setTimer(requestTimeoutMs, close);
     const grace = platform.clock.setTimer(LEAVE_GRACE_MS, () => {
-      // If no other broker has responded yet, this is still the current connection and new requests
-      // keep using it. It might then never become idle, so close it without waiting.
+      // The old connection is still `current` if no other broker has responded yet. New requests
+      // then keep using it, so it might never become idle. In that case, close it immediately.
       if (connection === this.current || this.inFlight.hasProduces(connection)) close();
       else this.inFlight.whenIdle(connection, close);
     });

@@ -75,8 +75,8 @@ export class BrokerHealth {
   }
 
   /**
-   * Called when the client switches away from its broker because the broker is considered unhealthy
-   * (`isLost`). Doubles the time that requests may fail before the client switches again.
+   * Called when the client switches brokers because the current one seems to be cut off from the
+   * cluster (`isLost`). Doubles the wait before the next switch.
    */
   left(nowMs: number): void {
     const about = this.longest(nowMs);

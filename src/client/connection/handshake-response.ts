@@ -10,7 +10,7 @@ export interface ServerHello {
   readonly nodeId: NodeId;
   readonly features: readonly string[];
   readonly limits: ServerLimits;
-  /** The user of the connection. */
+  /** The user that this connection is authenticated as, without the `User:` prefix. */
   readonly user?: string;
 }
 

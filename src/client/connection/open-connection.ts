@@ -26,7 +26,10 @@ export interface ConnectOptions extends LoginOptions {
   readonly createSocket?: CreateSocket;
   /** The name under which this client appears in the broker's log. */
   readonly clientName?: string;
-  /** How long a response may take, in addition to the time that the request itself allows. */
+  /**
+   * How long to wait for a response. If the request has its own timeout or long-poll wait, that
+   * time is added.
+   */
   readonly requestTimeoutMs?: number;
   /**
    * After this much silence, the client probes the broker. Without a response, the connection is
@@ -67,8 +70,8 @@ export interface FlotillaConnection extends BrokerApi, ShareApi {
   /** Sends a ClusterRequest of cluster.proto and returns the ClusterResponse. */
   administer(request: Uint8Array): Promise<Uint8Array>;
   /**
-   * Sends a ShareRequest of share.proto that may wait up to `waitMs`, and returns the
-   * ShareResponse.
+   * Sends an encoded ShareRequest (share.proto) and returns the encoded ShareResponse. `waitMs` is
+   * how long the broker may hold the request before it responds.
    */
   shareBytes(request: Uint8Array, waitMs: number): Promise<Uint8Array>;
   /**
@@ -206,7 +209,10 @@ export async function openAnyConnection(
   return connection;
 }
 
-/** Also accepts `host:port` and HTTP URLs, because users often have those at hand. */
+/**
+ * Converts a broker address to a WebSocket URL. It accepts `host:port` and HTTP URLs too, because
+ * users often have those at hand.
+ */
 function webSocketUrl(url: string): string {
   if (/^wss?:\/\//i.test(url)) return url;
   if (/^https?:\/\//i.test(url)) return url.replace(/^http/i, 'ws');

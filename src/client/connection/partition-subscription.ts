@@ -30,9 +30,11 @@ export interface SubscribeOptions extends TopicPartition {
   /** Includes the records of open and aborted transactions. */
   readonly readUncommitted?: boolean;
   /**
-   * The initial flow-control credit: how much the broker may send before `addCredit` is called. The
-   * broker sends a batch while both the byte and the record credit are above 0, so they can become
-   * negative. Whole batches are counted, including records before the requested offset.
+   * The initial flow-control credit: how many bytes and records the broker is allowed to send
+   * before `addCredit` is called.
+   *
+   * The broker sends the next batch as long as both credits are above 0. It subtracts the whole
+   * batch, including any records before the requested offset. So a credit can become negative.
    */
   readonly creditBytes: number;
   readonly creditRecords: number;
@@ -50,8 +52,9 @@ export interface SubscribeOptions extends TopicPartition {
    */
   onStalled?(error: BrokerError, stalledMs: number): void;
   /**
-   * Called once, after `started` has resolved, unless `close` was called. `nextOffset` is the first
-   * offset that was not received.
+   * Called once when the broker or a lost connection ends a subscription that had started
+   * successfully. It is not called after `close`. `nextOffset` is the first offset that was not
+   * received.
    */
   onEnded(error: BrokerError, nextOffset: Offset): void;
 }
@@ -95,8 +98,8 @@ export interface Subscription {
    */
   readonly started: Promise<SubscriptionStart>;
   /**
-   * Returns credit for the bytes and records that the application has processed, so that the broker
-   * can send more. Does nothing if the subscription has ended.
+   * Grants the broker more flow-control credit, so that it can send more. Call this with the bytes
+   * and records that the application has processed. Does nothing if the subscription has ended.
    */
   addCredit(bytes: number, records: number): void;
   /**

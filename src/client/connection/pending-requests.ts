@@ -60,7 +60,10 @@ export class PendingRequests {
     });
   }
 
-  /** A response without a pending request arrived too late, and is dropped. */
+  /**
+   * Completes the request with its response. If the request is no longer pending, for example
+   * because it timed out, the response is dropped.
+   */
   resolve(id: number, frame: ServerFrame): void {
     this.take(id)?.resolve(frame);
   }

@@ -122,8 +122,8 @@ export class Subscriptions {
   }
 
   /**
-   * Called when the connection is lost. Subscriptions that have not started get the error from
-   * their pending request.
+   * Ends every started subscription with `error` when the connection is lost. A subscription that
+   * has not started is skipped, because its pending subscribe request fails with the error.
    */
   endAll(error: BrokerError): void {
     for (const [id, { options, next }] of this.active) {

@@ -128,7 +128,8 @@ export class BatchStream implements AsyncIterableIterator<StreamBatch> {
   private async offer(batch: KafkaBatch, worker: PartitionWorker): Promise<void> {
     const offer: Offer = { batch, worker, done: deferred() };
     this.offers.add(offer);
-    // A batch that the loop has not taken yet should not delay a rebalance.
+    // If the batch becomes stale before the `for await` loop receives it, drop it. Otherwise, a
+    // rebalance would have to wait for the loop to process the batch.
     worker.onStale(() => {
       if (this.offers.delete(offer)) offer.done.resolve();
     });

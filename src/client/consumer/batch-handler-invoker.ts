@@ -98,9 +98,8 @@ export class BatchRunner {
         });
       throw error;
     }
-    // If `isRunning()` returned false or `isStale()` returned true to the handler, the handler may
-    // have returned in the middle of the batch. In that case only the offsets that it resolved
-    // explicitly count as processed.
+    // A handler that saw `isRunning()` return false or `isStale()` return true might have stopped
+    // in the middle of the batch. In that case, do not resolve the whole batch automatically.
     const { eachBatchAutoResolve = true } = this.config;
     const isAutoResolved = eachBatchAutoResolve && !sawStopSignal;
     if (isAutoResolved) worker.resolve(batch.endOffset);

@@ -38,7 +38,10 @@ export interface MembershipOptions {
   readonly retriesMax: number;
   /** The backoff before the n-th retry, counting from 1. */
   readonly backOffMs: (retry: number) => number;
-  /** Called before each join, because the subscription may have changed. */
+  /**
+   * Returns the protocols and subscription to send in a JoinGroup request. It is called for each
+   * request, because the subscription can change.
+   */
   readonly protocols: () => readonly GroupProtocol[];
 }
 
@@ -81,8 +84,8 @@ export type MemberEffect =
   /** Start consuming the partitions of this generation. */
   | { readonly kind: 'adopt'; readonly generation: Generation }
   /**
-   * Release all partitions, then send the 'revoked' input. If the generation is lost, other members
-   * may already own them.
+   * Tells the caller to release all partitions and then report 'revoked' to the state machine. If
+   * `reason` is 'lost', other members might already own the partitions.
    */
   | { readonly kind: 'revoke'; readonly reason: 'rebalance' | 'lost' }
   /** `retries` is the number of failed attempts, or 0 if the error is not retriable. */
@@ -118,8 +121,9 @@ export class Membership {
   private heartbeatDueMs = 0;
   private heartbeatInFlight = 0;
   /**
-   * What has changed in the subscription since the member sent its join request. Such a change
-   * comes too late for this generation, and is handled once the generation is stable.
+   * Records that the subscribed topics or their partitions changed after the member sent JoinGroup.
+   * The rebalance in progress cannot include that change, so the member handles it once the
+   * rebalance has completed.
    */
   private missedChange: 'none' | 'partitions' | 'topics' = 'none';
   private effects: MemberEffect[] = [];
@@ -294,8 +298,9 @@ export class Membership {
   private heartbeatRejected(error: KafkaJSError, nowMs: number): void {
     const name = typeOf(error);
     if (name === 'REBALANCE_IN_PROGRESS') return this.revoke('rebalance');
-    // The coordinator is down or unreachable. Keep the current generation: the next heartbeat tries
-    // again, and if a commit is rejected in the meantime, that does no harm.
+    // The coordinator is down or unreachable, so retry the heartbeat soon and keep the current
+    // generation. If that generation has ended, the coordinator rejects commits that use it, which
+    // does no harm.
     if (error.retriable && !GENERATION_OVER.has(name)) {
       this.heartbeatDueMs = Math.min(this.heartbeatDueMs, nowMs + HEARTBEAT_RETRY_MS);
       return;
@@ -322,9 +327,9 @@ export class Membership {
   }
 
   /**
-   * Rejoins the group after a subscription change. If a topic has only gained partitions, only the
-   * group leader rejoins, because a rejoin by any other member with the same topics would not
-   * trigger a rebalance.
+   * Rejoins the group when the subscribed topics change or gain partitions. For new partitions,
+   * only the group leader rejoins. The coordinator would not start a rebalance if another member
+   * rejoined with an unchanged subscription.
    */
   private subscriptionChanged(topicsDiffer: boolean): void {
     if (this.state.kind !== 'stable') {

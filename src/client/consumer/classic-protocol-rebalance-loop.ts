@@ -188,7 +188,8 @@ export class ClassicOwnership extends GroupOwnership<Session> {
     // finds a new topic that matches a subscription pattern, the subscription has changed and
     // another rebalance is needed.
     if ((await topics.refresh()) === 'topics') this.member.subscriptionChanged(true);
-    // Members may subscribe to different topics, and only the leader knows all of them.
+    // The group leader assigns partitions for all members. So load the metadata of every member's
+    // topics, including topics that this consumer does not subscribe to.
     const memberTopics = members.flatMap(({ metadata }) => decodeMemberMetadata(metadata).topics);
     const all = [...new Set([...topics.names, ...memberTopics])];
     await Promise.all(all.map((topic) => topics.load(topic)));

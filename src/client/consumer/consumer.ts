@@ -37,8 +37,8 @@ export class FlotillaConsumer {
   private readonly createOwnership: CreateOwnership;
   private readonly topics: SubscribedTopics;
   /**
-   * The paused partitions. They apply to the current `run` call, or to the next one if the consumer
-   * is not running.
+   * The paused partitions. A partition can be paused before `run` is called, and stopping the
+   * consumer clears all pauses.
    */
   private pauses = new PausedPartitions();
   private readonly seeks = new PartitionMap<FeedStart>();
@@ -237,8 +237,8 @@ export class FlotillaConsumer {
   private async end(): Promise<void> {
     const { current } = this;
     if (current === undefined) return;
-    // As in kafkajs, stopping the consumer clears its pauses, because the code that would resume
-    // the partitions may have ended too.
+    // As in kafkajs, stopping the consumer resets the set of paused partitions. The application
+    // code that would have resumed them might no longer be running.
     this.pauses = new PausedPartitions();
     await current.stop();
     this.current = undefined;
@@ -302,7 +302,10 @@ function isRootRetriable(error: Error): boolean {
   return (error as { retriable?: boolean }).retriable === true;
 }
 
-/** Checks a list of partitions. A topic without `partitions` means all of them. */
+/**
+ * Validates a list of topics and their partitions. An entry without `partitions` stands for all
+ * partitions of its topic.
+ */
 function checked(topics: TopicAndPartitions[]): TopicAndPartitions[] {
   return topics.map(({ topic, partitions }) => {
     if (partitions === undefined) return { topic: partitionOf({ topic, partition: 0 }).topic };

@@ -20,7 +20,7 @@ export interface RecordHandlerOptions {
   readonly context: ConsumerContext;
   readonly run: RunConfig;
   readonly host: RunnerHost;
-  /** The retry topic handling. Undefined unless the application uses `retryLater`. */
+  /** Moves failed records to retry topics. Undefined unless the application uses `retryLater`. */
   readonly retries: Retries | undefined;
 }
 
@@ -34,11 +34,9 @@ export function createRecordWorkers(
   const rules = options.retries === undefined ? {} : { retriesMax: Infinity };
   const last = new PartitionMap<RecordWorker>();
   return (basics, { start, note }) => {
-    // Give the new worker the partition's previous worker, so that it knows which handlers are
-    // still running. After a seek, omit the previous worker, because the records must be handled
-    // again in any case.
-    //
-    // `note` is the metadata of the committed offset, and is undefined after a seek.
+    // Pass in the partition's previous worker, so that the new worker knows which handlers are
+    // still running. After a seek this is not needed, because the records must be handled again
+    // anyway. A seek is recognized by an undefined `note` (the metadata of the committed offset).
     const before = note === undefined ? undefined : last.get(basics.tp);
     const begin = { start, before, ...(note !== undefined && { note }) };
     const worker = new RecordWorker({ ...basics, ...rules }, handler, begin);

@@ -46,7 +46,11 @@ export class GroupOffsets {
   }
 
   /**
-   * Returns the start position of each partition. Ignore the result if `isWanted` has become false.
+   * Fetches the committed offsets, and returns the position at which to start reading each
+   * partition.
+   *
+   * The fetch is abandoned if `isWanted` returns false. The result then lacks the committed
+   * offsets, so the caller must discard it.
    */
   async fetch(partitions: TopicPartition[], isWanted: () => boolean): Promise<PartitionStart[]> {
     if (partitions.length === 0) return [];
@@ -62,9 +66,9 @@ export class GroupOffsets {
   }
 
   /**
-   * Replaces a partition's start position with the target of its pending seek, if it has one. Call
-   * the returned `noteSeeks` function after starting to consume the partitions. It records the seek
-   * targets as the consumer's positions.
+   * Applies pending seeks: a partition that has one starts at the seek target instead of its
+   * committed offset. After starting to consume the partitions, call the returned `noteSeeks` to
+   * record the seek targets as the consumer's positions.
    */
   withSeeks(committed: readonly PartitionStart[]): {
     readonly partitions: PartitionStart[];

@@ -53,9 +53,9 @@ export abstract class GroupOwnership<Session extends ActiveSession>
   protected stopping: Promise<void> | undefined;
   private rebalanceStartMs = 0;
   /**
-   * The message handlers that were still running when this member stopped. Undefined until it
-   * stops. `hasZombie` uses this list to tell them apart from the handlers that a later
-   * `consumer.run()` starts.
+   * The message handlers that were still running when this member stopped, or undefined if it has
+   * not stopped. After the stop, only these handlers count as zombies. Handlers that a later
+   * `consumer.run()` starts do not.
    */
   private abandonedHandlers: Promise<void>[] | undefined;
 
@@ -128,8 +128,8 @@ export abstract class GroupOwnership<Session extends ActiveSession>
   ): Promise<void>;
 
   /**
-   * Registers this group session with every open transaction of the client. A transaction might
-   * process records that were consumed in the session, so it must be able to detect that a
+   * Tells the client's open transactions about this group session. A transaction might process
+   * records that were consumed during the session. It then needs the session to detect whether a
    * rebalance has revoked their partition.
    */
   protected addToTransactions(session: MemberSession): void {

@@ -129,9 +129,9 @@ export class RecordWorker implements Worker {
   private seekTo: FeedStart | undefined;
   private isStopped = false;
   /**
-   * True while the whole partition waits for a handler from an earlier group generation to finish.
-   * This is necessary when the worker does not know which record that handler is processing,
-   * because the worker then cannot tell which key to block.
+   * True while the whole partition is paused until a handler from before the last rebalance
+   * finishes. This happens if the worker does not know that handler's record, and so cannot block
+   * just one key.
    */
   private isHeld = false;
   private readonly knowsHandlerCalls: boolean;
@@ -172,9 +172,9 @@ export class RecordWorker implements Worker {
   }
 
   /**
-   * Pauses the whole partition until the handlers that were started before the last rebalance have
-   * finished, which is when `until` settles. The pause is skipped if this worker knows which
-   * records those handlers are processing, because it then blocks only those records' keys.
+   * Pauses the partition until `until` settles, which happens when the handlers from before the
+   * last rebalance have finished. If this worker knows which records those handlers are processing,
+   * no pause is needed, because it can hold back just the records with the same keys.
    */
   hold(until: Promise<unknown>): void {
     if (this.knowsHandlerCalls) return;
@@ -205,8 +205,8 @@ export class RecordWorker implements Worker {
    */
   stop(): void {
     this.isStopped = true;
-    // If a seek is pending, record its target as the progress, so that the partition's next owner
-    // starts there.
+    // If a seek is pending, treat its target as the processed offset, so that the next consumer of
+    // the partition starts there.
     if (typeof this.seekTo === 'object') this.follow(new FinishedRecords(this.seekTo));
     this.forget();
     this.feed.close();
@@ -240,7 +240,10 @@ export class RecordWorker implements Worker {
     return !this.isStopped && !this.isHeld && this.seekTo === undefined;
   }
 
-  /** The time until the next record may be handled, or Infinity if unknown. */
+  /**
+   * The time until the next record is due to be handled. Infinity if there is no next record, or if
+   * its due time is not known yet.
+   */
   private delayMs(): number {
     const { next } = this.order;
     return next === undefined ? Infinity : this.handler.delayMs(next.message, this.tp);
@@ -356,8 +359,9 @@ export class RecordWorker implements Worker {
   }
 
   /**
-   * True if a handler call that the partition's previous worker started is still processing this
-   * job's record. In that case, this worker takes over the result when the call ends.
+   * True if the application's handler is already processing this job's record. This happens if the
+   * partition was revoked and assigned again while the handler was running. This worker then waits
+   * for that call and uses its result.
    */
   private isBusy(job: Job): boolean {
     const work = this.handlerCalls.get(job.offset);

@@ -10,10 +10,7 @@ interface Keyed {
 export class KeyOrder<Job extends Keyed> {
   /** The jobs that are ready to start, at most one per key, in descending offset order. */
   private startable: Job[] = [];
-  /**
-   * For each key, the jobs queued behind the one that is startable, running, or waiting for a
-   * retry.
-   */
+  /** For each key, the jobs that are waiting for an earlier job with the same key to finish. */
   private readonly behind = new Map<string, Job[]>();
 
   /**
@@ -26,8 +23,9 @@ export class KeyOrder<Job extends Keyed> {
   }
 
   /**
-   * Queues jobs, which must be in log order. Call this only when no queued job is ready to start.
-   * `isBusy` reports whether a handler is already running for a job.
+   * Adds jobs, which must be in offset order. Call this only when `next` is undefined, because it
+   * replaces the list of jobs that are ready to start. `isBusy` returns true for a job whose
+   * handler is already running.
    */
   add(jobs: readonly Job[], isBusy: (job: Job) => boolean): void {
     const startable: Job[] = [];

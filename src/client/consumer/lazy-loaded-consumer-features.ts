@@ -1,6 +1,7 @@
 /**
- * The code for `concurrency` and `retryLater`. It is loaded on demand to keep browser bundles
- * small. Modules cannot be loaded in virtual time, so simulations import it before they start.
+ * The code for the consumer options `concurrency` and `retryLater`. It is imported on demand to
+ * keep browser bundles small. A simulation must import this file before it starts, because an
+ * import takes real time and the simulation runs on a virtual clock.
  */
 export { createRecordWorkers } from './each-message-invoker.ts';
 export { Retries } from './retries/retry-topic-router.ts';

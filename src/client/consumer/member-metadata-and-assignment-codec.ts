@@ -61,7 +61,10 @@ export function decodeMemberAssignment(bytes: Uint8Array): {
   return { version, assignment: Object.fromEntries(entries), userData: readUserData(reader) };
 }
 
-/** Does not preallocate from the declared count. The reader throws as soon as the bytes run out. */
+/**
+ * Reads an int32 count followed by that many items. The array is not preallocated, because a
+ * corrupt count could be huge. With such a count, the reader throws as soon as the bytes run out.
+ */
 function readArray<Item>(reader: ByteReader, readItem: () => Item): Item[] {
   const items: Item[] = [];
   for (let left = reader.int32(); left > 0; left -= 1) items.push(readItem());

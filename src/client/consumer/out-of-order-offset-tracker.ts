@@ -1,12 +1,16 @@
 /**
- * Tracks which records of a partition are finished when they can finish out of order. A group
- * commits one offset: the first unfinished record. Finished records after it are listed in a note
- * in the offset's metadata, so that the next consumer skips them:
+ * Tracks which records of a partition have been processed when handlers finish out of order.
  *
- *   offsets   100 101 102 103 104 105       finished: 101, 102, 104
- *   committed 100, note `finished 100/7: 1+2 1+1`   (1 unfinished, 2 finished, 1 unfinished, 1 finished)
+ * The consumer commits the offset of the first unfinished record. The commit's metadata lists the
+ * later records that are already finished, so that the next consumer can skip them.
  *
- * The note is valid only with its own offset, and for records up to its epoch (7 in this example).
+ * Suppose that records 101, 102 and 104 are finished, but 100 and 103 are not. The consumer commits
+ * offset 100 with this metadata:
+ *
+ *   finished 100/7: 1+2 1+1
+ *
+ * Here `1+2` means one unfinished record followed by two finished ones. The list is valid only if
+ * the committed offset is 100, and only for records whose leader epoch is 7 or lower.
  */
 interface Range {
   readonly start: number;
@@ -28,11 +32,11 @@ export class FinishedRecords {
   /** All offsets below this one have been read. */
   private end: number;
   /**
-   * The highest leader epoch seen so far. It starts as the epoch in the commit metadata, if that
-   * metadata lists finished records.
+   * The highest leader epoch seen so far. If the committed offset's metadata lists finished
+   * records, the initial value is the epoch from that metadata.
    *
-   * The list (`ahead`) does not apply to records of later epochs. So `enter` clears it when a batch
-   * has a higher epoch than this one.
+   * Those finished records are kept in `ahead`, and are valid only up to that epoch. So `enter`
+   * clears `ahead` when it sees a batch with a higher epoch.
    */
   private epoch = -1;
   /**
@@ -48,7 +52,10 @@ export class FinishedRecords {
   /** The total number of finished records. */
   count = 0;
 
-  /** `lastEpoch` is the epoch of the record before `offset`. */
+  /**
+   * `start.offset` is the offset at which reading starts, and `start.lastEpoch` is the leader epoch
+   * of the record just before it. `note` is the metadata that was committed with that offset.
+   */
   constructor(start: { readonly offset: number; readonly lastEpoch?: number }, note = '') {
     const { offset, lastEpoch } = start;
     this.end = offset;
@@ -79,7 +86,10 @@ export class FinishedRecords {
     this.epoch = Math.max(epoch, this.epoch);
   }
 
-  /** Returns true if the record still has to be handled, and marks it as unfinished. */
+  /**
+   * Returns false if a previous consumer has already finished this record. Otherwise, marks the
+   * record as unfinished and returns true.
+   */
   read(offset: number): boolean {
     if (this.ahead.some(({ start, end }) => start <= offset && offset < end)) return false;
     this.unfinished.add(offset);
@@ -87,8 +97,8 @@ export class FinishedRecords {
   }
 
   /**
-   * Called after the records of a batch are read. `end` may lie beyond the last record, because
-   * some offsets have no record.
+   * Call this after reading the records of a batch. `end` is the next offset to read. It is not
+   * always the last record's offset plus one, because offsets can have gaps.
    */
   leave(end: number): void {
     this.end = end;

@@ -17,7 +17,8 @@ import type { Worker, WorkerOptions } from './partition-worker.ts';
 import { Positions } from './processed-and-committed-offsets.ts';
 
 /**
- * How long to wait for another consumer's handlers on a partition. A hung handler must not block
+ * Another consumer in this process might still be running handlers on a partition that this
+ * consumer takes over. This is the longest wait for those handlers, so that a hung one cannot block
  * the partition forever.
  */
 const OTHER_HANDLERS_WAIT_MS = 60_000;
@@ -112,7 +113,7 @@ export class Consumption {
     return this.workers.partitions();
   }
 
-  /** Adds partitions that were assigned later. */
+  /** Starts consuming additional partitions that have been assigned to this consumer. */
   add(partitions: readonly PartitionStart[]): void {
     const share = this.creditBytes(this.workers.size + partitions.length);
     for (const partition of partitions) {

@@ -49,7 +49,7 @@ export interface Ownership {
   start(): Promise<void>;
   /** Waits for the handlers, commits, and releases the partitions. Never rejects. */
   stop(): Promise<void>;
-  /** True if a rebalance is in progress that may still assign this partition to the consumer. */
+  /** True if a rebalance is in progress and might still assign this partition to the consumer. */
   awaits?(tp: TopicPartition): boolean;
   topicsChanged(change: TopicsChange): void;
   commitIfDue(): Promise<void>;

@@ -22,9 +22,9 @@ const NAME = 'RoundRobinAssigner';
 const VERSION = 0;
 
 /**
- * Assigns all partitions of all topics round-robin to the members, sorted by id. Members that do
- * not subscribe to a topic are skipped; kafkajs would assign them the partition, and it would not
- * be read.
+ * Assigns the partitions of all topics round-robin to the members, in order of member id. A member
+ * gets partitions only of the topics that it subscribes to. (kafkajs ignores the subscriptions,
+ * which can leave partitions unread.)
  */
 const roundRobin: PartitionAssigner = ({ cluster }) => ({
   name: NAME,

@@ -41,10 +41,14 @@ export type Gap =
   | { readonly kind: 'out-of-range'; readonly from: number };
 
 /**
- * What to do when records are missing from the log (a gap). 'reset' continues at `resetTo`,
- * 'continue' skips to the next available record, and 'fail' stops reading the partition. After a
- * log truncation, both 'reset' and 'continue' resume at the truncation point, because the new
- * records at that offset have not been read yet.
+ * What to do when the expected records are no longer in the log.
+ *
+ * 'reset' continues at `resetTo` (earliest or latest).
+ * 'continue' skips to the next available record.
+ * 'fail' stops reading the partition.
+ *
+ * If the log was truncated, both 'reset' and 'continue' resume at the truncation point, so that
+ * they do not miss the new records there.
  */
 export type GapPolicy = 'reset' | 'continue' | 'fail';
 
@@ -218,9 +222,9 @@ export class PartitionFeed {
     const askedMs = clock.monotonic();
     this.leftBytes = Math.max(creditBytes - this.usedBytes, 0);
     this.leftRecords = Math.max(creditRecords - this.usedRecords, 0);
-    // The subscribe response and the first records can arrive together, before the callbacks of the
-    // `started` promise have run. `whenStarted` defers each event until then, so that the response
-    // is always handled first.
+    // The first records can arrive together with the subscribe response. Their callback would then
+    // run before the response has been handled. To prevent that, `whenStarted` delays each callback
+    // until `subscription.started` has resolved.
     let isStarted = false;
     const whenStarted = (act: () => void): void => {
       const actIfCurrent = (): void => {
@@ -269,11 +273,11 @@ export class PartitionFeed {
     this.retries = 0;
     this.topicId = start.topicId;
     this.highWatermark = start.highWatermark;
-    // `end` is 'earliest' or 'latest' if the subscription asked to start there. It tells the
-    // listener to move the consumer's position to the start offset.
+    // If the subscription asked for 'earliest' or 'latest', pass that value to the listener as
+    // `end`. The listener then moves the consumer's position to the offset that the broker chose.
     //
-    // Leave `end` undefined while records from an earlier subscription are still being processed.
-    // Otherwise the position would jump away from those unfinished records.
+    // Do not pass it while the application is still processing records from an earlier
+    // subscription, because the position would jump away from those records.
     const end = typeof this.next === 'string' && this.usedRecords === 0 ? this.next : undefined;
     const lastEpoch = typeof this.next === 'string' ? undefined : this.next.lastEpoch;
     this.next =
@@ -382,9 +386,9 @@ export class PartitionFeed {
     const delayMs = this.options.backOffMs(this.retries);
     const timer = this.options.clock.setTimer(delayMs, () => this.subscribe(link));
     this.state = { kind: 'waiting', link, timer };
-    // Do not report a network error to the listener, because it usually means that this connection
-    // failed, and the subscription will resume on the next connection. (It can also mean that the
-    // broker lost its own connection to the leader.)
+    // Do not report a network error to the listener. It usually means that the client lost its
+    // connection, and the subscription resumes after the reconnect. The broker also returns this
+    // error if it loses its connection to the leader, and the retry above covers that case.
     if (error.errorName !== 'NETWORK_EXCEPTION') this.listener.refused(error, sinceMs);
   }
 
@@ -399,12 +403,12 @@ export class PartitionFeed {
   }
 
   /**
-   * Grants the broker more flow-control credit. It waits until half of the total credit is free, so
-   * that the client does not send a frame for every small batch.
+   * Grants the broker more flow-control credit. To avoid sending a frame for every small batch,
+   * this does nothing until it can grant at least half of the total credit.
    *
-   * Waiting cannot cause a deadlock. If the broker has no credit and less than half is free, the
-   * application has batches left to process. When it finishes them, `putBack` calls this method
-   * again.
+   * The delay cannot cause a deadlock. Suppose that the broker has run out of credit, and this
+   * method grants none. Then the application must still hold unprocessed batches. When it finishes
+   * them, `putBack` calls this method again.
    */
   private giveCredit(): void {
     if (this.state.kind !== 'subscribed') return;

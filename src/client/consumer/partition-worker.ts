@@ -155,8 +155,8 @@ export class PartitionWorker implements Worker {
   }
 
   /**
-   * Marks everything before `next` as processed. Ignored after a seek, or when the partition is
-   * gone.
+   * Marks all records before offset `next` as processed. Does nothing if a seek is pending or no
+   * batch is being processed.
    */
   resolve(next: number): void {
     const { batch } = this;

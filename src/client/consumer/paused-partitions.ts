@@ -6,7 +6,10 @@ import type { TopicPartition } from '../../model/topic-partition.ts';
  */
 interface TopicPauses {
   isAllPaused: boolean;
-  /** The partitions whose state differs from `isAllPaused`. */
+  /**
+   * If `isAllPaused` is true, the partitions that have been resumed. Otherwise, the partitions that
+   * are paused.
+   */
   readonly exceptions: Set<number>;
 }
 

@@ -25,14 +25,14 @@ interface Entry {
    */
   records: FinishedRecords | undefined;
   /**
-   * `note` is the metadata string of the last offset commit, which lists the records that finished
-   * out of order. `noted` is the value that `records.count` had for that commit.
+   * `note` is the metadata string of the last offset commit. It lists the records that finished out
+   * of order. `noted` is the total number of finished records (`records.count`) as of that commit.
    */
   note: string;
   noted: number;
   /**
-   * The value of `records.count` when the latest offset commit was prepared. It is copied to
-   * `noted` once that commit succeeds.
+   * The number of finished records (`records.count`) when the latest offset commit was prepared.
+   * When that commit succeeds, this number is copied to `noted`.
    */
   noting: number;
   /**
@@ -44,9 +44,12 @@ interface Entry {
   /** The offset that a transaction has committed. The consumer commits nothing below it. */
   floor: number;
   /**
-   * True from a seek until the new position is committed. That commit must be allowed to lower the
-   * group's offset, even if the position is above `committed`. For example, `committed` is 10,
-   * another client commits 50, and this consumer seeks to 20.
+   * True from a seek until the new position is committed. While it is true, commits are allowed to
+   * move the group's offset backward.
+   *
+   * Comparing the new position with `committed` would not be enough. Suppose that `committed` is
+   * 10, another client commits 50, and this consumer then seeks to 20. The seek looks like a move
+   * forward, but it must lower the group's offset.
    */
   didSeek: boolean;
 }
@@ -94,8 +97,8 @@ export class Positions {
   }
 
   /**
-   * Attaches a tracker for records that finish out of order. The partition's offset to commit then
-   * comes from that tracker.
+   * Takes the partition's offset to commit from `records` from now on. That object tracks which
+   * records have been processed when they finish out of order.
    */
   follow(tp: TopicPartition, records: FinishedRecords): void {
     const entry = this.entries.get(tp);
@@ -103,20 +106,21 @@ export class Positions {
   }
 
   /**
-   * True if `records` is still the partition's tracker of finished records. A tracker becomes
-   * outdated when reading restarts at the earliest or latest offset.
+   * True if `records` is still attached to this partition. `records` tracks which records the
+   * application has finished processing. It is detached when the consumer resets to the earliest or
+   * latest offset.
    */
   isFollowing(tp: TopicPartition, records: FinishedRecords | undefined): boolean {
     return this.entries.get(tp)?.records === records;
   }
 
   /**
-   * Called when reading starts at "earliest" or "latest", which the broker has resolved to the
-   * offset `at`. That offset goes into the next commit, because a restarted consumer could
-   * otherwise start at a different offset.
+   * Records that the consumer starts reading at offset `at`, which the broker returned for
+   * "earliest" or "latest". This offset is included in the next commit, so that a restarted
+   * consumer starts at the same place.
    *
-   * Returns false if no commit is needed. For example, a new consumer that starts at "earliest"
-   * would start there again after a restart.
+   * Returns false if there is nothing to commit. For example, a new consumer that starts at
+   * "earliest" would start there again after a restart anyway.
    */
   startAt(tp: TopicPartition, end: 'earliest' | 'latest', at: number): boolean {
     const entry = this.entries.get(tp);
@@ -139,8 +143,8 @@ export class Positions {
   }
 
   /**
-   * Marks everything before `next` as processed. This can move backward, because the application's
-   * latest call wins.
+   * Marks all records before offset `next` as processed. If the application passes a lower offset
+   * than before, the processed offset moves backward.
    */
   resolve(tp: TopicPartition, next: number, leaderEpoch?: number): void {
     const entry = this.entries.get(tp);

@@ -72,9 +72,11 @@ export class SubscribedTopics {
   }
 
   /**
-   * Subscribes to the consumer's retry topics (`own`), replacing those from the previous call of
-   * `run`. `reserved` lists the consumer's dead letter topics. The consumer must not subscribe to
-   * them, or it would receive its own failed records again.
+   * Subscribes to the consumer's retry topics (`own`), and drops the retry topics of any earlier
+   * `consumer.run()` call.
+   *
+   * `reserved` lists the consumer's dead letter topics. These are excluded from the subscription,
+   * so that the consumer does not receive its own failed records again.
    */
   async setOwn(own: readonly string[], reserved: readonly string[] = []): Promise<void> {
     const named = reserved.find((name) => this.topics.get(name)?.isNamed);
@@ -166,7 +168,10 @@ function wantedOf(
   return wanted as (string | RegExp)[];
 }
 
-/** With `g` or `y` a RegExp remembers where it stopped, which would make matching depend on the order of topics. */
+/**
+ * Removes the `g` and `y` flags. With either flag, a RegExp resumes where its last match ended, so
+ * whether a topic matches would depend on the previous topic.
+ */
 function stateless(pattern: RegExp): RegExp {
   return new RegExp(pattern.source, pattern.flags.replace(/[gy]/g, ''));
 }

@@ -23,8 +23,9 @@ import { Batches } from './ordered-batch-writer.ts';
 import { partitionCountOf, recordsOf, type Reader } from './scan-partition-records.ts';
 
 /**
- * A record that was set aside (parked) after it ran out of retries. It has the contents of the
- * original record, and `facts` identifies the original topic.
+ * A record that ran out of retries and was moved to the group's dead-letter topic ("parked"). It
+ * has the contents of the original record. `facts` says where the record came from and why it
+ * failed.
  */
 export interface ParkedRecord {
   /** The original topic, partition and offset, for example `orders/0/17`. */
@@ -34,7 +35,7 @@ export interface ParkedRecord {
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;
   readonly headers: readonly RecordHeader[];
-  /** The topic and partition in which the record is stored now that it has been set aside. */
+  /** The topic and partition that hold the parked copy of the record. */
   readonly place: TopicPartition;
 }
 
@@ -43,7 +44,7 @@ type Writer = Pick<BrokerApi, 'describeTopics' | 'produce'>;
 export interface ReadOptions {
   /** The ids of the records to select. By default, all records are selected. */
   readonly ids?: readonly string[] | undefined;
-  /** Needed for compressed batches. */
+  /** Decompresses a batch. Required if the topic contains compressed batches. */
   readonly decompress?: (batch: Uint8Array) => Promise<Uint8Array>;
 }
 
@@ -109,12 +110,12 @@ export async function changeParked(
 }
 
 /**
- * Returns the retry topic that is named in the record's headers, after checking that the topic
- * belongs to the right group. The right group is `groupId` or, by default, the owner of the topic
- * that holds the record. Throws a BrokerError if the check fails.
+ * Returns the retry topic that the record's headers name. Throws a BrokerError unless that topic
+ * belongs to the group `groupId`. If `groupId` is omitted, the group that owns the record's
+ * dead-letter topic is used.
  *
- * A client can forge headers. Without the check, it could name a topic that it is not allowed to
- * write to, and an operator's retry would write the record there.
+ * The check is needed because a client can forge headers. It could name a topic that it is not
+ * allowed to write to, and an operator's retry would then write the record there.
  */
 function retryTopicFor({ id, facts, place }: ParkedRecord, groupId?: string): string {
   if (facts.retryIn === undefined) {
@@ -170,7 +171,10 @@ export async function deleteParked(
   await deleted.write(broker);
 }
 
-/** Returns undefined if the record is not a valid parked record. */
+/**
+ * Parses a record from the topic that holds parked (failed) records. Returns undefined if its
+ * headers or key are not in the expected format.
+ */
 function parkedFrom(record: RecordView, place: TopicPartition): ParkedRecord | undefined {
   const valueOf = (name: string): Uint8Array | null =>
     record.headers.find(({ key }) => key === name)?.value ?? null;

@@ -25,8 +25,8 @@ import {
  */
 export const SETTLED_HEADER = '__dlq.settled.offsets';
 /**
- * The header of a record that was written back to its source topic for a retry. It names the group,
- * so that the topic's other groups can skip the record.
+ * This header marks a dead letter that was written back to its source topic for a retry. Its value
+ * is the id of the group that is retrying, so that other groups can skip the record.
  */
 export const PUT_BACK_HEADER = '__dlq.put.back.for';
 
@@ -39,7 +39,7 @@ export interface RecordLocation extends TopicPartition {
  * fits in memory.
  */
 export interface DeadLetter {
-  /** `source` as a string, for example `orders/0/17`. */
+  /** The topic, partition and offset of the original record, for example `orders/0/17`. */
   readonly id: string;
   readonly source: RecordLocation;
   /**
@@ -105,9 +105,11 @@ export async function listDeadLetters(
         const letter = letterIn(record, tp);
         if (letter) open.set(record.offset, letter);
       } else if (group === undefined) {
-        // Check whether this record is a receipt, which lists the offsets of resolved dead letters.
-        // Only records without a group header are checked. A dead letter always has that header, so
-        // a producer cannot forge a receipt by adding the receipt header to a record that is later
+        // A record without a group header might be a receipt, which lists the offsets of resolved
+        // dead letters.
+        //
+        // A dead letter always has a group header, so it is never treated as a receipt. Otherwise,
+        // a producer could forge a receipt by putting the receipt header on a record that then gets
         // dead-lettered.
         const settled = textOf(record, SETTLED_HEADER)?.split(',') ?? [];
         for (const offset of settled) open.delete(wholeNumber(offset) ?? -1);
@@ -119,9 +121,9 @@ export async function listDeadLetters(
 }
 
 /**
- * Returns the topics that the group has actually read, meaning those in which it has a start
- * offset. Only a fetch or a seek sets a start offset, and both require read permission. A
- * subscription does not prove that permission, because a member may subscribe to any topic that it
+ * Returns the topics that the group is known to have had permission to read. These are the topics
+ * in which it has a start offset, because only a fetch or a seek sets one, and both require read
+ * permission. A subscription proves nothing, because a member can subscribe to any topic that it
  * can see.
  */
 export function topicsRead(partitions: readonly PartitionProgress[]): ReadonlySet<string> {

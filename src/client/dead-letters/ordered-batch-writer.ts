@@ -1,6 +1,6 @@
 /**
- * Produces the records that an operator's action on dead letters needs to write, such as a retry.
- * It uses a plain broker connection, and preserves the order within each partition.
+ * Writes records when an operator retries or deletes dead letters. It sends produce requests
+ * directly over a broker connection, and preserves the record order within each partition.
  */
 import type { BrokerApi } from '../../api/broker-api.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';

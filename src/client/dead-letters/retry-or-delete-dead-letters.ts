@@ -1,8 +1,10 @@
 /**
- * Retries dead letters by writing them back to their source topic, or deletes them. Either way, a
- * receipt record then marks them as resolved. A retried record is committed on a majority before
- * its receipt is written, so an interruption loses nothing. If the process is interrupted between
- * the two writes, the next attempt writes those records again.
+ * Retries or deletes dead letters. In both cases, a receipt record is written to mark the dead
+ * letters as resolved.
+ *
+ * A retry writes the record back to its source topic, and writes the receipt only after that record
+ * is committed. An interruption between the two writes therefore loses nothing, but the next
+ * attempt writes the record again.
  */
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
@@ -27,13 +29,13 @@ type Writer = Reader & Pick<BrokerApi, 'produce'>;
 export interface Step {
   readonly settled: readonly DeadLetter[];
   /**
-   * Dead letters that contain no copy of the record, and whose original record is gone. Like
-   * `unverified` and `mismatched`, they remain in the dead-letter list.
+   * Dead letters that cannot be retried, because the original record is gone and they hold no copy
+   * of it. They stay unresolved, as do those in the next two lists.
    */
   readonly lacking: readonly DeadLetter[];
   /**
-   * Dead letters whose original record is gone, so that their copy of it cannot be verified. See
-   * `trustsCopies`.
+   * Dead letters whose copy of the record cannot be verified, because the original record has been
+   * deleted. With the option `trustsCopies`, such a copy is retried without verification.
    */
   readonly unverified: readonly DeadLetter[];
   /** Dead letters whose copy of the record differs from the original record. */
@@ -45,10 +47,13 @@ const STEP_BYTES_MAX = 512 * 1024;
 const encoder = new TextEncoder();
 
 /**
- * Appends each dead letter's record to its source partition as a new record, with a fresh attempt
- * count. The record is taken from the source log, not from the copy in the dead letter. Otherwise
- * anyone who may write a dead letter could make an operator write arbitrary data to the source
- * topic. With `trustsCopies`, the copy is used if the original has been deleted.
+ * Writes each dead letter's record back to its source partition as a new record, with a fresh
+ * attempt count.
+ *
+ * The record is read from the source topic, although the dead letter can hold a copy. Anyone with
+ * write access to the dead-letter topic could forge that copy, and an operator's retry would then
+ * write it to the source topic. The copy is used only if the original has been deleted and
+ * `trustsCopies` is set.
  */
 export async function* putBack(
   broker: Writer,
@@ -106,9 +111,9 @@ export async function* discard(
 }
 
 /**
- * Splits the dead letters into chunks, each of which is written in one step. A chunk covers only
- * one source partition and one dead-letter partition. That way, a write that one partition rejects
- * does not cause duplicates in other partitions.
+ * Splits the dead letters into chunks that are processed one at a time. All letters in a chunk have
+ * the same source partition and the same dead-letter partition. So if one partition rejects a
+ * write, the retry cannot create duplicates in other partitions.
  */
 function* stepsOf(letters: readonly DeadLetter[]): Generator<DeadLetter[], void, undefined> {
   const byPartitions = new Map<string, DeadLetter[]>();

@@ -15,9 +15,11 @@ export interface SocketFactoryOptions {
 }
 
 /**
- * Use as `new Kafka({ brokers: ['flotilla:9092'], socketFactory:
- * socketFactory('ws://localhost:8081') })`. If there are several URLs, unresponsive ones are
- * skipped. The returned sockets implement the part of net.Socket that kafkajs uses.
+ * Returns a kafkajs socket factory that connects over WebSocket. If there are several URLs, it
+ * skips those that do not respond. The sockets implement the part of `net.Socket` that kafkajs
+ * uses.
+ *
+ *   new Kafka({ brokers: ['flotilla:9092'], socketFactory: socketFactory('ws://localhost:8081') })
  */
 export function socketFactory(
   urls: string | readonly string[],
@@ -40,7 +42,8 @@ function openSocket(url: string, ssl: object | undefined): StandardWebSocket {
     generateMask: (mask: Buffer) => mask.fill(0),
   };
   const socket = new WebSocket(url, KAFKA_SUBPROTOCOL, options);
-  // Report the broker's message; `ws` would only report the status code.
+  // If the broker rejects the WebSocket upgrade, include the broker's explanation in the error. By
+  // default, `ws` reports only the status code.
   socket.once('unexpected-response', (_request, response: IncomingMessage) => {
     void readRejection(response).then((sentence) => {
       socket.emit('error', new Error(`answered ${response.statusCode}: ${sentence}`));

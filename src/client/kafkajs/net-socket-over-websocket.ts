@@ -98,8 +98,8 @@ export class KafkaSocket {
   }
 
   /**
-   * Returns false if the caller should pause until `drain`; the bytes are queued either way. They
-   * must not be modified afterwards.
+   * Queues the bytes for sending. The caller must not modify them afterward. As in `net.Socket`, a
+   * result of false means that the caller should wait for `drain` before it writes more.
    */
   write(bytes: Uint8Array): boolean {
     if (this.isEnded) {

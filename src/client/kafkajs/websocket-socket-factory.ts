@@ -1,7 +1,9 @@
 /**
  * A kafkajs socket factory that routes every connection through one WebSocket URL
- * (docs/guides/kafkajs-over-websocket.md). Brokers are advertised by name instead of by address, and the
- * target broker is added to the URL.
+ * (docs/guides/kafkajs-over-websocket.md).
+ *
+ * Brokers are advertised under placeholder host names, such as `broker-2.flotilla.invalid`. When
+ * kafkajs connects to such a host, the factory adds that broker's id to the URL.
  */
 import { BROKER_PARAMETER, brokerOfName } from '../../protocol/kafka/web-socket-constants.ts';
 import type { StandardWebSocket } from '../browser/browser-socket.ts';
@@ -32,8 +34,8 @@ export function createSocketFactory(
   const all = (Array.isArray(urls) ? urls : [urls]).map(checkedUrl);
   if (all.length === 0)
     throw new TypeError('socketFactory needs a URL, such as ws://localhost:8081.');
-  // Start with the URL that responded last, so that connections do not wait for a broker that is
-  // down.
+  // The index of the URL that most recently accepted a connection. New connections try that URL
+  // first, so that they do not wait for a broker that is down.
   let first = 0;
   return ({ host, onConnect, ssl }) => {
     const broker = brokerOfName(host);

@@ -90,8 +90,9 @@ export class Login {
 }
 
 /**
- * Chooses the login mechanism, with a timeout. Rejects with a BrokerError. An error thrown by
- * application code is converted to a retriable error, because it may be temporary.
+ * Chooses the SASL mechanism and gets a token from the application if one is needed. Always rejects
+ * with a BrokerError. If the application's token callback throws or times out, the error is
+ * retriable, because the failure might be temporary.
  */
 async function mechanismOf(settings: LoginSettings): Promise<Mechanism> {
   const { clock } = settings;

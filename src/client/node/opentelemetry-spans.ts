@@ -49,7 +49,10 @@ const CONSUMER: SpanKind.CONSUMER = 4;
 const ERROR: SpanStatusCode.ERROR = 2;
 /** The OpenTelemetry SDK's default limit on links per span. */
 const LINKS_MAX = 128;
-/** Keys can be as large as a record, and the SDK does not limit attribute values by default. */
+/**
+ * A record key is truncated to this length before it is added to a span. Keys can be very large,
+ * and by default the SDK does not limit attribute values.
+ */
 const KEY_LENGTH_MAX = 256;
 const ROOT_CONTEXT = contextOf(new Map());
 const utf8 = new TextDecoder('utf-8', { fatal: true });
@@ -113,7 +116,10 @@ export class Spans {
     });
   }
 
-  /** The span continues the producer's trace, not the one in which the consumer was started. */
+  /**
+   * Runs `handle` in a span for one consumed message. The span's parent is the producer's span from
+   * the message headers, rather than the span that was active when the consumer started.
+   */
   process<Result>(
     source: Source,
     message: KafkaMessage,

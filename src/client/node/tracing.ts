@@ -27,8 +27,9 @@ export function traceProducer(producer: Producer, spans: Spans): Producer {
 }
 
 /**
- * Adds tracing to a transaction's sends. Their promises are marked as handled, because an
- * application need not await them: `commit` reports their failures.
+ * Adds tracing to a transaction's sends. The application does not have to await a send, because
+ * `commit` reports any failure. So each send's promise gets an empty `catch`, which prevents an
+ * unhandled rejection.
  */
 function traceTransaction(transaction: Transaction, spans: Spans): Transaction {
   const { send, sendBatch } = traceSender(transaction, spans);

@@ -91,7 +91,10 @@ function openSocket(to: NetConnectOpts, onread: OnReadOpts): Socket {
   return connect({ ...to, path: undefined, onread } as unknown as NetConnectOpts);
 }
 
-/** Reads the message with which a listener rejects an upgrade, without the final period. */
+/**
+ * Reads the error message from the HTTP response to a rejected WebSocket upgrade, and strips its
+ * trailing period.
+ */
 export async function readRejection(response: IncomingMessage): Promise<string> {
   let text = '';
   try {

@@ -176,7 +176,10 @@ export class MessageReader {
   }
 }
 
-/** The size of a frame's header, as far as it can be determined from the first `bytes` bytes. */
+/**
+ * Returns the size of a WebSocket frame header, of which `bytes` bytes have arrived. The size is
+ * encoded in the second byte, so until that byte arrives, this returns the minimum of 2.
+ */
 function headerSize(header: Buffer, bytes: number): number {
   const length = header[1]! & 0x7f;
   if (bytes < 2 || length < 126) return 2;

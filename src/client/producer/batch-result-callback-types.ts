@@ -32,8 +32,8 @@ export interface SliceOwner {
 }
 
 /**
- * The records that one caller passes to a partition queue's `add` method can be split across
- * several batches. A slice is the part that went into one batch.
+ * The records of one `add` call that went into one batch. A call has several slices if its records
+ * are spread over several batches.
  */
 export interface BatchSlice {
   readonly owner: SliceOwner;

@@ -80,7 +80,7 @@ export class SendBuffer {
     this.admitWaiters();
   }
 
-  /** Resolves when a small record would not have to wait. */
+  /** Resolves when the buffer has free space and no earlier sender is waiting for it. */
   ready(): Promise<void> {
     if (this.waiting === 0 && this.hasCapacity(1)) return Promise.resolve();
     return new Promise((resolve) => this.join({ bytes: 0, admit: resolve }));

@@ -79,9 +79,9 @@ export class RecordSender {
   }
 
   /**
-   * Creates a sender for one transaction. The new sender starts its sequence numbers at 0 and
-   * shares this sender's buffer. `writes` is a callback that reports that the transaction is
-   * writing records. It is called before the first batch is sent to each partition.
+   * Creates a sender for one transaction. It shares this sender's buffer, but its sequence numbers
+   * start at 0. It calls `writes` before its first batch to each partition, to tell the caller that
+   * the transaction has started writing.
    */
   inEpoch(identity: ProducerIdentity, writes: () => void): RecordSender {
     const { cluster, settings, partitioner, buffer } = this;

@@ -7,12 +7,12 @@
  * batches can be in flight. Without sequence numbers, only one batch is in flight, because a retry
  * could otherwise land after the next batch.
  *
- * A batch that fails permanently leaves a gap in the sequence. The queue then bumps its epoch and
- * restarts at sequence 0 (KIP-360). The new epoch also fences delayed requests. The later batches
- * are resent, because the broker cannot have accepted them after a gap.
+ * Suppose that batch A fails permanently after batch B has been sent. That leaves a gap in the
+ * sequence, so the broker cannot have accepted B. The queue bumps its epoch, restarts at sequence 0
+ * (KIP-360) and resends B. The new epoch also fences delayed requests.
  *
- * However, if the outcome of the failed batch is unknown, the broker might have seen no gap. Later
- * batches whose outcome is also unknown then fail, because resending them could write duplicates.
+ * However, if the outcome of A is unknown, the broker might have written both A and B. If the
+ * outcome of B is unknown too, B fails, because resending it could write duplicates.
  *
  * In a transaction, only the coordinator can bump the epoch, so a gap fails all later batches.
  */
@@ -371,8 +371,8 @@ export class PartitionQueue {
     const ageMs = clock.monotonic() - head.timedFrom;
     if (failedAttempts > retriesMax || ageMs > this.options.deliveryTimeoutMs) {
       const facts = { retryCount: failedAttempts - 1, retryTime: this.backoff.next() };
-      // The last attempt may have been definitely rejected, but an earlier attempt may still have
-      // been written.
+      // Even if the broker rejected the last attempt, an earlier attempt might have been written.
+      // In that case, report the outcome as unknown.
       const mayHaveBeenWritten = head.hasUnknownOutcome && !classify.isOutcomeUnknown(error);
       const last = mayHaveBeenWritten ? outcomeUnknown(error) : error;
       head.refuse(new KafkaJSNumberOfRetriesExceeded(last, facts));
@@ -428,14 +428,13 @@ export class PartitionQueue {
   }
 
   /**
-   * Resets the remaining batches of a transaction for resending, after the batch `dropped` was
+   * Prepares the remaining batches of a transaction to be resent, after the batch `dropped` was
    * removed from the queue.
    *
-   * If `dropped` was split into smaller batches, those reuse its sequence numbers, and the
-   * transaction continues.
-   *
-   * Otherwise, its sequence numbers are missing, and only a new producer id could restart the
-   * sequence. A transaction cannot change its producer id, so the remaining batches will fail.
+   * If `dropped` was split, the smaller batches reuse its sequence numbers, so the transaction can
+   * continue. Otherwise, `dropped` leaves a gap in the sequence numbers. Restarting the sequence
+   * would take a new producer id, which is not possible within a transaction, so the remaining
+   * batches will fail.
    */
   private continueInTransaction(dropped: OutboxBatch, wasSplit: boolean): void {
     if (wasSplit) this.sequencer.rewindTo(dropped);

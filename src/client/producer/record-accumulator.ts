@@ -3,7 +3,10 @@ import type { ProducerIdentity } from '../../api/broker-api.ts';
 import { type PartitionQueueOptions, PartitionQueue } from './partition-send-queue.ts';
 import { SpareBuffers } from './buffer-pool.ts';
 
-/** `identify` supplies the producer id. If it is omitted, the id is requested from a broker. */
+/**
+ * The same options as for a partition queue, except that `identify`, the callback that supplies the
+ * producer id, is optional. By default, the id is requested from a broker.
+ */
 export type RecordAccumulatorOptions = Omit<PartitionQueueOptions, 'identify'> &
   Partial<Pick<PartitionQueueOptions, 'identify'>>;
 
@@ -50,7 +53,8 @@ export class RecordAccumulator {
     const known = this.identity;
     const identity = await known;
     if (identity !== undefined && identity.producerId !== spentId) return identity;
-    // Another partition may have requested a new producer id in the meantime.
+    // Discard the current producer id, unless another partition has already requested a new one
+    // during the await above.
     if (this.identity === known) this.identity = undefined;
     return await (this.identity ??= this.requestIdentity());
   }

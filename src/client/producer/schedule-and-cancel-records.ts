@@ -1,8 +1,9 @@
 /**
  * Implements `producer.schedule` and `producer.cancelScheduled`. A browser loads this file only
- * when one of them is called. The helper functions that this file shares with the producer are
- * passed in, because importing them here would split the browser's initial download into more files
- * with a larger total size.
+ * when one of them is called.
+ *
+ * The producer passes in the functions that both files use. If this file imported them, the bundler
+ * would move them into separate chunks, which would make the browser's initial download larger.
  */
 import type { durationMsOf } from '../../model/duration.ts';
 import { guarded } from '../../protocol/client-frame.ts';
@@ -110,7 +111,8 @@ async function send(cluster: Cluster, request: flotilla.cluster.v1.ClusterReques
 async function partitionsOf({ cluster, sender }: Sending, { topic, messages }: ScheduleRecord) {
   const known = await sender.partitionsOf(topic);
   if (messages.every(({ partition }) => (partition ?? 0) < known.length)) return known;
-  // Refresh the metadata, because partitions may have been added to the topic.
+  // A record names a partition that is not in the cached metadata. Refresh the metadata, because
+  // the partition might have been added recently.
   cluster.topics.forget(topic);
   return sender.partitionsOf(topic);
 }

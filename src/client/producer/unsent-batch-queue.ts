@@ -85,9 +85,9 @@ export class BatchQueue {
   shift(): OutboxBatch | undefined {
     const batch = this.batches.shift();
     const { sizeBytes = 0, bytesMax = 0 } = batch ?? {};
-    // Remember this batch's size in `lastBytes`, which is used to size the next batch's buffer.
-    // Some batches get a lower size limit than usual. If this batch was small only because of such
-    // a limit, do not let it lower `lastBytes`.
+    // The next batch's buffer is sized from `lastBytes`, so store this batch's size there. The
+    // exception is a batch that was small only because it had a reduced size limit (see `open`).
+    // Its size would make the next buffer too small.
     const wasCutShort = bytesMax < this.batchBytesMax && sizeBytes * 2 > bytesMax;
     if (!wasCutShort || sizeBytes > this.lastBytes) this.lastBytes = sizeBytes;
     if (this.batches.length === 0) this.isFlushing = false;

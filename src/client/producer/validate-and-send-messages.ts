@@ -35,7 +35,8 @@ export class CheckedSender {
   }
 
   /**
-   * Not `async`, because that overhead would be as large as the cost of sending a single record.
+   * This method is not `async`, because an async function's overhead is about as large as the whole
+   * cost of sending one record.
    */
   send(record: ProducerRecord): Promise<RecordMetadata[]> {
     try {

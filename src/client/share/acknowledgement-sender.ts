@@ -29,9 +29,9 @@ export interface Entry {
   readonly offset: number;
   readonly disposition: Disposition;
   /**
-   * Fetches are numbered. If this is set, the acknowledgement applies only to a delivery from this
-   * fetch or an earlier one. That keeps a delayed release or reject from affecting a later
-   * redelivery of the record.
+   * The sequence number of one of the worker's fetch requests. If it is set, the broker does not
+   * apply the acknowledgement to a record that a later fetch delivered. Without this check, a
+   * delayed release or reject could affect a redelivery of the record.
    */
   readonly upToFetch: number | undefined;
   /** When the lock expires, on the monotonic clock. */
@@ -64,9 +64,9 @@ export class Acknowledgements {
   private isClosed = false;
 
   /**
-   * `onBacklogReduced` tells the worker that it might be able to fetch again. It is called when a
-   * partition is found to have no leader, because `backlog` excludes the acknowledgements for such
-   * a partition.
+   * The worker stops fetching while too many acknowledgements are pending (see `backlog`).
+   * Acknowledgements for a partition without a leader do not count. So when a partition turns out
+   * to have no leader, `onBacklogReduced` tells the worker that it might be able to fetch again.
    */
   constructor(context: MemberContext, onBacklogReduced: () => void) {
     this.context = context;
@@ -183,9 +183,9 @@ export class Acknowledgements {
     if (entry.disposition.type !== 'renew') return;
     const { cluster, platform } = this.context;
     const about = keyOf(entry.partition);
-    // Count the failure from now, when the response arrived, and not from when the request was
-    // sent. Otherwise, an ordinary leader failover could look like a long outage and make the
-    // client switch brokers.
+    // If the renewal failed, measure the outage from the arrival of the response. Including the
+    // time that the request was in flight could make an ordinary leader failover look like a long
+    // outage, and the client would switch brokers needlessly.
     const startedMs = platform.clock.monotonic();
     if (problem === undefined || !ERRORS[problem.name].retriable) cluster.pushed(about);
     else cluster.refused(new BrokerError(problem.name, problem.message), { startedMs, about });

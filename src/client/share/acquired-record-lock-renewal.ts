@@ -22,18 +22,18 @@ const GAP: Disposition = { type: 'gap' };
 const RENEW: Disposition = { type: 'renew' };
 const RENEW_EVERY_MS = 1000;
 /**
- * How long a lock renewal may go unconfirmed before the job is aborted. The job must stop before
- * the broker releases its lock, which happens `LOCK_GRACE_MS` after the connection is lost.
+ * How long a lock renewal can remain unconfirmed before the job is aborted. The broker releases the
+ * lock `LOCK_GRACE_MS` after the connection is lost, and the job must have stopped by then.
  *
- * The limit is three renewal periods shorter than that. The connection may have been lost one
- * period before the renewal was sent. The worker may notice the timeout one period late. The third
- * period is a safety margin.
+ * Three renewal intervals are subtracted. The first allows for a connection that was lost before
+ * the renewal was sent. The second allows for the delay in noticing the timeout. The third is a
+ * safety margin.
  */
 const UNRENEWED_MS_MAX = LOCK_GRACE_MS - 3 * RENEW_EVERY_MS;
 /**
- * If the renewal timer fires this late, the event loop was blocked, and renewal responses may be
- * waiting to be read. The timeouts of the pending renewals then restart, so that their jobs are not
- * aborted by mistake.
+ * If the renewal timer fires this many milliseconds late, the event loop was blocked. Responses to
+ * pending renewals might have arrived but not been read yet. So the timeouts of those renewals are
+ * restarted, to avoid aborting their jobs by mistake.
  */
 const BLOCKED_MS = 1000;
 
@@ -67,9 +67,10 @@ export class AcquiredRecords {
   private readonly acknowledgements: Acknowledgements;
   /**
    * `returns` is the queue for releasing records that no handler has started, and `renewals` is the
-   * queue for renewing locks. They are separate from `acknowledgements`, which is blocked while the
-   * coordinator is unavailable. These two kinds of requests do not need the coordinator to store
-   * anything, so they should not wait.
+   * queue for renewing locks.
+   *
+   * Neither kind of request needs the coordinator. They have their own queues because the
+   * `acknowledgements` queue is blocked while the coordinator is unavailable.
    */
   private readonly returns: Acknowledgements;
   private readonly renewals: Acknowledgements;
@@ -79,7 +80,10 @@ export class AcquiredRecords {
   private timer: Timer | undefined;
   private isClosed = false;
 
-  /** `changed` is called when an acknowledgement completes or a record is lost. */
+  /**
+   * `changed` is called when an acknowledgement completes, or when the worker gives up a record
+   * because it cannot keep the lock.
+   */
   constructor(context: MemberContext, host: DeliveryHost, changed: () => void) {
     this.context = context;
     this.host = host;
@@ -183,8 +187,9 @@ export class AcquiredRecords {
         deliveries.push(held.delivery);
       } else if (error === undefined) void acknowledge(GAP);
       else {
-        // Treat this as a failed attempt and let the record be redelivered, because another worker
-        // may have the codec that this one lacks.
+        // This worker cannot read the record's batch, for example because it lacks the compression
+        // codec. Count a failed attempt and release the record, because another worker might be
+        // able to read it.
         context.logger.error(reasonOf(error), { topic, partition, offset: String(offset) });
         void acknowledge(retryOf(context, attempt, error));
       }

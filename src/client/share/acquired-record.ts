@@ -144,7 +144,7 @@ export class Delivery {
     this.onOver?.();
   }
 
-  /** Releases a job that has not failed, without using up an attempt. */
+  /** Releases the record for redelivery, without counting this delivery as a failed attempt. */
   putBack(): void {
     void this.decide(UNSTARTED);
   }

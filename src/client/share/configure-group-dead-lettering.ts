@@ -71,8 +71,9 @@ async function createTopic({ cluster, topics }: MemberContext, topic: string): P
 }
 
 /**
- * Re-creates the dead-letter topic if it was deleted. An administrator may own the topic, so a
- * worker that cannot create it starts anyway, and dead letters stay pending until the topic exists.
+ * Re-creates the dead-letter topic if it was deleted. If that fails, the worker starts anyway,
+ * because the topic might be managed by an administrator. Dead letters then stay pending until the
+ * topic exists.
  */
 async function recreateIfDeleted(context: MemberContext, topic: string): Promise<void> {
   const { cluster, logger, groupId } = context;

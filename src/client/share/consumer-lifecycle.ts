@@ -85,9 +85,9 @@ export class ShareWorker {
         await running.stopped;
         return step;
       },
-      // Called when the application leaves its `for await` loop early. The cause might be an
-      // exception, so do not wait for acknowledgements. Release the unacknowledged records
-      // immediately.
+      // Called when the application leaves its `for await` loop early, possibly because of an
+      // exception. So release the unacknowledged records immediately, without waiting for the
+      // application to acknowledge them.
       return: async () => {
         running.hasLeftLoop = running.stopped === undefined;
         await this.halt(running, 0);

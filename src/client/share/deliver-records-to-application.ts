@@ -39,8 +39,8 @@ type Step = IteratorResult<SharedMessage, undefined>;
 export const DONE: Step = { done: true, value: undefined };
 
 /**
- * Delivers records to the application's `for await` loop. It fetches nothing until the loop
- * requests a record, because there is no way to know when the loop will ask.
+ * Delivers records to the application's `for await` loop. Records are fetched only when the loop
+ * asks for one. They are not prefetched, because the loop might never ask for another record.
  */
 export class LoopReceiver implements Receiver {
   readonly isEager = false;

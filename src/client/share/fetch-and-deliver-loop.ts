@@ -1,6 +1,6 @@
 /**
- * Runs a share group worker from one start to the next stop. The worker fetches records whenever
- * the application has capacity for more, and passes them to the application.
+ * The main loop of a share consumer. It fetches records whenever the application has capacity for
+ * more, and passes them to the application. Each start of the consumer creates a new loop.
  */
 import { Condition } from '../../platform/sleep-timeout-backoff.ts';
 import type { Timer } from '../../platform/clock.ts';
@@ -21,13 +21,14 @@ import { PrefetchBuffer } from './prefetch-buffer.ts';
 import type { Receiver } from './deliver-records-to-application.ts';
 
 /**
- * The number of pending acknowledgements that is allowed per unit of `concurrency`. At the limit,
- * the worker stops fetching. This bounds how many finished records are redelivered after a crash.
+ * The worker stops fetching when too many acknowledgements are pending, which limits how many
+ * finished records are redelivered after a crash. The limit is this number times `concurrency`,
+ * plus an allowance for prefetched records.
  */
 const UNCONFIRMED_PER_SLOT = 8;
 /**
- * Each prefetched record raises the limit on pending acknowledgements by this number. It is 2 to
- * cover two sets of prefetched records: the set that the worker is handling, and the previous set,
+ * Prefetching raises the limit on pending acknowledgements. If the worker prefetches 100 records at
+ * a time, the limit grows by 200. That covers the 100 records being handled, and the previous 100,
  * whose acknowledgements are still being stored.
  */
 const UNCONFIRMED_AHEAD = 2;
@@ -113,9 +114,9 @@ export class ShareRun {
   }
 
   /**
-   * Waits until the worker's first fetch has given the share group a start offset for every
-   * partition. If the group starts at the latest offset, a job that is produced before that fetch
-   * would be skipped.
+   * Waits until the share group has a start offset for every partition. The consumer's first fetch
+   * sets those offsets to the log end. Without this wait, a record produced right after `start`
+   * returns could arrive before that fetch and be skipped.
    */
   private async waitForStartOffsets(): Promise<void> {
     const { cluster, groupId, topics, platform } = this.context;
@@ -246,10 +247,9 @@ export class ShareRun {
     if (delivery.isOver) this.suspect = undefined;
     if (delivery.isOver || suspect.isStarting) return;
     suspect.isStarting = true;
-    // This job is on its last attempt, and might be what crashed the workers that tried it before.
-    // The leader counts this attempt only once the worker renews the job's lock. So renew the lock
-    // just before the job starts. That way, the job keeps its last attempt if a different job
-    // crashes this worker first.
+    // Renew the lock just before the job starts, because the renewal makes the leader count the
+    // job's last delivery attempt. If the lock were renewed earlier and a different job then
+    // crashed this worker, this job would lose its last attempt without having run.
     void delivery.renew().then(() => {
       this.assignSlots([delivery]);
       this.wake();
@@ -318,9 +318,10 @@ export class ShareRun {
 
   private accept({ deliveries, timeoutMs }: Fetched, wanted: number): void {
     this.timeoutMs = timeoutMs;
-    // Release the fetched records if this worker already holds a suspect job (one that may have
-    // crashed earlier workers), because that job must run alone. This can happen when a late
-    // response from a closed connection arrives together with a response from the new connection.
+    // A job that might have crashed earlier workers (`suspect`) must run alone. So if the worker
+    // already has such a job, release the newly fetched records. This can happen when two fetch
+    // responses arrive together: a late one from a closed connection, and one from the new
+    // connection.
     if (this.suspect) return deliveries.forEach((delivery) => delivery.putBack());
     if (deliveries[0]?.isSuspect) {
       this.suspect = { delivery: deliveries[0], isStarting: false };

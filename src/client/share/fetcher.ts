@@ -74,9 +74,10 @@ export class Fetcher {
   }
 
   /**
-   * Tells the broker that the worker has stopped fetching on this connection. The broker ends any
-   * waiting fetch, and the worker's record locks are no longer tied to the connection. A broker
-   * that is shutting down waits for this request. This method never rejects.
+   * Tells the broker that the worker has stopped fetching on this connection. The broker then ends
+   * any waiting fetch, and detaches the worker's record locks from the connection. If the broker is
+   * shutting down, it waits for this request before it closes the connection. This method never
+   * rejects.
    */
   async release(): Promise<void> {
     if (this.isClosed) return;

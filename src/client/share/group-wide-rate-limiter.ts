@@ -17,9 +17,7 @@ export class RateLimiter {
   private readonly context: MemberContext;
   private readonly limit: RateLimit;
   private readonly membership: ShareMembership;
-  /**
-   * Called when permits have become available, to start the jobs for which `take` now returns true.
-   */
+  /** Called when permits become available, so that the worker can start its waiting jobs. */
   private readonly proceed: () => void;
   /**
    * A local rate limiter, used if the coordinator runs an older version that does not grant

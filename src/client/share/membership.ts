@@ -34,8 +34,9 @@ export class ShareMembership {
   }
 
   /**
-   * Asks the coordinator for rate-limit permits to start jobs, in a single attempt. Returns
-   * undefined if the coordinator is too old to grant permits.
+   * Asks the coordinator for permission to process more records under the group's rate limit. The
+   * request is not retried. Returns undefined if the coordinator runs an older version without rate
+   * limits.
    */
   async requestPermits(permits: PermitsWanted): Promise<Permits | undefined> {
     try {
@@ -47,8 +48,8 @@ export class ShareMembership {
   }
 
   /**
-   * Makes a single attempt; if it fails, the coordinator removes the member after the session
-   * timeout. Never rejects.
+   * Leaves the group. The request is sent only once, and errors are only logged. If the request
+   * fails, the coordinator removes the member when its session times out.
    */
   async leave(): Promise<void> {
     const { cluster, logger } = this.context;

@@ -8,8 +8,8 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Delivery } from './acquired-record.ts';
 
 /**
- * Prefetching only pays off for jobs that finish within this time. The buffer is also sized so that
- * it should drain within this time.
+ * Records are prefetched only if the last job finished within this time. The prefetch count is
+ * adjusted so that the worker empties the buffer in about this time.
  */
 const QUICK_MS = 25;
 const BUFFERED_MS_MAX = 100;
@@ -19,9 +19,10 @@ export class PrefetchBuffer {
   private readonly sizeMax: number;
   private deliveries: Delivery[] = [];
   /**
-   * Measures how fast the buffer drains. `atMs` is when it stopped being empty, and `count` is the
-   * number of records added since then. `timer` releases the records if they wait too long.
-   * Undefined while the buffer is empty.
+   * Used to measure how fast the buffer drains. Undefined while the buffer is empty.
+   *
+   * `atMs` is when records were added to the empty buffer, and `count` is the total added since
+   * then. `timer` releases the records if they wait too long.
    */
   private filled: { count: number; readonly atMs: number; readonly timer: Timer } | undefined;
   private size = 1;

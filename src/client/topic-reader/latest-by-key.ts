@@ -1,7 +1,9 @@
 /**
- * Keeps the newest record of each key. A key can be in two partitions, if partitions were added or
- * a producer chose the partition explicitly. There is no order across partitions, so the record
- * with the later timestamp wins.
+ * Keeps the newest record of each key.
+ *
+ * The same key can appear in two partitions, for example after partitions were added or when a
+ * producer chose the partition explicitly. Offsets cannot be compared across partitions, so in that
+ * case the record with the later timestamp is kept.
  */
 interface Stamp {
   readonly partition: number;

@@ -6,8 +6,9 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 const NO_TEXT = '\ufffd';
 
 /**
- * Converts a key to a string for use in a Map. A key that is not valid UTF-8 becomes U+FFFD
- * followed by one character per byte, so that different keys stay different.
+ * Converts a key to a string for use in a Map. A binary key cannot be decoded as UTF-8 without
+ * losing bytes, so two different keys could collide. Such a key is therefore converted to one
+ * character per byte, with the prefix U+FFFD.
  */
 export function keyText(key: Uint8Array): string {
   const text = decoder.decode(key);

@@ -8,8 +8,8 @@ import type { WantedRecords } from './read-options.ts';
 export interface Span {
   readonly start: FeedStart;
   /**
-   * The partition's last stable offset, which is the exclusive end of the range. It is 0 if the
-   * read does not need an end offset.
+   * The partition's last stable offset when the read began. It is looked up only if the read starts
+   * at a timestamp, or if the reader must signal when it has caught up. Otherwise this field is 0.
    */
   readonly end: number;
 }

@@ -32,8 +32,8 @@ interface PartitionState {
 }
 
 /**
- * The total flow-control credit, in bytes, that a reader's partitions share. Each partition may
- * exceed its share by one batch.
+ * How many bytes the broker may send ahead of the reader (its flow-control credit), summed over all
+ * partitions. Each partition can exceed its part of this limit by one batch.
  */
 const CREDIT_BYTES_ALL = 10 * 1024 * 1024;
 const CREDIT_BYTES_MAX = 1024 * 1024;

@@ -285,10 +285,13 @@ export interface Admin {
   }): Promise<void>;
   deleteShareGroupOffsets(options: { groupId: string; topics: string[] }): Promise<void>;
   /**
-   * Writes the records in the group's dead letter topic back to their source topics, where other
-   * groups also read them. `ids` selects the dead letters to retry, such as `orders/0/17`, and
-   * defaults to all of them. With `trustCopies`, a dead letter is retried even if its original
-   * record is gone.
+   * Retries the group's dead letters by writing their records to the source topics again. Other
+   * groups that consume those topics also receive the records again.
+   *
+   * `ids` selects the dead letters to retry, such as `orders/0/17`. The default is all of them.
+   *
+   * Each record is normally read from its source topic. If it has been deleted there, `trustCopies`
+   * allows the copy in the dead letter to be used.
    */
   retryDeadLetters(options: {
     groupId: string;

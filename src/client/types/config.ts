@@ -52,7 +52,10 @@ export interface KafkaConfig extends LoginOptions {
   /** No effect: every request has a timeout. */
   enforceRequestTimeout?: boolean;
 
-  /** `(url, signal) => socket` supplies a custom WebSocket. */
+  /**
+   * A function that creates the client's WebSockets, for applications that need a custom
+   * implementation. It is called with the URL and an abort signal.
+   */
   createSocket?: CreateSocket;
   /**
    * Create spans and add trace headers to records if the application has registered an
@@ -87,8 +90,11 @@ export interface RetryOptions {
    */
   multiplier?: number;
   /**
-   * The maximum number of retries. An idempotent producer instead retries until
-   * `deliveryTimeoutMs`, unless this is set in the producer's own `retry` options. @default 5
+   * The maximum number of retries.
+   *
+   * An idempotent producer uses only the value in its own `retry` options. If none is set there, it
+   * retries until `deliveryTimeoutMs` has passed.
+   * @default 5
    */
   retries?: number;
   /**

@@ -367,11 +367,14 @@ export interface ConsumerPayloads extends ClientPayloadsOf<'consumer'> {
     /**
      * Why the consumer cannot continue at offset `from`.
      *
-     * 'gap' means that retention removed the records in [from, to).
+     * 'gap': retention deleted the records in [from, to).
      *
-     * 'truncated' means that the records that the consumer has read from that offset on are no
-     * longer in the log. 'out-of-range' means that the log ends before that offset. Both of these
-     * happen when the topic was deleted and created again.
+     * 'truncated': the consumer has already read records at or after `from`, but they are no longer
+     * in the log.
+     *
+     * 'out-of-range': the log ends before `from`.
+     *
+     * The last two happen when the topic was deleted and re-created.
      */
     kind: 'gap' | 'truncated' | 'out-of-range';
     from: string;
@@ -422,9 +425,9 @@ export interface Consumer {
    */
   assign(partitions: TopicPartitionOffset[]): void;
   /**
-   * Flotilla extension: an alternative to `run`. Batches are delivered as fast as the loop takes
-   * them. Requesting the next batch resolves the previous one. If the loop exits with `break` or an
-   * error, its current batch is not resolved unless it was committed.
+   * Flotilla extension: an alternative to `run` that delivers batches to a `for await` loop, at the
+   * pace of that loop. A batch counts as processed when the loop requests the next one. If the loop
+   * exits with `break` or an error, the current batch counts as processed only if it was committed.
    */
   stream(options?: StreamOptions): AsyncIterableIterator<StreamBatch>;
   status(): AsyncIterableIterator<ClientStatus>;

@@ -33,13 +33,14 @@ export interface ShareConsumerConfig {
    */
   attempts?: number;
   /**
-   * `{ max: 14, per: '1s' }`: all workers of the group together start at most `max` records in any
-   * period of length `per`. Give all workers the same limit.
+   * Limits how fast the whole group processes records. For example, with `{ max: 14, per: '1s' }`,
+   * all workers together start at most 14 records in any one second. Give all workers the same
+   * limit.
    */
   rateLimit?: { max: number; per: Duration };
   /**
-   * `(attempt, error) => ms` returns the delay before a failed record is redelivered, at most 24
-   * hours. Without it: 1 s, 2 s, 4 s and so on, up to a minute.
+   * Returns the delay in ms before a failed record is redelivered. The maximum is 24 hours. By
+   * default, the delay starts at 1 second and doubles with each attempt, up to a minute.
    */
   retryDelay?: (attempt: number, error: Error) => number;
   /**
@@ -191,7 +192,8 @@ export interface SharePartitionOffsets {
    */
   lag: number | null;
   /**
-   * The first 100 ranges of unfinished records. Filled in only if the `withRecords` option is set.
+   * The unfinished records, grouped into offset ranges. Only the first 100 ranges are listed, and
+   * only if the `withRecords` option is set.
    */
   records: UnfinishedShareRecords[];
   /**
@@ -206,15 +208,18 @@ export interface UnfinishedShareRecords {
   /** The last offset of the range (inclusive). */
   lastOffset: string;
   /**
-   * A `delayed` record is waiting for its next attempt, and an `archiving` record for its dead
-   * letter to be written.
+   * `delayed` means that the records are waiting for their next delivery attempt. `archiving` means
+   * that they are waiting to be written to the dead-letter topic.
    */
   state: 'available' | 'acquired' | 'delayed' | 'archiving';
   /** The number of delivery attempts, including the one in progress. */
   attempts: number;
   /** The member that has acquired the records. */
   memberId: string | null;
-  /** The time until the lock or the delay ends. */
+  /**
+   * The time until the lock on an `acquired` record expires, or until a `delayed` record is due for
+   * its next attempt.
+   */
   leftMs: number | null;
   /** Why the last attempt failed. */
   reason: string | null;

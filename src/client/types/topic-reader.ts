@@ -68,8 +68,8 @@ export interface Table extends Iterable<[key: string, value: Bytes]>, AsyncDispo
   entries(): IterableIterator<[key: string, value: Bytes]>;
   /**
    * Yields every change from now on. A slow reader gets only the newest value of a key, not the
-   * intermediate ones. The loop ends when the table is closed, or throws the error that ended the
-   * table.
+   * intermediate ones. The iteration ends when the table is closed. If the table fails, the
+   * iteration throws that error.
    */
   changes(): AsyncIterableIterator<TableChange>;
   /** Closes the connection. The loaded data stays readable. */

@@ -24,7 +24,7 @@ export type Link =
   | { readonly state: 'login'; /* Why the last login failed. */ readonly refusal?: string }
   | { readonly state: 'lost'; readonly reason: string; readonly sinceMs: number };
 
-/** Appears in the broker's log. */
+/** The client name that the console sends when it connects. It appears in the broker's log. */
 export const CLIENT_NAME = 'flotilla-console';
 
 const PAUSE_MS_FIRST = 250;

@@ -10,7 +10,7 @@ export interface Rights {
   readonly createsTopics: boolean;
 }
 
-/** Undefined until the permissions are known. */
+/** Returns the user's cluster-level permissions, or undefined until they have loaded. */
 export function useRights(): Rights | undefined {
   return useView<Rights>('/v1/rights', 5000).value.value;
 }

@@ -1,9 +1,10 @@
 /**
- * Console pages make all changes through `write`. `canWrite` says whether the broker allows its
- * console to make changes (`console.writes`). permission-denied-reasons.ts decides whether the current user
- * has permission for a change.
+ * Console pages send every change to the broker through the `write` function:
  *
  *     await write((broker) => broker.deleteTopic(name))
+ *
+ * `canWrite` is true if the broker's `console.writes` setting allows such changes. The current
+ * user's permissions are checked separately, in permission-denied-reasons.ts.
  */
 import { computed } from '@preact/signals';
 import type { FlotillaConnection } from '../../client/connection/open-connection.ts';

@@ -1,6 +1,7 @@
 /**
- * Live data for pages. `useView<Shape>('/v1/topics')` returns a signal with the response of `GET
- * /v1/topics`, which the broker updates by push. Components that use the same view share one watch.
+ * Provides live data for the console's pages. `useView<Shape>('/v1/topics')` returns a signal that
+ * holds the response of `GET /v1/topics`, and the broker pushes an update whenever that response
+ * changes. Components that use the same path and interval share one subscription.
  */
 import { effect, signal, type ReadonlySignal, type Signal } from '@preact/signals';
 import { useLayoutEffect, useMemo } from 'preact/hooks';
@@ -42,7 +43,10 @@ interface SharedView {
 
 const NOTHING: View<unknown> = { value: undefined, error: undefined, staleSinceMs: undefined };
 const NO_VIEW: SharedView = { view: signal(NOTHING), use: () => () => undefined };
-/** Keeps an unused watch briefly, so that navigating between pages does not restart it. */
+/**
+ * How long a subscription stays open after the last component has stopped using it. The delay lets
+ * the next page reuse the subscription.
+ */
 const KEPT_MS = 1000;
 /** The retry delay for errors that are not transient, such as a missing permission. */
 const RETRY_MS = 5000;

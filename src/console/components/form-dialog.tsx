@@ -88,8 +88,8 @@ export function FormDialog(props: FormDialogProps) {
 interface PutBackDialogProps {
   readonly title: string;
   /**
-   * The label of the "trust" check box. The user must check that box to retry a dead letter whose
-   * origin cannot be verified. If there is no label, the box is hidden.
+   * The label of a check box with which the user agrees to retry a dead letter even if its origin
+   * cannot be verified. Without a label, the check box is hidden.
    */
   readonly trustLabel: ComponentChildren;
   /**

@@ -9,8 +9,8 @@ export interface BrokerTrack {
   readonly broker: number;
   readonly top: number;
   /**
-   * The partitions that are shown in this broker's track, as row indexes of the leadership map, in
-   * ascending order.
+   * The partitions that have a replica on this broker, in ascending order. Each number is an index
+   * into the `rows` argument of `layOutMap`.
    */
   readonly rows: readonly number[];
 }
@@ -37,8 +37,8 @@ const NAME_HEIGHT_PX = 14;
  */
 export const LABEL_PX = 16;
 /**
- * The layout shrinks the cells so that each broker's cells fit on one line, which topic labels
- * require. It does not shrink them below this size for that purpose.
+ * Topic labels are shown only if a broker's cells fit on one line. This is the smallest cell size
+ * that the layout accepts in order to show the labels.
  */
 const LABELED_CELL_PX_MIN = 9;
 const GAP_PX = 8;
@@ -104,7 +104,10 @@ export function cellsOf(layout: MapLayout, row: number): Point[] {
   });
 }
 
-/** Uses binary search, because thousands of rows change at once when a broker fails. */
+/**
+ * Finds `wanted` in a sorted array by binary search. The lookup must be fast, because thousands of
+ * partitions change at once when a broker fails.
+ */
 function indexIn(rising: readonly number[], wanted: number): number | undefined {
   let [low, high] = [0, rising.length];
   while (low < high) {

@@ -1,6 +1,6 @@
 /**
- * Shows why a consumer parked a record after exhausting its retries, and offers to send the record
- * to its group again.
+ * Shows why a consumer gave up on a record and moved it to the dead letter topic (parked it). A
+ * Retry button sends the record to the consumer group again.
  */
 import { useSignal } from '@preact/signals';
 import { countOf } from '../../base/format-units.ts';

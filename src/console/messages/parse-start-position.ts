@@ -23,8 +23,8 @@ const AGO =
   /^(\d{1,9}(?:\.\d{1,3})?)\s*(?:(s)(?:ec(?:ond)?s?)?|(m)(?:in(?:ute)?s?)?|(h)(?:(?:ou)?rs?)?|(d)(?:ays?)?|(w)(?:eeks?)?)(?:\s+ago)?$/i;
 const CLOCK = /^(?:(today|yesterday)\s+)?(\d{1,2}):(\d\d)(?::(\d\d))?$/i;
 /**
- * A number with twelve or more digits is a timestamp: in milliseconds it is after 1973, and no
- * offset gets that high.
+ * A number with at least this many digits is read as a timestamp in milliseconds, rather than as an
+ * offset. Every timestamp since 1974 has that many digits, and offsets never get that high.
  */
 const TIME_DIGITS_MIN = 12;
 

@@ -36,13 +36,13 @@ const LIVE_ROWS_MAX = 500;
 const LIVE_ROWS_AT_ONCE = 50;
 
 export class Feed {
-  /** The rows that are shown, oldest first. */
+  /** The records that the table currently shows, oldest first. */
   readonly rows = signal<readonly Row[]>([]);
   readonly activity = signal<Activity>({ kind: 'idle' });
   readonly isAtEnd = signal<Readonly<Record<Direction, boolean>>>({ older: false, newer: false });
   /** For each partition, the offset after the newest record that has been read. */
   readonly nextOffsets = signal<MessageWindow['newest']>([]);
-  /** The progress of the most recent search, measured in the direction of that search. */
+  /** How many records the most recent search has scanned, and how many it has left to scan. */
   readonly progress = signal<Progress | undefined>(undefined);
   /**
    * The number of new records that arrived while the page was following the topic live, but were

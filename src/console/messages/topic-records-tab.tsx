@@ -41,7 +41,8 @@ export function Messages({ topic, partitionCount, allowed, endOffsets }: Message
   const filterError = useSignal<FilterError | undefined>(undefined);
   const positionError = useSignal<string | undefined>(undefined);
   const search = useSignal<Search | undefined>(undefined);
-  // Opening a record also changes the URL, and must not restart the search.
+  // Track only the URL parameters that define the search. Opening a record changes the URL too, but
+  // that must not restart the search.
   const wanted = useComputed(() =>
     JSON.stringify(['search', 'at', 'partition'].map((name) => parameter(name) ?? null)),
   );

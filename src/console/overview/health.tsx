@@ -9,8 +9,8 @@ import { count } from '../format-values.ts';
 import type { Warning } from './warnings.ts';
 
 /**
- * How many reasons are shown before the rest are collapsed. Root causes come first in the list,
- * followed by the affected partitions.
+ * How many health problems are shown before the rest of the list is collapsed. The list starts with
+ * the root causes, so those are the ones that stay visible.
  */
 const SHOWN_MAX = 4;
 

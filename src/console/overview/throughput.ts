@@ -9,16 +9,18 @@ export interface Throughput {
   readonly commitMs: readonly (number | undefined)[];
   /** The mean and the maximum over all seconds. Undefined if nothing was committed. */
   readonly latency: { readonly meanMs: number; readonly maxMs: number } | undefined;
-  /** Averaged over the last few seconds, because single seconds are noisy. */
+  /**
+   * The current traffic per second. It is averaged over the last few seconds to smooth out noise.
+   */
   readonly now: Traffic;
 }
 
 const NOW_SECONDS = 5;
 
 /**
- * If two brokers' clocks differ by more than this, their traffic samples are shifted to line up. A
- * smaller difference only delays the totals, because the total for a given second is computed once
- * every broker has reported that second.
+ * If a broker's clock is off by more than this, the timestamps of its traffic samples are
+ * corrected. A smaller clock skew is tolerated. It only makes the cluster's totals appear a few
+ * seconds late, because each total waits for a sample from every broker.
  */
 const APART_SECONDS_MAX = 10;
 
@@ -45,8 +47,9 @@ export function throughputOf(brokers: readonly TrafficBySecond[]): Throughput {
 }
 
 /**
- * Corrects for clock skew. All brokers were queried at the same time, so any difference between
- * their latest per-second timestamps is skew.
+ * Shifts each broker's traffic samples to line up with the first broker's clock. All brokers were
+ * queried at the same time, so their newest samples should have the same timestamp. Any difference
+ * is clock skew.
  */
 function sameClock(brokers: readonly TrafficBySecond[]): TrafficBySecond[] {
   const newest = brokers.map((broker) => Math.max(...Object.keys(broker).map(Number)));

@@ -1,4 +1,4 @@
-/** `#/`: whether anything is wrong with the cluster, and its key figures. */
+/** The overview page (route `#/`). It shows the cluster's health and its key metrics. */
 import { Show } from '../components/loading-and-empty-states.tsx';
 import { useView } from '../broker-client/use-api-subscription.ts';
 import { Brokers } from '../overview/brokers-table.tsx';

@@ -11,7 +11,9 @@ import { useView } from '../broker-client/use-api-subscription.ts';
 import { href, parameter, setParameter } from '../router.ts';
 import { count } from '../format-values.ts';
 
-/** These shapes come from src/gateway/serve-streams-to-web-console.ts. */
+/**
+ * This type and the next describe the JSON that src/gateway/serve-streams-to-web-console.ts sends.
+ */
 interface StreamRow {
   readonly name: string;
   readonly contentType: string;
@@ -29,8 +31,8 @@ interface StreamPage {
 
 const CHARACTERS_MAX = 50_000;
 /**
- * The delay before the next page of stream data is requested. The delay is needed because each page
- * is read through a new subscription, and the broker allows only a few of those per connection.
+ * The delay before the next page of stream data is requested. Each page opens a new subscription.
+ * Without the delay, the console could hit the broker's limit on subscriptions per connection.
  */
 const PAGE_INTERVAL_MS = 100;
 
@@ -101,8 +103,8 @@ export function Streams() {
 }
 
 /**
- * Shows a stream live. It watches the page of stream data that starts at `offset`, and moves on to
- * the next page when the current one is full.
+ * Shows the live tail of a stream. It watches the page of data that starts at `offset`. When the
+ * stream has grown past the end of that page, it moves on to the next page.
  */
 export function Stream({ name }: { readonly name: string }) {
   const [{ offset, earlier }, setPosition] = useState({ offset: '-1', earlier: '' });

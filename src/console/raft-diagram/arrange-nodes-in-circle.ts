@@ -1,4 +1,7 @@
-/** Computes the pixel positions of servers and messages in the ring. */
+/**
+ * Computes the pixel positions for the Raft diagram, which shows the servers in a circle and the
+ * messages that travel between them.
+ */
 import type { MessagePicture } from './diagram-model.ts';
 
 export interface Point {
@@ -9,7 +12,7 @@ export interface Point {
 export interface Ring {
   readonly width: number;
   readonly height: number;
-  /** The radius of a server. */
+  /** The radius in pixels of the circle that represents one server. */
   readonly radius: number;
   readonly places: ReadonlyMap<number, ServerPosition>;
 }

@@ -1,8 +1,10 @@
 /**
- * Maps log positions to pixels. All logs of a group share one axis, so that equal positions line
- * up. Short logs are drawn entry by entry. Long logs are drawn by epoch, with a minimum width
- * between any two notable positions (such as log start, commit index, log end and epoch starts),
- * because the interesting records would be invisible at true scale.
+ * Maps log positions to pixels. All logs of a Raft group share one axis, so that equal positions
+ * line up.
+ *
+ * Short logs are drawn entry by entry. Long logs are drawn by epoch, and not to scale. At true
+ * scale, important positions such as the commit index and the log end would be too close to tell
+ * apart.
  */
 import type { LogPicture, RaftPicture } from './diagram-model.ts';
 
@@ -72,7 +74,10 @@ function between(marks: readonly number[], xs: readonly number[], place: number)
   return xs[above - 1]! + share * (xs[above]! - xs[above - 1]!);
 }
 
-/** Returns the positions at which the most recent leader epochs begin, across all logs. */
+/**
+ * Collects the start positions of the leader epochs in all logs, and returns the last `EPOCHS_MAX`
+ * of them in ascending order.
+ */
 function recentEpochs(logs: readonly LogPicture[]): readonly number[] {
   const starts = new Set(logs.flatMap(({ epochs }) => epochs.map(({ start }) => start)));
   return [...starts].sort((a, b) => a - b).slice(-EPOCHS_MAX);

@@ -14,8 +14,8 @@ import { SIGNS } from './accessible-descriptions.ts';
 const NAME_WIDTH = 36;
 const STRIP = 30;
 /**
- * Heights of the rows below a log: the matchIndex and nextIndex indicators and, for long logs, the
- * offsets.
+ * The heights of the two rows below a log. `MARKS` is the row with the matchIndex and nextIndex
+ * indicators. `NUMBERS` is the row with the offsets, which only long logs have.
  */
 const MARKS = 14;
 const NUMBERS = 14;

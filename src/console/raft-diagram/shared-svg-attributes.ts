@@ -3,7 +3,10 @@ import type { SVGAttributes } from 'preact';
 
 const COLOURS = 8;
 
-/** Colors repeat across terms, so the term number is always shown as well. */
+/**
+ * Returns the CSS class that colors a term. The colors repeat every eight terms, so the diagram
+ * always shows the term number as well.
+ */
 export function termClass(term: number | undefined): string {
   return term === undefined || term === 0 ? 'raft-term-none' : `raft-term-${term % COLOURS}`;
 }

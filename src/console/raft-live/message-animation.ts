@@ -1,7 +1,8 @@
 /**
- * Animates live Raft messages in the diagram. Real messages take less than a millisecond, and each
- * update delivers a whole interval's worth at once. They are therefore replayed slowly, one
- * interval late, with their original spacing.
+ * Animates live Raft messages in the diagram. A real message arrives in less than a millisecond,
+ * which is too fast to see, and the page learns of messages only in periodic updates. So the
+ * messages in each update are replayed afterward. They travel slowly, but start with their original
+ * spacing.
  */
 import type { SeenMessage } from '../../api/views/raft-group-live-state.ts';
 import type { MessagePicture } from '../raft-diagram/diagram-model.ts';
@@ -32,7 +33,10 @@ export class Flights {
   private readonly lastStartMs = new Map<string, number>();
   private lastId = 0;
 
-  /** `messages` must be oldest first. Messages that were already added are skipped. */
+  /**
+   * Adds messages to the animation, and skips any that were added before. `messages` must be sorted
+   * oldest first.
+   */
   add(messages: readonly SeenMessage[], nowMs: number): void {
     const bySender = new Map<number, SeenMessage[]>();
     for (const message of messages) {

@@ -79,8 +79,8 @@ function Role({ row }: { readonly row: Row }) {
 }
 
 /**
- * Shows a snapshot from when the list was opened, because a list that changes four times a second
- * is unreadable.
+ * Lists the latest messages between brokers. The list refreshes only when the user opens it or
+ * clicks the button, because live updates four times a second would be unreadable.
  */
 export function Messages({ messages }: { readonly messages: readonly SeenMessage[] }) {
   const shown = useSignal(messages);

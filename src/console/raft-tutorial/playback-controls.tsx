@@ -4,8 +4,9 @@ import { Button } from '../components/button.tsx';
 import { SPEEDS, type Playback } from './playback-state.ts';
 
 /**
- * The minimum length of a timeline that grows while it plays, so that the slider's scale does not
- * change while the user drags it.
+ * Some timelines grow while they play, which rescales the slider even while the user is dragging
+ * it. To keep its scale fixed at first, the slider of such a timeline spans at least this many
+ * seconds.
  */
 const SECONDS_MIN = 20;
 

@@ -3,8 +3,8 @@ import { useEffect } from 'preact/hooks';
 import type { Playback } from './playback-state.ts';
 
 /**
- * The time between steps at normal speed. If the user has set `prefers-reduced-motion`, playback
- * jumps from one event to the next instead of animating.
+ * If the user has set `prefers-reduced-motion`, playback jumps from one event to the next instead
+ * of animating. This is the time between those jumps at normal speed.
  */
 const STEP_MS = 700;
 /**

@@ -79,7 +79,10 @@ export class Playback {
     this.goTo(timeline.next(time.value));
   }
 
-  /** Moves back to the start of this chapter or the previous one, or forward to the next. */
+  /**
+   * Jumps to the nearest chapter start after the current time (`direction` 1) or before it (-1).
+   * From the last chapter, a forward jump goes to the end of the timeline.
+   */
   leap(direction: 1 | -1): void {
     const { timeline, time } = this;
     const starts = [0, ...timeline.chapterStarts, timeline.end];

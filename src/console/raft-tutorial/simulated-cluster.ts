@@ -23,8 +23,8 @@ export interface Setup {
   /** Seeds the random election timeouts. */
   readonly seed: number;
   /**
-   * Election timers pause just before they expire, so that servers campaign only when the script
-   * says so.
+   * If true, election timers pause just before they expire. A server then starts an election only
+   * when the scenario tells it to.
    */
   readonly isGuided?: boolean;
   /** Maximum number of entries in one AppendEntries. Default: 9. */
@@ -53,13 +53,15 @@ export class World {
   isGuided: boolean;
   flights: readonly Flight[] = [];
   cuts: readonly (readonly [number, number])[] = [];
-  /** What happened since the last call of `takeEvents`, in sentences. */
+  /** One sentence for each event since the last call to `takeEvents`. */
   private recentEvents: string[] = [];
   private hasMoved = false;
   private sent = 0;
   /**
-   * `records` counts the records written so far. `firstRecords` holds the labels of the records
-   * that are in the logs when the simulation starts, keyed by index and term.
+   * The number of records created so far. It determines the label of the next record.
+   *
+   * The next field holds the labels of the records that the logs start with, keyed by index and
+   * term.
    */
   private records = 0;
   private readonly firstRecords = new Map<string, string>();
@@ -92,7 +94,10 @@ export class World {
     return this.servers.get(id)!;
   }
 
-  /** The configuration that the leader uses, or else the latest that any server knows. */
+  /**
+   * The leader's membership configuration. If there is no leader, this is the configuration of the
+   * server with the longest log.
+   */
   get configuration(): Configuration {
     if (this.leader !== undefined) return this.leader.log.configuration;
     const logs = [...this.servers.values()].map(({ log }) => log);

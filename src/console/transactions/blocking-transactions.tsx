@@ -13,7 +13,10 @@ const INTERVAL_MS = 3000;
  */
 const SHOWN_MAX = 3;
 
-/** Renders nothing if the user may not list the transactions. */
+/**
+ * Shows a warning for each long-running transaction that blocks consumers of the topic. Renders
+ * nothing if the user lacks permission to list transactions.
+ */
 export function BlockingTransactions({
   topic,
   partition,

@@ -64,7 +64,7 @@ export function allowedOn(
 function rightsOf(access: Access): object {
   return {
     cluster: allowedOn(access, { kind: 'cluster' }),
-    /** True if there is at least one topic name that the client may create. */
+    /** True if the client has permission to create at least some topics. */
     createsTopics:
       access.allows('create', { kind: 'cluster' }) ||
       access.allows('create', { kind: 'any-topic' }),

@@ -29,7 +29,8 @@ export function handleBadRequests(server: Server, rejections: RejectionLog): voi
         next: 'use http or ws there, or give the listener SSL in listener.security.protocol.map',
       });
     }
-    // If another response has already started, the client would read this one as part of it.
+    // Send the error response only if no other response has started on this socket. Otherwise the
+    // client would read the error as part of that other response.
     if (socket.writable && socket._httpMessage?.headersSent !== true) {
       socket.write(`HTTP/1.1 ${STATUS[code] ?? '400 Bad Request'}\r\nConnection: close\r\n\r\n`);
     }

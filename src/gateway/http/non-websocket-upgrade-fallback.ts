@@ -1,8 +1,10 @@
 /**
- * Java's HttpClient and `curl --http2` offer HTTP/2 in an `Upgrade` header with every plaintext
- * request. A server may ignore an unknown upgrade (RFC 9110, 7.8), but once a server has an upgrade
- * handler, Node passes every such connection to it. This module hands the request back to the
- * server without the offer, so that it is handled like any other.
+ * Handles a request for a non-WebSocket upgrade as an ordinary HTTP request. For example, Java's
+ * HttpClient and `curl --http2` ask for an upgrade to HTTP/2 in every plaintext request.
+ *
+ * A server is allowed to ignore an upgrade (RFC 9110, 7.8), but Node sends all upgrade requests to
+ * the server's upgrade handler. So this module removes the upgrade headers and passes the request
+ * back to the HTTP server.
  */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';

@@ -1,6 +1,6 @@
 /**
- * The HTTP routes for operators and scripts. All of them are read-only, and no path maps to the
- * file system.
+ * The HTTP routes for operators and scripts. All of them are read-only, and none of them serves
+ * files from disk.
  */
 import type { BrokerApi } from '../../api/broker-api.ts';
 import type { Access } from '../../broker/access-control/authorizer-types.ts';

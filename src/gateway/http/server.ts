@@ -107,7 +107,11 @@ export interface HttpGatewayOptions {
    * broker is ready.
    */
   readonly readiness: () => readonly string[];
-  /** Like `readiness`, but only for this broker's own state. Defaults to `readiness`. */
+  /**
+   * The check behind `/readyz/broker`. Like `readiness`, it returns the reasons why this broker is
+   * not ready. But once the broker has caught up, problems elsewhere in the cluster do not count.
+   * Defaults to `readiness`.
+   */
   readonly brokerReadiness?: () => Promise<readonly string[]>;
   readonly metricsText: () => Promise<string>;
   /** Queries the schema registry. Undefined if none is configured. */

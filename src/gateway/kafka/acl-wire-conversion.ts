@@ -16,7 +16,10 @@ import type { RequestBody } from '../../protocol/kafka/api-registry.ts';
 type Creation = RequestBody<'CreateAcls'>['creations'][number];
 
 const ANY = 1;
-/** The pattern type MATCH: every entry that applies to this name. */
+/**
+ * The pattern type MATCH. A filter of this type selects every ACL that applies to the given
+ * resource name.
+ */
 const MATCH = 2;
 
 /** Throws a BrokerError for an unknown code. */

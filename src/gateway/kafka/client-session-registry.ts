@@ -102,8 +102,9 @@ export class KafkaSessions {
   }
 
   /**
-   * Applies the per-address limits and then serves the client. Use this for connections that
-   * another listener has not already counted toward its limits.
+   * Checks the connection limits for the client's address, and starts a session if they allow it.
+   * If another listener has already counted this connection toward its limits, call `accept`
+   * directly.
    */
   admit(connection: SessionConnection, route: KafkaClientRoute): void {
     const { host } = connection.remote;

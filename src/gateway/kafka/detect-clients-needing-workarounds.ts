@@ -1,19 +1,22 @@
 /**
  * Recognizes the clients that need a workaround. This is the only part of the listener that depends
- * on which client library is connected, and docs/reference/kafka-compatibility.md lists every rule.
+ * on which client library is connected. docs/reference/kafka-compatibility.md lists every rule.
  *
- * A missing software name does not identify a client: kafka-go, aiokafka and older releases of
- * sarama all send none. kafkajs, kafka-python 2.0 and @platformatic/kafka send ApiVersions on their
- * first connection only, so on later connections they are recognized by the exact versions of their
- * requests. Once a connection sends a request that a given client would never send, it is no longer
- * treated as that client.
+ * The software name in ApiVersions is not always available. kafka-go, aiokafka and older releases
+ * of sarama send no name. kafkajs, kafka-python 2.0 and @platformatic/kafka send ApiVersions only
+ * on their first connection.
+ *
+ * On their later connections, those three clients are recognized by the exact API versions that
+ * they use. A client is ruled out as soon as the connection sends a request that this client would
+ * never send.
  */
 import type { KafkaRequest } from '../../protocol/kafka/request-response-frame-codec.ts';
 import type { ApiName, RequestBody } from '../../protocol/kafka/api-registry.ts';
 
 export interface Workarounds {
   /**
-   * If set, Metadata responses name one broker as the leader of every partition
+   * If set, Metadata responses tell the client that a single broker leads all partitions. This
+   * avoids a kafkajs bug that loses records when a leader changes
    * (kafkajs-leader-change-workaround.ts).
    */
   readonly seesOneLeader?: true;
@@ -23,17 +26,17 @@ export interface Workarounds {
    */
   readonly failsOnLeaderlessPartition?: true;
   /**
-   * Whether a broker forwards the client's Fetch, ListOffsets and DeleteRecords requests to the
-   * partition leader. With `always`, every broker forwards them.
+   * Which brokers forward this client's Fetch, ListOffsets and DeleteRecords requests to the
+   * partition leader. With `always`, every broker does.
    *
-   * `if-misdirected` is for kafkajs, which is told that a single broker leads all partitions
-   * (kafkajs-leader-change-workaround.ts). A broker then forwards only if the client might take it
-   * for that leader.
+   * `if-misdirected` is for kafkajs. Metadata responses tell kafkajs that one broker leads all
+   * partitions (kafkajs-leader-change-workaround.ts), and only that broker forwards its requests.
    */
   readonly forwardsReads?: 'always' | 'if-misdirected';
   /**
-   * The client stops fetching all partitions if one has an error. So Fetch omits a partition whose
-   * leader has not responded, instead of returning an error for it.
+   * The client stops fetching from all partitions if any one of them returns an error. So if a
+   * partition's leader has not responded, the broker leaves that partition out of the Fetch
+   * response rather than returning an error.
    */
   readonly failsOnFetchError?: true;
   /**
@@ -57,10 +60,12 @@ export interface Workarounds {
    */
   readonly needsCoordinatorForwarding?: true;
   /**
-   * The client never retries an EndTxn, so the broker must not reject a valid one as stale. That
-   * could happen if the transaction coordinator moves to another broker and back. To prevent it,
-   * the broker closes the connection when the coordinator moves away
-   * (reject-stale-transaction-requests.ts).
+   * The client never retries an EndTxn, so the broker must not mistake a valid EndTxn for a stale
+   * one.
+   *
+   * That mistake is possible if the transaction coordinator moves to another broker and back,
+   * because the old connection still remembers an earlier transaction. So the broker closes the
+   * client's connection when the coordinator moves away (reject-stale-transaction-requests.ts).
    */
   readonly neverRepeatsEndTxn?: true;
   /**
@@ -162,7 +167,8 @@ const RULES_OUT_SARAMA: ReadonlySet<ApiName> = new Set<ApiName>([
 ]);
 
 /**
- * The versions that @platformatic/kafka 1.35 and 2.15 use for the requests that have a workaround.
+ * The API versions that @platformatic/kafka 1.35 and 2.15 send. Only the APIs for which this client
+ * needs a workaround are listed.
  */
 export const PLATFORMATIC_VERSIONS: Versions = {
   Produce: 11,
@@ -174,13 +180,16 @@ export const PLATFORMATIC_VERSIONS: Versions = {
   EndTxn: 4,
 };
 
-/** Bindings of librdkafka report their own software names. */
+/**
+ * Matches the client software names of librdkafka and its language bindings, each of which sends
+ * its own name.
+ */
 const LIBRDKAFKA_NAMES = /rdkafka|^confluent-kafka/;
 const LIBRDKAFKA_2_10_METADATA_VERSION = 13;
 const KAFKA_PYTHON_FETCH_VERSION = 4;
 /**
- * The Fetch version that kafka-go's `Reader` and `Conn` use. They are recognized by this version
- * together with the ApiVersions v0 request that they send first on every connection.
+ * The Fetch version that kafka-go's `Reader` and `Conn` use. A connection is treated as kafka-go if
+ * it sends ApiVersions v0 and then fetches with this version.
  */
 const KAFKA_GO_FETCH_VERSION = 10;
 
@@ -208,8 +217,8 @@ export class ClientRecognizer {
     if (this.handshakeVersion === undefined && PLATFORMATIC_VERSIONS[name] === version)
       return PLATFORMATIC;
     if (name === 'Fetch' && version === KAFKA_PYTHON_FETCH_VERSION) {
-      // Both kafka-python 2.0 and sarama use this Fetch version. A first correlation id of 0
-      // identifies sarama, which needs no workarounds.
+      // Both kafka-python 2.0 and sarama use this Fetch version. If the connection's first request
+      // had correlation id 0, the client is sarama, which needs no workarounds.
       return this.first?.correlationId === 0 ? NO_WORKAROUNDS : KAFKA_PYTHON_2_0;
     }
     if (name === 'Fetch' && version === KAFKA_GO_FETCH_VERSION && this.handshakeVersion === 0) {
@@ -260,14 +269,15 @@ function isSaramaBootstrap({ name, body }: KafkaRequest): boolean {
 }
 
 /**
- * True if the version of this request suggests that the client uses Metadata v6, as kafkajs does.
+ * True if this request might come from a client that uses Metadata v6, as kafkajs does. The guess
+ * is based on the request's version.
  *
- * A broker can mistake such a client for kafkajs, and tell it that one broker leads every partition
- * (kafkajs-leader-change-workaround.ts). The client then sends all its reads to that broker, which
- * has to forward them.
+ * Another broker might have mistaken such a client for kafkajs, and told it that this broker leads
+ * every partition (kafkajs-leader-change-workaround.ts). The client then sends all its reads here,
+ * so this broker has to forward them to the real leaders.
  *
- * The mistake happens if the client's first requests look like those of kafkajs. Older broker
- * versions make it for every client that uses Metadata v6.
+ * Current brokers make that mistake only if the client's first requests look like those of kafkajs.
+ * Older brokers make it for every client that uses Metadata v6.
  */
 function mayFollowMetadata6({ name, version, body }: KafkaRequest): boolean {
   if (name === 'Fetch') {

@@ -99,8 +99,8 @@ function batchOfOne(
     baseSequence: NONE,
   });
   stampBatch(batch, Math.max(baseOffset, 0), leaderEpoch);
-  // If the fetch offset is 0, the synthetic record just before it needs offset -1. Write that
-  // offset directly into the header.
+  // The synthetic record precedes the fetch offset, so a fetch at offset 0 needs a base offset of
+  // -1. `stampBatch` rejects negative offsets, so write -1 directly into the header.
   if (baseOffset < 0) batch.fill(0xff, 0, 8);
   return batch;
 }

@@ -97,7 +97,10 @@ export function adminError(error: unknown): Rejection {
   return refusalIn(ADMIN_ERRORS, error);
 }
 
-/** The error code for one partition, member or group in a response. */
+/**
+ * Returns the Kafka error code for one entry in the response to a group request. An entry is a
+ * partition, a member or a group.
+ */
 export function groupErrorCode(name: ErrorName | undefined): number {
   return name === undefined ? NO_ERROR : ERRORS[GROUP_ERRORS[name] ?? name].code;
 }

@@ -13,7 +13,10 @@ const LINGER_MS = 1000;
 export class ResponseMemory {
   private readonly bytesMax: number;
   private used = 0;
-  /** Callbacks that drop read-ahead data that no fetch is waiting for, oldest first. */
+  /**
+   * Each callback frees one piece of read-ahead data that no fetch is waiting for. The oldest
+   * callback comes first.
+   */
   private readonly spare = new Set<() => void>();
 
   constructor(bytesMax: number) {

@@ -46,8 +46,8 @@ export interface ReadAheadModules {
  */
 const POLL_MS = 5000;
 /**
- * A fetch waits at least this long, because even records that already exist take a round trip to
- * arrive from the leader.
+ * The lower bound on a fetch's maximum wait time. A shorter wait could end before existing records
+ * have had time to arrive from the leader.
  */
 const WAIT_MS_MIN = 100;
 /**
@@ -90,7 +90,10 @@ interface Cursor {
   /** The offset at which the next poll starts. */
   next: number;
   bytes: number;
-  /** The byte limit of a poll. A partition with this much buffered is not polled. */
+  /**
+   * The maximum number of bytes that one long poll requests from the leader. Polling pauses while
+   * this many bytes are buffered for the partition.
+   */
   bytesMax: number;
   isPolled: boolean;
   polledAtMs: number;
@@ -117,9 +120,9 @@ export class ReadAhead {
   private waitMsMax = POLL_MS;
   private readonly drop = (): void => {
     for (const [key, cursor] of this.cursors) {
-      // Drop the buffered records by replacing the cursor, so that the result of any poll in flight
-      // is discarded too. If only the buffer were emptied, that poll would refill it with later
-      // records, and the dropped records would be skipped.
+      // Drop the buffered records by replacing the whole cursor. Suppose that only its buffer were
+      // emptied while a poll was in flight. The poll would refill the buffer with later records,
+      // and the client would never get the dropped ones.
       if (cursor.bytes > 0)
         this.cursors.set(key, cursorAt({ ...cursor.tp, ...cursor }, cursor.state));
     }
@@ -360,11 +363,14 @@ function isFull({ bytes, bytesMax }: Cursor): boolean {
 }
 
 /**
- * Returns the earliest time at which the fetch can respond, or 0 if there is no reason to delay it.
+ * Returns the time until which the fetch should wait for polls that are expected to return soon, or
+ * 0 if there are none. Each poll gets at most `SLOW_PARTITION_MS`.
  *
- * The fetch waits up to `SLOW_PARTITION_MS` for polls that should return soon. It waits for the
- * first poll of each partition. If nothing is buffered yet, it also waits for partitions that are
- * known to have more records.
+ * A poll is expected to return soon in two cases:
+ *
+ * - It is the first poll of its partition.
+ * - Its partition is known to have more records. This case counts only while the fetch has no
+ * records to return.
  */
 function dueMs(cursors: readonly Cursor[], startMs: number): number {
   const hasRecords = cursors.some(({ bytes }) => bytes > 0);
@@ -423,8 +429,8 @@ function takeFromOne(
   let count = batches.findIndex((batch) => (left -= batch.length) < 0);
   if (count === -1) count = batches.length;
   if (count === 0 && isFirst) count = Math.min(batches.length, 1);
-  // Return the batches only if the buffer still starts at the requested offset. Otherwise, another
-  // fetch on this connection has already consumed the batches at that offset.
+  // Another Fetch on this connection might already have taken the batches at the requested offset.
+  // The buffer then starts at a different offset, so return no batches.
   const given = cursor.offset === read.offset ? batches.slice(0, count) : [];
   cursor.offset = endOf(given) ?? cursor.offset;
   cursor.batches = batches.slice(given.length);

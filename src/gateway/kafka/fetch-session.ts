@@ -37,7 +37,10 @@ interface KeptPartition {
    * in the session. Undefined while this broker does not know the topic id.
    */
   followed: FollowedPartition | undefined;
-  /** The client's request for this partition, kept until the topic id is known. */
+  /**
+   * The fetch parameters that the client sent for this partition. They are saved here only while
+   * this broker does not know the topic id yet.
+   */
   asked: RequestedPartition | undefined;
   /**
    * The offsets last reported to the client. -1 if none were reported, or if the last response was

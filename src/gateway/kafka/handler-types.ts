@@ -67,8 +67,8 @@ export interface CallContext {
    */
   readonly leaving: AbortSignal;
   /**
-   * Reserves memory for the records of a fetch, taking into account the responses that are still
-   * being built or have not been sent yet. The memory is released with the response.
+   * Opens a memory reservation for the records of one fetch. The memory available to it depends on
+   * how much other responses are using. The reservation ends when this fetch's response is ready.
    */
   openReservation(): ReadBudget;
 }

@@ -31,7 +31,10 @@ export class ByteStream implements SessionConnection {
   private isPaused = false;
   private isDelivering = false;
   private isClosed = false;
-  /** False while large frames on other connections use all of the shared frame memory. */
+  /**
+   * False while this connection has to wait for memory, because large frames on other connections
+   * have used up the shared memory budget.
+   */
   private hasRoom = true;
 
   constructor(messages: SessionConnection, clock: Clock, limits: ByteStreamLimits) {

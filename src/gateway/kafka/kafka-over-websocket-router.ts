@@ -1,9 +1,10 @@
 /**
- * Kafka clients that connect over a WebSocket (docs/reference/websocket-protocol.md). Each
- * connection names its target broker in the URL, and is either served here or relayed to that
- * broker. While the target is unreachable, this broker acts as a placeholder: it responds with
- * not-leader errors and the current leaders, which redirects a client faster than closing the
- * connection would.
+ * Routes Kafka clients that connect over a WebSocket (docs/reference/websocket-protocol.md). The
+ * URL names the broker that the client wants. If that is another broker, the connection is relayed
+ * to it.
+ *
+ * While that broker is unreachable, this broker responds in its place, with not-leader errors that
+ * name the current leaders. This redirects the client faster than closing the connection would.
  */
 import type { FrameBudget } from '../../base/inbound-frame-memory-budget.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
@@ -80,9 +81,8 @@ export class KafkaWebSocketClients {
   }
 
   /**
-   * Accepts a client connection. `wanted` is the id of the broker that the client wants to reach,
-   * or undefined for any broker. `login` is undefined if the listener does not require
-   * authentication.
+   * Accepts a client connection. `wanted` is the id of the client's target broker, or undefined if
+   * any broker will do. `login` is undefined if the listener does not require authentication.
    */
   accept(
     connection: SessionConnection,

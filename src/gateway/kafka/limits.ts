@@ -51,8 +51,8 @@ export interface KafkaLimits extends AddressLimitsOptions, FetchSessionLimits, S
   /** The maximum number of topics that one Metadata request may auto-create. */
   readonly autoCreatedTopicsMax: number;
   /**
-   * The limit for unsent responses, both in the socket buffer and queued behind it. A client that
-   * leaves more unread is disconnected.
+   * A client is disconnected if more than this many response bytes are waiting to be sent to it.
+   * The count includes both the socket buffer and the broker's send queue.
    */
   readonly unsentBytesMax: number;
   /**

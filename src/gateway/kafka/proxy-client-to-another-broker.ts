@@ -32,9 +32,10 @@ export class Relay {
     this.client = client;
     this.tunnel = tunnel;
     this.stall = new SlowReaderWatch(clock, {
-      // A number that grows as long as the client keeps reading. If the connection does not count
-      // the bytes read, use the negated size of its send buffer. While the client is behind, the
-      // relay adds nothing to that buffer, so every read makes the buffer smaller.
+      // This number must grow as long as the client keeps reading. If the connection has no
+      // `takenBytes` counter, use the negative of its send buffer size. That works because the
+      // relay adds nothing to the buffer while the client is behind. For example, when the buffer
+      // shrinks from 900 to 400 bytes, the number grows from -900 to -400.
       takenBytes: () => client.takenBytes ?? -client.bufferedBytes,
       giveUp: (reason) => this.end(reason, CLOSE.tryAgainLater),
     });

@@ -16,8 +16,8 @@ import type { ProducerIdentity } from '../../model/transaction-types.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 
 /**
- * How many producers are remembered for all connections together. A delayed request from an
- * abandoned connection is only seconds old, so only recently active producers matter.
+ * The maximum number of producers to remember across all connections. A delayed request is at most
+ * a few seconds old, so only recently active producers matter.
  */
 const PRODUCERS_MAX = 20_000;
 const PRODUCERS_OF_CONNECTION_MAX = 1000;
@@ -103,25 +103,26 @@ export class ConnectionTransactions {
   }
 
   /**
-   * Records the write, and returns true if its producer has already written on a newer connection.
+   * Remembers that the producer wrote on this connection. Returns true if the producer has already
+   * written on a newer connection.
    */
   isLateWrite(producer: ProducerIdentity): boolean {
-    // Include the user in the key, because this write has not been authorized yet. Otherwise a
-    // client could send another user's producer id on a new connection, and that user's own writes
-    // would then be treated as late.
+    // Track each user separately, because this write has not been authorized yet. Suppose that user
+    // A sends user B's producer id on a new connection. Without the user in the key, B's writes on
+    // its older connection would then be treated as late.
     const key = `${keyOf(producer)} ${this.modules.user()}`;
     this.newest.writing.note(key, this.connection);
     return this.newest.writing.hasNewer(key, this.connection);
   }
 
   /**
-   * Closes the connection if this broker stops being the producer's transaction coordinator, so
-   * that the client has to open a new one. This is used for clients that never retry an EndTxn.
+   * Closes the connection if this broker stops being the producer's transaction coordinator. This
+   * is a workaround for clients that never retry an EndTxn.
    *
-   * Suppose that the coordinator moves away during transaction 5 and moves back during transaction
-   * 6. This connection would still remember transaction 5, so a valid EndTxn for transaction 6
-   * would be rejected as late. Closing the connection also discards any requests that are still in
-   * flight.
+   * Suppose that the coordinator moves to another broker during transaction 5, and moves back
+   * during transaction 6. This connection last saw transaction 5, so a valid EndTxn for transaction
+   * 6 would be rejected as stale. A new connection has no such outdated state. Closing the old one
+   * also discards any requests that are still in flight.
    */
   closeIfCoordinatorMoves(isCoordinator: () => Promise<boolean>): void {
     const { clock, drain } = this.modules;

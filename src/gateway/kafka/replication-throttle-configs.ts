@@ -18,9 +18,10 @@ export function areThrottles(type: number, configs: readonly { readonly name: st
 }
 
 /**
- * Applies changes to the replication throttle. A null value deletes a setting. Only the leader
- * throttles, so a follower rate is ignored if it comes with a leader rate, and rejected if it comes
- * alone.
+ * Applies changes to the replication throttle settings. A null value deletes a setting.
+ *
+ * Only leaders throttle replication, so the follower rate has no effect. A request that sets only
+ * the follower rate is rejected. If a request sets both rates, the follower rate is ignored.
  */
 export async function changeThrottles(
   changes: Readonly<Record<string, string | null>>,

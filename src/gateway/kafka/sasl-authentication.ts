@@ -158,7 +158,10 @@ export class Login {
     }
   }
 
-  /** Rejects if authentication fails, because a raw SASL frame cannot carry an error. */
+  /**
+   * Handles a SASL message that arrives as a raw frame. A raw response has no error field, so a
+   * failed authentication rejects the returned promise.
+   */
   async handleRawFrame(message: Uint8Array): Promise<Uint8Array[]> {
     const reply = await this.response(this.attempt!, message);
     return [frameHeader(reply.length), reply];

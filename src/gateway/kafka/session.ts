@@ -69,13 +69,13 @@ export interface KafkaSessionModules {
   readonly broker: LocalBroker;
   /** If undefined, every client may do everything. */
   readonly authorizer?: Authorizer | undefined;
-  /** If undefined, clients are not throttled. */
+  /** The client quotas to enforce. If undefined, clients are not throttled. */
   readonly quotas?: ClientQuotas | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly meter: KafkaMeter;
   readonly limits: KafkaLimits;
-  /** All sessions of a gateway share this object and the ones below it, down to `refusals`. */
+  /** The fields from `fetches` through `refusals` are shared by all sessions of a gateway. */
   readonly fetches: SharedFetches;
   readonly budget: ByteBudget;
   readonly memory: ResponseMemory;

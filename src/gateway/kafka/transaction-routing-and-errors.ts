@@ -30,9 +30,9 @@ export function atCoordinator<T>(
 }
 
 /**
- * Adds the request's partitions to the transaction, either all of them or none. On success, the
- * connection remembers the transaction's number, so that a delayed EndTxn request on this
- * connection cannot end a later transaction (see reject-stale-transaction-requests.ts).
+ * Atomically adds the request's partitions to the transaction. On success, the connection remembers
+ * which transaction they were added to. If an EndTxn on this connection is delayed, it then cannot
+ * end a later transaction by mistake (see reject-stale-transaction-requests.ts).
  */
 export async function addToTransaction(
   request: AddRequest,

@@ -1,4 +1,7 @@
-/** The broker's end of a WebSocket. A server does not mask its frames, so many clients can be sent the same bytes. */
+/**
+ * The broker's end of a WebSocket connection. Frames from a server are not masked (RFC 6455), so
+ * the broker can build a frame once and send it to many clients.
+ */
 import { sizeOf } from './request-quota-cost.ts';
 import { FRAGMENT_BYTES_MIN, WsConnection } from './ws-connection.ts';
 

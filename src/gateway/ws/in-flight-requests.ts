@@ -25,8 +25,8 @@ interface NewRequest {
 
 interface Request extends NewRequest {
   /**
-   * True while the request counts against the gateway's byte budget, which is until the broker has
-   * executed it, even if the response is delayed.
+   * True while the request's bytes count against the gateway's memory budget. They are released as
+   * soon as the broker has executed the request, even if the response is sent later.
    */
   holdsMemory: boolean;
   /**
@@ -179,9 +179,10 @@ export class InFlight {
       this.stuck += 1;
       this.frameBytes -= request.frameBytes;
     }
-    // Release the memory only after all stuck writes are marked. Releasing it can synchronously
-    // resume other sessions, which might use up the shared budget again and trigger this session's
-    // `watch`. That call must see these writes as already stuck.
+    // Mark all stuck writes before freeing any of their memory. Freeing memory can synchronously
+    // resume other sessions. If those sessions use up the shared memory budget again, this
+    // session's `watch` runs in the middle of the loop below, and it must find every stuck write
+    // already marked.
     for (const request of stuck) this.free(request);
     if (stuck.length > 0) this.modules.relieved();
     if (this.isFull) this.watch();

@@ -59,17 +59,17 @@ export interface SubscriptionOutput {
 }
 
 /**
- * Represents a subscription's time slot for one read. The connection reserves buffer space for the
- * result of the read until `isOver` is true.
+ * The subscriptions of a connection take turns to read, and this object represents one turn. Until
+ * the turn is over, the connection reserves send buffer space for the records being read.
  */
 interface Turn {
   readonly isOver: boolean;
 }
 
 /**
- * The initial timeout of a subscription's turn to read. A slower read is probably waiting for a
- * leader or a disk. After the timeout, the next subscription on the connection gets its turn, even
- * though the slow read is still running.
+ * The subscriptions of a connection read one at a time. This is the initial limit on how long one
+ * read can hold up the others. A read that takes longer is probably waiting for a leader or a disk,
+ * so it continues in the background and the next subscription starts reading.
  */
 const TURN_MS_MIN = 100;
 /**
@@ -102,8 +102,8 @@ const POLL_MS = 5000;
 const BACKOFF_MS_MIN = 20;
 const BACKOFF_MS_MAX = 1000;
 /**
- * The maximum number of attempts at a subscription's first read. A retry is only needed if the log
- * has changed since the previous attempt.
+ * The maximum number of attempts at a subscription's first read. If a read fails because the log no
+ * longer has the requested offset, the subscription adjusts its position and tries again.
  */
 const START_READS_MAX = 8;
 
@@ -118,12 +118,12 @@ export class Subscription implements FetchReceiver {
    */
   readonly started: Promise<Start & ReadState>;
   /**
-   * The time limit for one read. Until the limit expires, the read keeps space reserved in the
-   * connection's send buffer, and other subscriptions might have to wait for that space.
+   * How long one read may keep space reserved in the connection's send buffer. Other subscriptions
+   * might be waiting for that space.
    *
-   * If a read finishes after the limit and the buffer is full, its records are dropped and the
-   * limit doubles. With a fixed limit, a subscriber with a distant leader and a slow connection
-   * could lose every read this way.
+   * If a read takes longer and then finds the buffer full, its records are dropped, and this limit
+   * doubles. Without the doubling, every read could be dropped for a subscriber that has a slow
+   * connection and a distant leader.
    */
   turnMs = TURN_MS_MIN;
   private readonly from: SubscriptionFrom;
@@ -190,10 +190,9 @@ export class Subscription implements FetchReceiver {
     const { first } = this;
     if (first === undefined || this.state !== 'starting') return;
     this.first = undefined;
-    // Push the records that were read while the subscription was starting. If other subscriptions
-    // are waiting to read, or the connection's buffer is full, drop these records and read them
-    // again later. Otherwise, on a slow connection, they would delay the responses to the client's
-    // other subscribe requests.
+    // Push the records that were read while the subscription was starting. On a slow connection,
+    // this could delay the responses to the client's other subscribe requests. So if the connection
+    // is busy, the records are dropped and read again later.
     this.take(first, { hasRoom: this.output.isFree, isEarly: false });
   }
 
@@ -252,12 +251,15 @@ export class Subscription implements FetchReceiver {
 
   /** Called when the long poll has failed. */
   failed(error: unknown): void {
-    // The last argument is the time from which the leader counts as unresponsive. That is when the
-    // poll was due to time out, because even a healthy leader might not respond before then.
+    // Count the leader as unresponsive only from the time when the poll was due to time out. Until
+    // then, even a healthy leader might not respond.
     if (this.state === 'polling') void this.recover('polling', error, this.polledAtMs + POLL_MS);
   }
 
-  /** Does a first read, to check that the subscription can start and to find its start offset. */
+  /**
+   * Finds the subscription's start offset, and reads from it once to check that the subscription
+   * can start.
+   */
   private async start(): Promise<void> {
     try {
       const isLed = await this.position.find();
@@ -330,9 +332,9 @@ export class Subscription implements FetchReceiver {
   }
 
   /**
-   * True if the connection's send buffer has space for the result of a read. That space is reserved
-   * for a limited time, the read's `turn`. If the read took longer, the reservation has expired, so
-   * check the buffer again.
+   * True if the connection's send buffer has space for the records that were just read. If the read
+   * finished within its time slot (`turn`), the space is still reserved. Otherwise the reservation
+   * has expired, and the buffer has to be checked again.
    */
   private hasCapacityAfter(turn: Turn): boolean {
     const hasRoom = !turn.isOver || this.output.hasRoom;
@@ -395,8 +397,8 @@ export class Subscription implements FetchReceiver {
     } else {
       this.turnMs = TURN_MS_MIN;
       this.reportStall(error, waitingSinceMs);
-      // Until the leader responds, retry outside the connection's queue of reads, so that an
-      // unavailable leader does not hold up the other subscriptions.
+      // Retry without waiting for a turn (the `asking` state). The subscriptions of a connection
+      // read one at a time, so a normal read from an unavailable leader would block all the others.
       this.backOff(() => void this.read('asking'));
     }
   }

@@ -180,8 +180,8 @@ export class Watches {
   }
 
   /**
-   * Reports the error to the client, and returns whether the client's subscription to the view (the
-   * watch) continues.
+   * Reports the error to the client. Returns true if the subscription continues, which it does
+   * after a retriable error.
    */
   private fail(id: number, watch: Watch, cause: unknown): boolean {
     const { message } = cause as Error;

@@ -2,8 +2,9 @@
  * Schedules the reads of one client's subscriptions. Subscriptions that are behind the log end take
  * turns, one read at a time.
  *
- * The reads pause when about `pushBytesMax` of data is waiting to be sent. The session stops
- * reading requests only at a much higher limit, so the client's requests still get responses.
+ * These reads pause when about `pushBytesMax` bytes are waiting to be sent. That is far below the
+ * limit at which the session stops accepting requests, so busy subscriptions do not block the
+ * client's other requests.
  */
 import type { Access } from '../../broker/access-control/authorizer-types.ts';
 import type { BrokerApi, FetchResult } from '../../api/broker-api.ts';
@@ -109,7 +110,9 @@ export class Subscriptions implements SubscriptionOutput {
     }
   }
 
-  /** Called after the subscribe response has been sent. */
+  /**
+   * Starts pushing records to the subscriber. Call this after the subscribe response has been sent.
+   */
   run(id: number): void {
     this.active.get(id)?.run();
   }

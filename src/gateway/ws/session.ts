@@ -205,7 +205,9 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.receive(wholeMessage(frame));
   }
 
-  /** Handles a frame that arrived in fragments, for connections that do not reassemble them. */
+  /**
+   * Handles a frame that the connection delivers as a list of fragments instead of as one buffer.
+   */
   pieces(pieces: readonly Uint8Array[]): void {
     this.receive(messageInPieces(pieces));
   }
@@ -289,8 +291,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.send(encodeResponse(id, { subscriptionEnded: { error, nextOffset } }));
   }
 
-  // The method below is called by push-admin-api-changes.ts to send updates of an HTTP API
-  // response that the client has subscribed to.
+  // Sends the client an update of an HTTP API response that it has subscribed to (see
+  // push-admin-api-changes.ts).
 
   sendView(frame: Answer): void {
     this.send(frame);
@@ -478,7 +480,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.connection.limitFrames?.(Infinity);
   }
 
-  /** Responds to a request. May be called after the session has ended. */
+  /** Responds to a request. If the session has already ended, the response is dropped. */
   private finish(correlationId: number, respond: () => void): void {
     this.inFlight.remove(correlationId);
     if (this.state === 'ended') return;

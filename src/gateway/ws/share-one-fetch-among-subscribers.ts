@@ -70,7 +70,10 @@ export class FanOut {
     this.clock = clock;
   }
 
-  /** Does not check permissions; subscription-fetch-with-acl-check.ts does that. */
+  /**
+   * Fetches records for `receiver`, or joins an identical fetch that is already in flight.
+   * Permissions are checked in subscription-fetch-with-acl-check.ts, not here.
+   */
   fetch(request: FetchRequest, receiver: FetchReceiver): void {
     if (this.latest === undefined || !isSameFetch(this.latest.request, request)) {
       const key = fetchKey(request);

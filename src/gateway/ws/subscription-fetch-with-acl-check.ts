@@ -61,8 +61,8 @@ export class SubscriptionReads implements FetchReceiver {
   }
 
   /**
-   * Returns the receiver and clears the field. The receiver might hold a promise, which would keep
-   * the fetch result from being garbage collected.
+   * Returns the receiver and drops the reference to it. The receiver can hold a promise for the
+   * fetch result, so keeping the reference would keep that result in memory.
    */
   private takeReceiver(): FetchReceiver {
     const receiver = this.receiver!;

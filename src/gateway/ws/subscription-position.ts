@@ -28,8 +28,9 @@ import type { SubscriptionReads } from './subscription-fetch-with-acl-check.ts';
 
 export type RecoveryAction =
   /**
-   * Retry the fetch immediately. Either the read position was corrected, or the leader was
-   * confirmed to be current, so that its next response can be trusted.
+   * Retry the fetch immediately. This is returned after the read position has been corrected. It is
+   * also returned after the leader has confirmed that it is still the leader, because its next
+   * response can then be trusted.
    */
   | { readonly kind: 'again' }
   | { readonly kind: 'later' }
@@ -50,11 +51,11 @@ export class ReadPosition {
   private lastEpoch: Term | undefined;
   private continuity: Continuity = CONTIGUOUS;
   /**
-   * True if the leader has confirmed that it is still the leader since the last fetch response.
+   * True if the partition's leadership has been confirmed since the last fetch response.
    *
-   * A deposed leader can return OFFSET_OUT_OF_RANGE based on an outdated log. So on that error, the
-   * subscription first confirms the leader and fetches again. It moves its position only if the
-   * error is repeated.
+   * A deposed leader has an outdated log, so it might wrongly return OFFSET_OUT_OF_RANGE. After
+   * that error, the subscription therefore confirms the leadership and fetches again. It moves its
+   * position only if it gets the same error again.
    */
   private isLeaderConfirmed = false;
 
@@ -112,9 +113,11 @@ export class ReadPosition {
   }
 
   /**
-   * Fetches records from the current position and passes the result to `receiver`, which must then
-   * call `answered`. A callback is used to avoid the cost of a promise per fetch when thousands of
-   * subscriptions are waiting.
+   * Fetches records from the current position and passes the result to `receiver`. After a
+   * successful fetch, the receiver must call this object's `answered` method.
+   *
+   * This takes a callback because thousands of subscriptions can be waiting, and a promise per
+   * fetch would be expensive.
    */
   poll(bytesMax: number, waitMsMax: number, receiver: FetchReceiver): void {
     const request: { -readonly [Field in keyof FetchRequest]: FetchRequest[Field] } = {
@@ -197,8 +200,9 @@ export class ReadPosition {
   }
 
   /**
-   * Handles a subscriber that has seen a leader epoch that the leader does not know. Either the
-   * leader has been deposed, or the subscriber was reading a different log.
+   * Handles UNKNOWN_LEADER_EPOCH, which means that the subscriber has seen a later epoch than the
+   * leader's. If that leader is out of date, the read is retried later. Otherwise the subscriber
+   * was reading a different log, so it starts over.
    */
   private async refreshEpoch(): Promise<RecoveryAction> {
     const { leaderEpoch } = await this.list('latest');
@@ -212,9 +216,12 @@ export class ReadPosition {
    * this log.
    */
   private async startOver(): Promise<void> {
-    // Request the latest offset only to make the leader confirm its leadership. A broker with stale
-    // metadata may still route to a deleted topic of the same name, and the leader of a deleted
-    // topic cannot confirm its leadership.
+    // The result of this request is not used. Asking for the latest offset forces the leader to
+    // confirm that it is still the leader.
+    //
+    // Suppose that the topic was deleted and recreated. A broker with stale metadata might still
+    // route requests to the deleted topic. That topic's leader cannot confirm its leadership, so
+    // this request fails before the subscriber is moved.
     await this.list('latest');
     const from = (await this.list('earliest')).offset ?? offset(0);
     this.move(from, { kind: 'truncated', from });

@@ -41,8 +41,8 @@ export interface GatewayLimits extends AddressLimitsOptions {
 }
 
 /**
- * The default limits. A limit that has a broker setting uses that setting's default, as in
- * SESSION_LIMITS.
+ * The default limits. If a limit is configurable, its value here is the default of its broker
+ * setting.
  */
 export const GATEWAY_LIMITS: GatewayLimits = {
   connectionsMax: SETTINGS['connections.max'].default,
@@ -125,7 +125,10 @@ const READ_MS_MAX = 300_000;
  */
 const PART_BYTES_MIN = 1024;
 
-/** The login rules of the listener, and the route by which this client reached the broker. */
+/**
+ * Describes how a client connected: the listener with its login rules, and the URL path prefix if
+ * the client came through a proxy.
+ */
 export type ListenerContext = LoginPolicy &
   ClientRoute & {
     /** The user that the client's certificate names. */
@@ -145,7 +148,7 @@ export type GatewayModules = Omit<
    * If the broker has no `streamService`, clients cannot watch durable streams over the WebSocket.
    */
   readonly broker: SessionModules['broker'] & { readonly streamService?: StreamService };
-  /** Provides the views that clients can watch. */
+  /** Provides the JSON responses of the HTTP API, so that clients can watch them for changes. */
   readonly viewSource: ViewSource;
   readonly refusals: RejectionLog;
   readonly kafka?: KafkaOverWebSocket;
@@ -428,9 +431,11 @@ export class WebSocketGateway {
     client.before = seen;
     client.pingsReceived = 0;
     const receivedBytes = seen.receivedBytes - before.receivedBytes;
-    // Reset the count of missed pings if the connection has made progress, or if the broker has
-    // paused reading from the socket and therefore cannot receive pongs. A client that has stopped
-    // reading is still detected, because its send queue does not drain.
+    // Reset the count of missed pings if any data was sent or received. Also reset it if the broker
+    // has paused reading from the socket, because the broker cannot see pongs during the pause.
+    //
+    // This does not hide a client that has stopped reading. The broker detects such a client by its
+    // send queue, which does not drain.
     const hasMoved = seen.writes > before.writes || receivedBytes > 0;
     if (connection.isPaused || hasMoved) client.unansweredPings = 0;
     if (client.unansweredPings >= this.missedPingsMaxOf(client)) return connection.giveUp();

@@ -32,9 +32,9 @@ const LOW_MARK_BYTES = HIGH_MARK_BYTES / 2;
 const HIGH_MARK_FRAMES = HIGH_MARK_BYTES / (8 * KIB);
 const LOW_MARK_FRAMES = HIGH_MARK_FRAMES / 2;
 /**
- * A batch of at least this size is sent as a separate WebSocket fragment, and a smaller one is
- * copied into its frame. In a trial on a noisy machine, sending a 16 KiB batch to many subscribers
- * took about a quarter less CPU as a separate fragment.
+ * A batch of at least this size is sent as a separate WebSocket fragment, which avoids a copy. A
+ * smaller batch is copied into its frame. In a rough benchmark with many subscribers, sending 16
+ * KiB batches as fragments used about 25% less CPU.
  */
 export const FRAGMENT_BYTES_MIN = 16 * KIB;
 /** The most that a socket delivers in one read. */
@@ -63,8 +63,8 @@ export class WsConnection implements Connection {
   readonly certifiedName: string | undefined;
   private readonly socket: WebSocket;
   /**
-   * The stream under the WebSocket. It is corked, so that everything sent in one turn of the event
-   * loop leaves in one system call.
+   * The socket that carries the WebSocket. Writes are buffered with `cork()`, so that everything
+   * sent in one turn of the event loop is written in one system call.
    */
   protected readonly stream: CountingStream;
   /** The number of outgoing frames that have been flushed from the send buffer. */
@@ -110,11 +110,12 @@ export class WsConnection implements Connection {
   }
 
   /**
-   * True if the connection counts as congested because too many frames are queued.
+   * True if so many frames are queued that the connection counts as congested.
    *
-   * A long queue is not enough, because thousands of subscriptions can push records in a single
-   * event loop iteration. They stop once `isBackedUp` is true. So this also requires that many more
-   * frames, such as responses, were sent after that point.
+   * A long queue alone can be harmless. Thousands of subscriptions can push records in one event
+   * loop iteration, but they stop pushing once `isBackedUp` is true. So the connection is congested
+   * only if a large number of other frames, such as responses, were sent while it was already
+   * backed up.
    */
   private get hasTooManyFrames(): boolean {
     return (
@@ -124,17 +125,16 @@ export class WsConnection implements Connection {
   }
 
   /**
-   * The number of frames that are still queued from earlier event loop iterations. Frames from the
-   * current iteration do not count, because the client has had no chance to read them. They also
-   * use little memory, because frames that are sent together share the same 8 KiB buffers.
+   * The number of outgoing frames that are still queued from earlier event loop iterations. Frames
+   * from the current iteration are excluded, because the client has had no chance to read them yet.
+   * Excluding them is safe because they share 8 KiB buffers and so use little memory.
    */
   private get waitingFrames(): number {
     return this.sendsOfEarlierTicks - this.writes;
   }
 
   /**
-   * The number of bytes received so far, including those of partial messages. The counters for
-   * outgoing bytes (`takenBytes` and `givenBytes`) include partial messages too.
+   * The number of bytes received so far, including those of messages that have only partly arrived.
    */
   get receivedBytes(): number {
     return this.stream.bytesRead ?? 0;

@@ -28,9 +28,9 @@ export const ASSIGNORS: ReadonlyMap<string, Assignor> = new Map([
 ]);
 
 /**
- * Gives each member a contiguous range of partitions, with the same partition numbers in all topics
- * of the same size. Static members are sorted by instance id, so they keep their position when
- * their member id changes.
+ * The range assignor gives each member a contiguous range of each topic's partitions. If two topics
+ * have the same partition count and subscribers, a member gets the same partition numbers in both.
+ * Static members are sorted by instance id, so a new member id does not change their range.
  */
 function range(subscribers: readonly Subscriber[], counts: PartitionCounts): Partitions[] {
   const hands = subscribers.map((subscriber) => ({
@@ -83,8 +83,8 @@ function uniform(subscribers: readonly Subscriber[], counts: PartitionCounts): P
 
 /**
  * Assigns partitions to members that all subscribe to the same topics. If the partitions do not
- * divide evenly, the members that already have the most keep the remainder, so that as few
- * partitions as possible move.
+ * divide evenly, some members get one extra partition. The extra partitions go to the members that
+ * currently own the most, so that as few partitions as possible move.
  */
 function assignHomogeneous(hands: readonly MemberAssignment[], free: PartitionKey[]): void {
   const total = hands.reduce((sum, { keys }) => sum + keys.length, free.length);
@@ -142,7 +142,8 @@ function assignHeterogeneous(
     for (const key of hand.keys.splice(0).toSorted())
       give(poolOf.get(topicIdIn(key))!, reader, key);
   }
-  // Assign the topics with the fewest subscribers first, because they have the fewest options.
+  // Assign the topics with the fewest subscribers first, because their partitions have the fewest
+  // members to choose from.
   const pools = [...poolOf.values()].toSorted((a, b) => a.readers.length - b.readers.length);
   for (const pool of pools) for (const key of pool.free) give(pool, leastLoaded(pool), key);
   for (let open = pools; open.length > 0;) {

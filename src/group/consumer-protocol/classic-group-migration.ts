@@ -62,9 +62,9 @@ export function upgrade(
     addMember(step, group, member);
     group.wakeBy(member.deadlineMs);
   }
-  // Some partitions of the subscribed topics might have no owner yet, so schedule a check that
-  // assigns them. The join itself does not always trigger a new assignment, for example if the new
-  // member only replaces a static member.
+  // Schedule a check that assigns any partitions that have no owner yet. The member whose join
+  // caused this conversion might not trigger an assignment, for example if it only replaces a
+  // static member.
   group.checkBy(step.nowMs);
   if (members.length > 0) {
     step.note({
@@ -93,8 +93,8 @@ function convertedMembers(
       'The coordinator may not know all topics yet; try again.',
     );
   }
-  // Do not convert dynamic members that are still waiting to be told their member id. Their pending
-  // JoinGroup is rejected, and their clients then join again.
+  // Skip new dynamic members, which have not received their member id yet. Their pending JoinGroup
+  // requests are rejected, so those clients join again.
   const classic = offsetsGroup.members.filter(
     ({ isNew, groupInstanceId }) => !isNew || groupInstanceId !== undefined,
   );
@@ -187,8 +187,8 @@ function notConverted(why: string): BrokerError {
 }
 
 /**
- * Call this after removing members. It converts the group back to the classic protocol if
- * `downgradeIfDue` allows that, and otherwise bumps the group epoch.
+ * Call this after removing members. If the group can be converted back to the classic protocol (see
+ * `downgradeIfDue`), this function converts it. Otherwise it bumps the group epoch.
  */
 export function afterLoss(step: CoordinatorStep, group: ConsumerGroup, reason: string): void {
   if (downgradeIfDue(step, group)) return;
@@ -245,8 +245,9 @@ export function downgradeIfDue(step: CoordinatorStep, group: ConsumerGroup): boo
   }
   offsetsGroup.protocolName = protocolName;
   offsetsGroup.enter({ kind: 'Stable', syncDeadlineMs: Number.POSITIVE_INFINITY }, step.dateMs);
-  // Store the group with its assignments but without a leader. If the coordinator fails over, the
-  // missing leader tells the new coordinator that the rebalance below is still needed.
+  // Store the group with its assignments but without a group leader. Suppose that the coordinator
+  // fails over before the rebalance below completes. The new coordinator sees that the group has no
+  // leader, and knows that a rebalance is still needed.
   step.writeGeneration(offsetsGroup);
   rebalance(step, offsetsGroup, 'the group changes to the classic protocol');
   return true;

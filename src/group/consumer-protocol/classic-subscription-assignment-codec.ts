@@ -52,7 +52,8 @@ export function decodeSubscription(metadata: Uint8Array): ClassicSubscription | 
 }
 
 /**
- * Returns undefined if the bytes are not a valid assignment. An empty array is an empty assignment.
+ * Returns undefined if the bytes are not a valid assignment. Zero-length input is valid, and means
+ * that no partitions are assigned.
  */
 export function decodeAssignment(
   assignment: Uint8Array,

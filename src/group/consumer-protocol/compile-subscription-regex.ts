@@ -36,8 +36,9 @@ const WIDE_CHARACTER_SIZE = 1000;
 const TOKEN =
   /\\Q[^]*?(?:\\E|$)|\\[^]?|\[\^?\]?(?:\[:\^?\w+:\]|\\[^]?|[^\]\\])*\]?|\{\d{1,9}(?:,\d{0,9})?\}|\(\?[imsU-]*\)|[^]/g;
 /**
- * Matches the tokens that a following repetition count skips over: `*`, `+`, `?`, a flag group such
- * as `(?i)`, and the empty quote `\Q\E`. For example, in `a(?i){3}`, the count applies to `a`.
+ * Matches the tokens that are not operands: `*`, `+`, `?`, a flag group such as `(?i)`, and the
+ * empty quote `\Q\E`. A repetition count after such a token applies to the operand before the
+ * token. For example, `a(?i){3}` repeats `a` three times.
  */
 const NO_OPERAND = /^(?:[*+?]|\(\?[imsU-]*\)|\\Q\\E)$/;
 

@@ -1,7 +1,8 @@
 /**
- * The coordinator's view of a group that uses the new consumer protocol (KIP-848). It is owned by a
- * `Group` object, which in this case has no members of its own. The `Group` holds the state that
- * both protocols need: the offsets, their expiry, and the last assignment.
+ * The coordinator's state for a group that uses the new consumer protocol (KIP-848), including its
+ * members. Each instance belongs to a `Group` object, whose own member list stays empty. The
+ * `Group` holds what the classic and the new protocol both need: the offsets, their expiry, and the
+ * last assignment.
  *
  *   group epoch        rises when members, subscriptions or partitions change
  *   assignment epoch   the group epoch for which the targets were computed (target-assignment.ts)
@@ -135,13 +136,14 @@ export class ConsumerGroup {
    */
   readonly resolutions = new Map<string, Resolution>();
   /**
-   * The partition count of each topic at the time when the target assignments were last computed. A
-   * topic stays in this map until the next computation, even if its subscribers leave.
+   * Each topic's partition count, as of the last computation of the target assignments. A topic
+   * that loses all of its subscribers stays in this map until the next computation.
    */
   partitionCounts: ReadonlyMap<Uuid, number> = new Map();
   /**
-   * The bytes needed to write one record for every member, not counting the record values. An
-   * update to all members must fit in one batch, so this size is limited (size-limits.ts).
+   * The total size of the members' record keys, plus the overhead of each record. A change to the
+   * group can write one record per member, and all those records must fit in one batch. So this
+   * size is limited (size-limits.ts).
    */
   keyBytes = 0;
   /** The size of the subscriptions of all members. */

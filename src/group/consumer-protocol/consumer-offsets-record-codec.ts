@@ -48,7 +48,10 @@ export interface Profile {
 /** A member's current assignment, and its progress toward its target. */
 export interface Progress {
   readonly epoch: number;
-  /** The epoch that the client still has if the last response was lost. */
+  /**
+   * The member's previous epoch. A client that missed the response with its new epoch still sends
+   * this one.
+   */
   readonly previousEpoch: number;
   readonly state: (typeof MEMBER_STATES)[number];
   readonly assigned: Grants;

@@ -1,4 +1,7 @@
-/** Describes a consumer group to tools, and tracks the state of its members' connections. */
+/**
+ * Builds the description of a KIP-848 consumer group for admin tools, and records when a member's
+ * connection ends.
+ */
 import { RETURN_MS_MAX } from '../group-members-and-rebalance-state.ts';
 import type {
   ClientGoneRequest,

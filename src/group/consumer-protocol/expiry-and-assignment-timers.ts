@@ -23,9 +23,9 @@ export function wakeConsumers(step: CoordinatorStep, group: ConsumerGroup): void
   if (group.members.size < sizeBefore) afterLoss(step, group, 'a member did not answer in time');
   if (step.offsetsGroupOf(group).consumers !== group) return;
   for (const task of [resolveSome, assignIfDue, releaseDue]) {
-    // Each task can add up to half a batch of records to the coordinator's next write. If that
-    // batch is already half full, postpone the task to the group's next wake-up, which is scheduled
-    // immediately.
+    // All tasks write their records into one batch, and each task can fill up to half of it. So if
+    // the batch is already half full, skip the task, and schedule an immediate wake-up to run it
+    // then.
     if (step.isHalfFull) group.wakeBy(step.nowMs);
     else task(step, group);
   }

@@ -58,9 +58,9 @@ export function consumerHeartbeat(
       ? join(step, request)
       : heartbeatOfExistingMember(step, request, owned);
   release(step, group, member);
-  // `member.connection` is set only if the member's connection had ended. While a member is
-  // disconnected, its regex is resolved without checking its permissions. So remove any matched
-  // topics that the member is not allowed to describe.
+  // If `member.connection` is set, the member is returning after a disconnect. While it was gone,
+  // its subscription regex might have been resolved using only the other members' permissions. So
+  // remove any matched topics that this member is not allowed to describe.
   if (member.connection !== undefined) hideForbidden(step, group, member);
   group.markAlive(member, step.nowMs);
   resolveSome(step, group);
@@ -144,9 +144,11 @@ function idIsTaken(): BrokerError {
 }
 
 /**
- * Throws unless another member may take over this member's instance id. That is allowed if the
- * owner has left temporarily, uses the classic protocol (which cannot release the id), or has
- * closed its connection (as a killed process does).
+ * Throws if `owner` still holds its group instance id. Another member can take over the id in three
+ * cases:
+ * - The owner has left the group temporarily.
+ * - The owner uses the classic protocol, which has no way to release the id.
+ * - The owner's connection was closed, as happens when its process is killed.
  */
 function requireReleased(owner: ConsumerMember): void {
   if (owner.isAway || owner.isClassic || owner.connection?.how === 'closed') return;
@@ -189,8 +191,9 @@ function heartbeatOfExistingMember(
 }
 
 /**
- * True if the member sent an old epoch only because it missed the response with its new epoch. The
- * member must also own no partition that the coordinator has since taken away from it.
+ * True if the member's epoch is old only because it missed the response that carried its new epoch.
+ * Returns false if the member reports a partition that the coordinator has already taken away from
+ * it.
  */
 function hasMissedResponse(
   step: CoordinatorStep,

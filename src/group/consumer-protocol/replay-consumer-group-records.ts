@@ -12,8 +12,8 @@ import {
 } from './consumer-offsets-record-codec.ts';
 
 /**
- * Values stay encoded, so that snapshots can use them as they are. The full state is decoded only
- * when this broker becomes the coordinator.
+ * One record of a group. Its value stays encoded, so that it can be copied straight into a
+ * snapshot. The group's full state is decoded only when this broker becomes the coordinator.
  */
 interface Entry extends ConsumerKey {
   readonly key: Uint8Array;
@@ -88,7 +88,10 @@ export class ConsumerImage {
     }
   }
 
-  /** The tombstones that delete a whole group. The group's own record comes last, as in Kafka. */
+  /**
+   * Returns the tombstones that delete all records of a group. As in Kafka, the tombstone for the
+   * group metadata record comes last.
+   */
   tombstonesOf(groupId: string): GroupRecord[] {
     const entries = [...(this.groups.get(groupId)?.values() ?? [])];
     const inOrder = entries.toSorted(

@@ -99,8 +99,8 @@ function continueSearch(
   resolution: Resolution,
 ): void {
   const filters = filtersOf(group, regex);
-  // Do not resolve the regex again while this broker's metadata is stale, because the result could
-  // lack topics that an earlier coordinator matched.
+  // If the regex already has a list of topics, keep that list until this broker's metadata has
+  // caught up. A search of stale metadata could miss topics that the previous coordinator found.
   const mayLose = !step.state.isMetadataCurrent && group.resolved.has(regex);
   if (filters === undefined || mayLose) {
     Object.assign(resolution, { search: undefined, dueAtMs: step.nowMs + RETRY_MS });
@@ -155,8 +155,9 @@ function found(
 }
 
 /**
- * Returns the topic permission filters of the members that subscribe with this regex, or undefined
- * while their permissions are unknown.
+ * For each member that subscribes with this regex, returns the function that checks whether the
+ * member is allowed to describe a topic. Returns undefined while the members' permissions are
+ * unknown.
  */
 function filtersOf(group: ConsumerGroup, regex: string): TopicFilter[] | undefined {
   const present = usersOf(group, regex).filter(

@@ -46,9 +46,9 @@ export function restoreConsumers(
 }
 
 /**
- * Recomputes the group's last assignment (`past`) once this broker has caught up with the metadata.
- * That assignment lists topics by name. When the group was restored, the broker might not have
- * known all of those names yet.
+ * Recomputes the group's last assignment (`past`) after this broker has caught up with the
+ * metadata. Building it requires looking up topic names by id, and some names might have been
+ * unknown when the group was first restored.
  */
 export function restoreTargets(offsetsGroup: Group): void {
   const { consumers: group } = offsetsGroup;

@@ -110,9 +110,9 @@ function assign(
   const offsetsGroup = step.offsetsGroupOf(group);
   step.note({ kind: 'generation-began', groupId, generationId, members: members.length });
   const assignments = targetsAsAssignments(group);
-  // Commit starting offsets for the partitions that are new to the group. These commits may fill
-  // only half of the coordinator's batch, because the same batch must also hold the members'
-  // assignment records.
+  // Commit a starting offset for each partition that is new to the group. Limit these commits to
+  // half of the maximum batch size, because the members' assignment records must fit in the same
+  // batch.
   beginNewPartitions(step, offsetsGroup, assignments, step.settings.batchBytesMax / 2);
   const madeAtMs = datesOfTopics(step, assignments);
   offsetsGroup.past = { assignments, madeAtMs, atMs: step.dateMs, isOver: false };
@@ -133,8 +133,9 @@ function subscriberOf(
 }
 
 /**
- * The topics to assign, by name. Topics that the group already reads take priority, so that a new
- * one never displaces them.
+ * Returns the topics to assign, by name. A group can have only a limited number of partitions. The
+ * partitions that it already reads are always kept, and new ones are added only if they fit within
+ * the limit.
  */
 function topicsToAssign(
   step: CoordinatorStep,

@@ -1,7 +1,10 @@
 /**
- * The members of one share group. Partitions are not owned exclusively, so a change needs no
- * rebalance: it raises the group epoch, and each member gets the new assignment with its next
- * heartbeat. The log stores the members, and this class tracks their liveness.
+ * Tracks which members of one share group are alive. The list of members itself is stored in the
+ * coordinator's log.
+ *
+ * Members do not own partitions exclusively, so a membership change needs no rebalance. The
+ * coordinator just bumps the group epoch, and each member gets its new assignment with its next
+ * heartbeat.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type {
@@ -35,7 +38,10 @@ export class ShareMembership {
   private readonly present = new Map<string, Presence>();
   private assigned: { epoch: number; shares: ReturnType<typeof assignShares> } | undefined;
 
-  /** A new coordinator gives every member a new session. */
+  /**
+   * Restarts the session timeout of every member, because a new coordinator does not know when the
+   * members last sent a heartbeat.
+   */
   constructor(groupId: string, memberIds: Iterable<string>, nowMs: number) {
     this.id = groupId;
     this.wakeAtMs = nowMs;
@@ -162,13 +168,14 @@ function subscribe(share: ShareStep, request: HeartbeatRequest): void {
     );
   }
   requireCapacityFor(share, memberId, member);
-  // An existing group with no members can admit one even if the coordinator's state has reached its
-  // size limit. The group's stored state shrinks as its records are finished, and it needs a member
-  // to finish them.
+  // Skip the check of the coordinator's size limit when an existing group is empty. The group's
+  // stored state shrinks only as its records are processed, so the group must be able to get at
+  // least one member.
   if (!share.exists || share.all('member').size > 0) share.requireCapacity();
-  // Suppose that another member subscribed to a topic before the topic was created. The group must
-  // then read that topic from the beginning. Add such topics to the group's state first, or
-  // `findTopics` would treat them as topics that existed before the subscription.
+  // The order of these two calls matters. If a topic was created after another member subscribed to
+  // it, the group must read it from the beginning. `findAwaitedTopics` records such topics first.
+  // Otherwise, `findTopics` would treat them as older than the subscription, and the group could
+  // skip their first records.
   findAwaitedTopics(share, member.topics);
   findTopics(share, member, true);
   share.write('member', memberId, member);
@@ -205,11 +212,11 @@ function isSame(a: StoredMember, b: StoredMember): boolean {
 }
 
 /**
- * A member can subscribe to a topic before it exists. This adds such topics to the group's stored
- * state once they have been created.
+ * Adds newly created topics to the group's stored state. This is needed because a member can
+ * subscribe to a topic before it exists.
  *
- * If `among` is given, the function runs only if `among` names an existing topic that the group has
- * not stored yet.
+ * If the list `among` is given, at least one topic in it must be newly created. Otherwise nothing
+ * is added.
  */
 export function findAwaitedTopics(share: ShareStep, among?: readonly string[]): void {
   const isNew = (name: string): boolean => {
@@ -222,9 +229,9 @@ export function findAwaitedTopics(share: ShareStep, among?: readonly string[]): 
 }
 
 /**
- * Writes a state record for each subscribed topic that is new to the group or has gained
- * partitions. A lower partition count than the stored one is ignored, because this broker's
- * metadata may be lagging.
+ * Stores the partition count of each subscribed topic that is new to the group or has gained
+ * partitions. The stored count is never lowered, because a lower count might come from stale
+ * metadata on this broker.
  */
 function findTopics(
   share: ShareStep,

@@ -55,8 +55,9 @@ export function openPartition(share: ShareStep, id: PartitionId): Opened {
 }
 
 /**
- * Stores the delivery states that partition leaders send. These writes are accepted even when the
- * coordinator has reached its state size limit, because they track which records are finished.
+ * Stores the delivery progress that partition leaders send. The size limit on the coordinator's
+ * state does not apply here, because the group must always be able to record which records it has
+ * finished.
  */
 export function writeStates(share: ShareStep, writes: readonly StateWrite[]): Written {
   const isTaken = writes.map(({ token, version, state, ...id }) => {
@@ -102,8 +103,8 @@ function progressIn(state: Uint8Array, withRecords: boolean): Partial<PartitionP
 }
 
 /**
- * Returns the state of a range of records as last stored by the coordinator. A partition leader
- * that is serving the share group has more recent information.
+ * Returns the state of a range of records, based on what the coordinator has stored. The partition
+ * leader might know a more recent state.
  */
 function stateOf({ isArchiving, dueInMs }: StoredRange): RecordState {
   if (isArchiving) return 'archiving';
@@ -115,8 +116,8 @@ export function setOffsets(
   request: ShareRequestOf<'set-offsets'>,
 ): ShareResponseOf<'set-offsets'> {
   share.requireEmpty();
-  // Skip the size check if the group already has offsets for all of these topics. Setting an offset
-  // discards the partition's list of unfinished records, so overwriting one frees space.
+  // Skip the coordinator's state size limit if the group already tracks all of these topics.
+  // Resetting an offset discards the partition's list of unfinished records, so it can free space.
   const isKnown = share.exists && request.partitions.every(({ topic }) => hasTopic(share, topic));
   if (!isKnown) share.requireCapacity();
   const topicCount = new Set(request.partitions.map(({ topic }) => topic)).size;

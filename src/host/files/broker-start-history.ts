@@ -2,14 +2,13 @@
  * Detects when a broker starts on an old copy of its data directory, such as a restored backup.
  * Such a copy might be missing votes and acknowledged records.
  *
- * The broker records its history in the `starts` file, as a list of marks. A mark consists of the
- * number of times that the broker has started, an id that is generated at each start, and a counter
- * that increases while the broker writes data. The broker sends its latest mark to the other
- * brokers, which remember it. If another broker knows a newer mark than the file has, the directory
- * is an old copy.
+ * The broker records versions of its directory (`StartMark`) in the `starts` file. It creates a new
+ * version at each start, and periodically while it writes data. It sends the latest version to the
+ * other brokers, which remember it. If another broker knows a newer version than the file has, the
+ * directory is an old copy.
  *
- * A mark is written to disk before it is sent, so a crash cannot make a current directory look like
- * an old copy.
+ * A version is written to disk before it is sent, so a crash cannot make a current directory look
+ * like an old copy.
  */
 import { isUuidText, uuidToText } from '../../base/kafka-uuid-base64url.ts';
 import {
@@ -28,8 +27,8 @@ import { isOutOfSpace } from '../../storage/disk/free-space-waiter.ts';
 import { StorageRefused } from '../../storage/unusable-directory-error.ts';
 
 /**
- * Identifies a version of a data directory: which broker start wrote to it last, and how far that
- * start got.
+ * Identifies a version of a data directory. `start` and `startId` identify the last run of the
+ * broker on that directory. `mark` tells earlier and later versions within that run apart.
  */
 export interface StartMark {
   /**
@@ -58,8 +57,8 @@ export interface SeenStart extends StartMark {
 
 export interface StartsFile {
   /**
-   * This directory's own history, with one entry per broker start, oldest first. Each entry holds
-   * the latest counter value of that start. The start numbers are consecutive.
+   * This broker's own history: the latest mark from each time that it was started, oldest first. No
+   * start is skipped, so the `start` numbers are consecutive.
    */
   readonly own: readonly StartMark[];
   /** The newest mark that this broker has received from each of the other brokers. */
@@ -88,8 +87,8 @@ export class StartHistory {
   private readonly seen: Map<NodeId, SeenStart>;
   private newerSeenBy: NodeId | undefined;
   /**
-   * The most recently stored `StartMark`, which identifies the current broker start and holds its
-   * write counter. Undefined until this process has stored its first one.
+   * The latest entry that this process has written to the `starts` file. Undefined until the first
+   * one is written.
    */
   private present: StartMark | undefined;
   private beginning: Promise<StartMark> | undefined;
@@ -125,8 +124,8 @@ export class StartHistory {
   }
 
   /**
-   * Increments the write counter of the current broker start. Resolves with the new `StartMark`
-   * (start number, start id and counter) once it is durable.
+   * Increments the counter in this broker's current mark, so that earlier copies of the data
+   * directory can be recognized as outdated. Resolves with the new mark once it is on disk.
    */
   async markTime(): Promise<StartMark> {
     const { start, startId, mark } = await this.now();
@@ -134,9 +133,9 @@ export class StartHistory {
   }
 
   /**
-   * True if the mark is part of this data directory's history: the directory has recorded the same
-   * broker start, and its counter for that start is at least as high. If the start is so old that
-   * it is no longer in the file, the result is true.
+   * Checks a position in this broker's history that another broker remembers. Returns true if this
+   * data directory has reached that position: it has recorded the same broker start, with a counter
+   * of at least `mark`. Also returns true if the start is too old to still be in the file.
    */
   knows({ start, startId, mark }: StartMark): boolean {
     const oldest = this.own[0]?.start ?? 1;
@@ -150,11 +149,13 @@ export class StartHistory {
   }
 
   /**
-   * Stores the newest mark received from a peer, and resolves when the mark is durable.
+   * Stores the newest mark received from a peer, and resolves when the mark is durable. A mark
+   * identifies how recent the peer's data directory is.
    *
-   * If the disk is full, the mark stays in memory until the next successful write. A restart could
-   * then lose the mark, and an outdated copy of the peer's directory could go undetected. Failing
-   * here would be worse, because this broker could not connect to any peer.
+   * If the disk is full, this resolves anyway, and the mark is saved with the next successful
+   * write. A restart before then loses the mark, so an old copy of the peer's directory could go
+   * undetected. That risk is accepted, because an error here would keep this broker from connecting
+   * to any peer.
    */
   async remember(peer: NodeId, { formatId, start, startId, mark }: SeenStart): Promise<void> {
     const before = this.seen.get(peer);
@@ -212,8 +213,8 @@ const NOTHING: StartsFile = { own: [], seen: new Map(), outdatedFor: undefined }
 
 /**
  * Allows a data directory that was restored from a backup to join the cluster
- * (restore-from-backup.ts). It clears the flag that marks the directory as an outdated copy, and
- * the recorded startups of the other brokers.
+ * (restore-from-backup.ts). It removes two things from the `starts` file: the flag that marks the
+ * directory as an old copy, and what this broker remembers about the other brokers' startups.
  */
 export async function forgetOtherStarts(disk: Disk, directory: string): Promise<void> {
   const path = `${directory}/${STARTS}`;

@@ -93,10 +93,7 @@ export class ThreadJournals {
     for (const logs of this.opened) await logs.journal.forgetAllBut(isNeeded);
   }
 
-  /**
-   * Closes the journals and removes the empty ones. Call this after the directory's
-   * `DirectoryFormat` has been closed.
-   */
+  /** Closes the journals and removes the empty ones. Close `format` before calling this. */
   async close(): Promise<void> {
     for (const logs of this.opened) await logs.journal.close();
     try {
@@ -110,8 +107,9 @@ export class ThreadJournals {
   }
 
   /**
-   * Whether a journal may still be needed for recovery. A journal whose files are missing counts as
-   * needed, so that every later startup detects the loss and rejects the data directory.
+   * True if the journal might still be needed for recovery. Also true if its files have been lost.
+   * The journal then stays listed in `meta.properties`, so that every later startup detects the
+   * loss and fails.
    */
   private async isNeeded(name: string): Promise<boolean> {
     const bounds = await readBounds(this.disk, journalDirectory(this.data, name).directory);

@@ -63,8 +63,8 @@ export class PartitionDirectories {
   prepare(topic: string, id: PartitionId, generation = 0): Promise<PreparedDirectory> {
     const wanted = partitionDirectory(this.data, topic, id.partition);
     return this.runExclusive(wanted, async () => {
-      // Drop the cached topic id first, because it may be wrong if the next call fails. By then,
-      // the old directory may have been renamed, or the new one only partly created.
+      // Remove the cached topic id first. `preparePartitionDirectory` might rename the old
+      // directory and then fail, which would leave a stale id in the cache.
       this.topicIds.delete(wanted);
       const prepared = await preparePartitionDirectory(this.disk, wanted, id, generation);
       this.topicIds.set(prepared.path, id.topicId);
@@ -123,12 +123,12 @@ export class PartitionDirectories {
 }
 
 /**
- * Finds or creates the partition's directory. `generation` is the replica generation to record in a
- * new directory.
+ * Finds or creates the partition's directory, normally at the path `wanted`. A new directory stores
+ * `generation`, the number that distinguishes successive replicas of the partition on this broker.
  *
- * The directory is normally at `wanted`, but another topic's directory might be there. If that
- * topic has the same name, its directory is renamed, never deleted. If its name differs only in
- * case, its directory stays and this partition uses a different path.
+ * The path might be taken by another topic's directory. If that topic has the same name but a
+ * different id, its directory is renamed, never deleted. If the two names differ only in case, the
+ * existing directory stays and this partition uses a different path.
  */
 export async function preparePartitionDirectory(
   disk: Disk,

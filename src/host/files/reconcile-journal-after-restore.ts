@@ -1,6 +1,7 @@
 /**
- * Makes the shared journal in a backup consistent with the partition logs. They might not match,
- * because the files were copied one by one while the broker was running (repair-journal-from-hot-backup.ts).
+ * After a restore from backup, makes the journal (the write-ahead log that partitions share)
+ * consistent with the partition logs. They might not match, because the backup copied the files one
+ * by one while the broker was running (repair-journal-from-hot-backup.ts).
  */
 import { term } from '../../model/branded-id-and-offset-types.ts';
 import { ORIGIN } from '../../model/log-position.ts';

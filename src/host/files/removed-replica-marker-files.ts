@@ -1,20 +1,18 @@
 /**
- * Keeps a marker file (a "mark") for each partition that has been moved off this broker, even if
- * the partition has since moved back. Successive replicas of a partition on one broker are
- * numbered, and that number is called the generation. The mark stores the latest generation, and
- * whether that replica is still here.
+ * Keeps a marker file (a "mark") for each partition that has ever been moved off this broker. Each
+ * time the partition moves back, its new replica gets a higher number, called the generation. The
+ * mark stores the latest generation, and whether the broker still has that replica.
  *
  * Marks solve two problems:
  *
- * - While a broker replays old metadata, it can briefly be assigned a replica that was later
- * removed or replaced. The files on disk might belong to a newer replica, so the broker must not
- * open or delete them.
+ * - While a broker replays old metadata, it can briefly be assigned a replica that has since been
+ * removed. The files on disk might belong to a newer replica, so the broker must not open or delete
+ * them.
  * - The Raft term and vote of a removed replica must be kept. Otherwise, the next replica on this
  * broker could vote twice in one term, or follow a stale leader.
  *
- * A mark is an empty file with all the data in its name, so writing it is atomic. A
- * first-generation replica has no mark until it is removed. In case a mark is lost, the partition
- * directory stores the generation too.
+ * A mark is an empty file with all the data in its name, so writing it is atomic. The partition
+ * directory also stores the generation, in case the mark is lost.
  */
 import { isUuidText } from '../../base/kafka-uuid-base64url.ts';
 import { uuid } from '../../model/branded-id-and-offset-types.ts';

@@ -34,9 +34,9 @@ interface SharedFiles {
   readonly logs: ReplicaLogs;
   readonly format: DirectoryFormat;
   /**
-   * Finds the files of partitions that are no longer assigned to this broker. This relies on
-   * bookkeeping that older versions do not maintain, so it is undefined if such a version might
-   * have used the directory.
+   * Finds the files of partitions that are no longer assigned to this broker. Undefined if the data
+   * directory's format is older than version 2, because the search needs bookkeeping files that old
+   * releases do not update.
    */
   readonly leftovers: Leftovers | undefined;
 }
@@ -144,11 +144,12 @@ export class ReplicaFiles {
       metadataPartition !== undefined && partitionKey(metadataPartition) === key;
     const disk = isMetadataPartition ? reserve.priorityDisk : this.modules.disk;
     const generation = this.generationOf(spec);
-    // Recreate the partition's marker file if it was lost (removed-replica-marker-files.ts).
+    // Restore the partition's marker file if it was lost (removed-replica-marker-files.ts). That
+    // file records the replica's generation, a number that increases each time the replica is
+    // recreated on this broker.
     //
-    // Each time a replica is recreated on this broker, it gets a higher generation number. The
-    // broker always writes a marker file before it recreates a replica. So if the partition
-    // directory has a generation above 0 and there is no marker file, that file was lost.
+    // The broker always writes a marker file before it recreates a replica. So if the partition
+    // directory has a generation above 0, the file should exist.
     const mayLackMark = !marks.has(key) && hardState.read(key) !== undefined;
     if (mayLackMark && generation > 0) {
       const lies = await this.directories.generationOf(spec.topic, spec.id);
@@ -239,9 +240,10 @@ export class ReplicaFiles {
     const { nodeId } = this.options.self;
     const isKnown = (id: PartitionId): boolean =>
       wanted.has(partitionKey(id)) || here.isKnown(partitionKey(id));
-    // The search for stray files skips the directories in `names`, so list only open partitions.
-    // The directory of a partition that is not open might still hold the files of a deleted topic
-    // with the same name.
+    // `names` lists the directories that the search for stray files skips. Include only the
+    // partitions that are open. Suppose that a topic was deleted and recreated, and its new
+    // partition is not open yet. The directory with that name might still hold the old topic's
+    // files, so it must be searched.
     const opened = [...wanted.values()].filter(({ id }) => here.isOpen(partitionKey(id)));
     const names = opened.map(({ topic, id }) => `${topic}-${id.partition}`);
     const { leftovers } = this;

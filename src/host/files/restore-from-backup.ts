@@ -22,9 +22,10 @@ import { forgetUnclaimed } from './stray-partitions.ts';
 import { forgetOtherStarts } from './broker-start-history.ts';
 
 /**
- * How much each partition's Raft term is increased on restore. The new term must exceed the terms
- * in all brokers' copies, which differ because a backup copies the data directories at different
- * times. This margin is enough, because no partition has this many elections during one backup.
+ * How much a restore adds to each partition's Raft term. A backup copies the brokers' data
+ * directories at different times, so the copies can have different terms. The new term must be
+ * higher than all of them. Adding 1000 is enough, because no partition has that many elections
+ * during one backup.
  */
 const TERMS_BETWEEN_PARTS = 1000;
 

@@ -1,16 +1,16 @@
 /**
- * Finds the files of partitions that the metadata does not assign to this broker. Such files remain
- * if the broker was killed while deleting them, or was down when the topic was deleted or the
- * partition was moved. The broker never opens these partitions again, so the normal cleanup on
- * close never runs.
+ * Finds the files of partitions that the metadata does not assign to this broker, so that they can
+ * be deleted. Such files remain if the broker was killed while deleting them, or was down when the
+ * topic was deleted or the partition was moved.
  *
- * Deleting the wrong files would lose data, and after a restore from backup the metadata can be
- * older than the files. So the first check deletes nothing. It lists the partitions that the
- * metadata does not know in the file `unclaimed`, and they are kept forever. A first check happens
- * after a restore, and after the data directory is upgraded from an older format.
+ * After a restore from backup, the metadata can be older than the files, so a partition that is
+ * missing from the metadata might still hold needed data. For that reason, the first scan after a
+ * restore deletes nothing. It writes the names of all such partitions to a file called `unclaimed`,
+ * and their files are kept forever. The same happens after the data directory is upgraded from an
+ * older format.
  *
- * After the first check, the broker only creates partitions that are in the metadata. If one of
- * those later disappears from the metadata, the cluster has removed it from this broker.
+ * From then on, the broker only creates partitions that are in the metadata. If a later scan finds
+ * that one of them is missing from the metadata, the cluster has removed it from this broker.
  */
 import { partitionKey, type PartitionId, type PartitionKey } from '../../model/topic-partition.ts';
 import type { Disk } from '../../platform/disk.ts';
@@ -107,13 +107,15 @@ export class Leftovers {
   }
 
   /**
-   * Finds the directories of partitions that are not assigned to this broker, according to
-   * `isKnown`. The metadata must be up to date.
+   * Finds the directories of partitions that `isKnown` reports as not assigned to this broker. The
+   * metadata must be up to date.
    *
-   * Directories in `namesInUse` have the name of an assigned partition, so they are skipped, except
-   * in the first check. At that point, such a directory could still hold the log of a different
-   * topic with the same name. That log must be listed in the file `unclaimed`. Otherwise, it would
-   * be moved aside when the assigned partition opens, and deleted at the next startup.
+   * `namesInUse` holds the directory names of the assigned partitions. These directories are
+   * normally skipped, but the first check (see the top of this file) examines them too. Suppose
+   * that `orders-0` still holds the log of a different topic that was also named `orders`. The
+   * first check must list that log in the file `unclaimed`, so that it is kept. Otherwise the
+   * broker would move the log aside when it opens the assigned partition, and delete it at the next
+   * startup.
    */
   async find(
     isKnown: (id: PartitionId) => boolean,
@@ -142,11 +144,12 @@ export class Leftovers {
   }
 
   /**
-   * True if this broker created the directory, so that it is allowed to delete it. That is the case
-   * if the broker has been a member of the partition's Raft group.
+   * True if this broker created the directory, and is therefore allowed to delete it. Either of
+   * these is taken as proof:
    *
-   * A directory without log segments counts too. It is left behind if the broker is killed before
-   * the new replica joins its group.
+   * - The broker has been a member of the partition's Raft group.
+   * - The directory has no log segments. Such a directory remains if the broker is killed before a
+   * new replica joins its group.
    */
   private async isOwn({ id, directory }: FoundDirectory): Promise<boolean> {
     if (this.modules.hasTakenPart(partitionKey(id))) return true;
@@ -155,8 +158,8 @@ export class Leftovers {
   }
 
   /**
-   * Finds the partition directories whose name matches the topic recorded in their
-   * `partition.metadata` file.
+   * Lists the partition directories, except those in `namesInUse`. A directory is skipped if its
+   * `partition.metadata` file names a different topic than the directory name does.
    */
   private async directories(namesInUse: ReadonlySet<string>): Promise<FoundDirectory[]> {
     const { disk } = this.modules;
@@ -195,8 +198,9 @@ export async function forgetUnclaimed(disk: Disk, data: string): Promise<void> {
 }
 
 /**
- * Returns undefined if the file is missing or damaged. The next check for leftover partitions then
- * rewrites it.
+ * Reads the `unclaimed` file, which lists the stray partitions that must never be deleted. Returns
+ * undefined if the file is missing or damaged. In that case, the next check for stray partitions
+ * recreates the file.
  */
 async function readUnclaimed(disk: Disk, data: string): Promise<ReadonlySet<string> | undefined> {
   const bytes = await readWholeFile(disk, `${data}/${UNCLAIMED}`);

@@ -38,11 +38,12 @@ export class TombstonedPartitions {
   }
 
   /**
-   * Call this after the partition's files have been deleted. It allows `forgetBelow` to remove the
-   * partition's Raft hard state later.
+   * Records that the partition's files have been deleted, so that `forgetBelow` can remove its
+   * tombstone later.
    *
-   * The hard state must outlive the files. If any files are left behind, the hard state is the
-   * proof that they belonged to a replica and are safe to delete (stray-partitions.ts).
+   * Call this only after the deletion has finished. Suppose that some files were left behind and
+   * the tombstone was removed. The broker could then no longer tell that those files are safe to
+   * delete (stray-partitions.ts).
    */
   filesGone(key: PartitionKey, metadataEnd: number): void {
     this.deletedAt.set(key, metadataEnd);

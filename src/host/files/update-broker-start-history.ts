@@ -34,8 +34,8 @@ export class TimeMarks {
   }
 
   /**
-   * Call this after each durable write. It tells the next timer tick that the data directory has
-   * changed, and that a new mark is needed.
+   * Call this after each durable write, so that the counter is incremented the next time that the
+   * timer fires.
    */
   written(): void {
     this.hasWritten = true;

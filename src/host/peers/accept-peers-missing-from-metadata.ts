@@ -26,8 +26,8 @@ export interface UnknownPeersModules {
   readonly clock: Clock;
   readonly makeLink: (unknownPeer: NodeId) => PeerLink;
   /**
-   * Returns this broker's view of the metadata partition, or undefined while it has no replica of
-   * that partition.
+   * Returns the id of the metadata partition and its current leader, as far as this broker knows.
+   * Returns undefined while this broker has no replica of that partition.
    */
   readonly metadataPartition: () => MetadataView | undefined;
 }

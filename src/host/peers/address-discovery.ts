@@ -1,11 +1,13 @@
 /**
- * Discovers the addresses of the other brokers and shares them. The metadata has addresses too, but
- * a broker may be unable to reach the metadata leader, and a registered address may be wrong.
+ * Discovers the addresses of the other brokers and shares them. The addresses registered in the
+ * metadata are not enough, because they might be wrong, or the metadata leader might be
+ * unreachable.
  *
- * When a connection opens, each side sends its own addresses and the addresses at which it has
- * reached other brokers. Only addresses at which a broker has responded are passed on. If no broker
- * has reached a peer at its registered address, this broker probes that address, because an
- * existing connection can stay up for months even though a new connection would fail.
+ * When two brokers connect, each sends its own addresses, and the addresses at which it has
+ * successfully reached other brokers.
+ *
+ * This broker also probes a peer's registered address if no broker has reached the peer there.
+ * Otherwise, a wrong address could go unnoticed for months while an existing connection stays up.
  */
 import { isAnyAddress, isLoopback } from '../../config/classify-listener-addresses.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
@@ -85,8 +87,8 @@ export class AddressDiscovery {
   }
 
   /**
-   * Maps each broker whose registered address is unreachable to that address. These brokers are
-   * still connected, but a new connection to the address fails. The map can include this broker
+   * The brokers that cannot be reached at their registered address, each with that address. They
+   * still have an open connection, but new connections fail. The map can include this broker
    * itself.
    */
   get unanswered(): ReadonlyMap<NodeId, Address> {
@@ -219,9 +221,9 @@ export class AddressDiscovery {
   }
 
   /**
-   * Schedules the next check of the peers' registered addresses, after a random delay. Meanwhile,
-   * other brokers usually reach those addresses and report that they work, so this broker does not
-   * have to probe them.
+   * Schedules the next check of the peers' registered addresses. The delay is random, so that the
+   * brokers check at different times. The first broker to reach an address tells the others, which
+   * then do not have to probe it.
    */
   private checkLater(): void {
     if (this.stopped) return;

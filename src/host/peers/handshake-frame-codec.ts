@@ -28,8 +28,9 @@ export interface Hello extends PeerIdentity {
    * regular connection between brokers.
    */
   readonly client?: PassedClient;
-  // Identifies the sender's current startup, and how far its data directory has advanced since that
-  // startup. Brokers that run Flotilla's first release do not know this field or the ones below.
+  // The current version of the sender's data directory (broker-start-history.ts).
+  //
+  // Brokers that run Flotilla's first release do not know this field or the ones below.
   readonly start?: StartMark;
   /** When the sender's process started, according to the sender's clock. */
   readonly sinceMs?: number;

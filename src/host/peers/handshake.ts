@@ -28,7 +28,10 @@ import {
 import { rejoinAdvice, type PeerIdentities } from './peer-data-directory-id-store.ts';
 import type { SeenStart, StartHistory } from '../files/broker-start-history.ts';
 
-/** The link or tunnel that takes over the connection after the handshake. */
+/**
+ * The object that takes over the connection after the handshake. It handles either this broker's
+ * own traffic with the peer (a link) or a proxied client connection (a tunnel).
+ */
 export interface HandshakeTarget {
   /** The handshake succeeded. The target now owns the connection and its handlers. */
   attach(connection: Connection, hello: Hello, isDialedHere: boolean): void;
@@ -47,8 +50,8 @@ export interface HandshakeModules {
   /** True if the broker was removed from this cluster and may not rejoin. */
   readonly isRemoved: (peer: NodeId) => boolean;
   /**
-   * The known hosts of the cluster's brokers. A connecting broker's certificate must name one of
-   * them.
+   * Returns the host names and addresses of the cluster's brokers. The TLS certificate of a
+   * connecting broker must be valid for one of them.
    */
   readonly hosts: () => Iterable<string>;
   /**
@@ -58,7 +61,8 @@ export interface HandshakeModules {
    */
   readonly linkOf: (peer: NodeId) => HandshakeTarget | undefined;
   /**
-   * Handles peers that are not in the local metadata and therefore have no link (accept-peers-missing-from-metadata.ts).
+   * Handles connections from brokers that are not in this broker's metadata, for which `linkOf`
+   * returns undefined (accept-peers-missing-from-metadata.ts).
    */
   readonly unknownPeers: {
     readonly mayCome: (peer: NodeId) => boolean;
@@ -106,7 +110,10 @@ export class HandshakeRejected extends Error {
   }
 }
 
-/** Runs the handshake on the dialing side. Resolves when the link has taken over the connection. */
+/**
+ * Runs the handshake on the dialing side. Resolves when the connection has been handed to the
+ * `PeerLink` for `peer`.
+ */
 export function handshakeAsDialer(
   modules: HandshakeModules,
   connection: Connection,
@@ -271,9 +278,10 @@ async function helloTo({ self, starts }: HandshakeModules, peer: NodeId): Promis
 }
 
 /**
- * Stores the peer's latest startup, so that an older copy of its data directory can be detected
- * later (broker-start-history.ts). This runs only after both sides have accepted each other. Otherwise a
- * rejected older copy could be recorded as the newest.
+ * Records how recent the peer's data directory is, so that this broker can tell if the peer later
+ * starts from an older copy (broker-start-history.ts). Call this only after the handshake has
+ * succeeded. Otherwise a peer that is rejected for running on an older copy could overwrite the
+ * newer record.
  */
 async function rememberStart({ starts, linkOf }: HandshakeModules, hello: Hello): Promise<void> {
   const { nodeId, formatId, start } = hello;
@@ -345,8 +353,8 @@ export function removedFrom(clusterId: Uuid, peer: NodeId): Refusal {
 }
 
 /**
- * Checks the names in the certificate. Otherwise any server with a certificate from the same CA
- * could pass as a broker.
+ * Returns an error message unless the peer's certificate is valid for a known broker host. Without
+ * this check, any server with a certificate from the same CA could pose as a broker.
  */
 function certificateFault(
   { hosts }: HandshakeModules,

@@ -1,7 +1,10 @@
 /**
- * Notifies a broker that was removed from the cluster while it was down. The removed broker may not
- * know any of the current brokers, and they no longer connect to it. Another broker may be using
- * the same address by now, so the notice is sent only after the recipient's identity is confirmed.
+ * Tells a broker that it was removed from the cluster while it was down. Without this notice it
+ * might never find out: the current brokers no longer connect to it, and it might not know any of
+ * them.
+ *
+ * Another broker might have taken over its address, so the notice is sent only after the
+ * recipient's identity is confirmed.
  */
 import type { Address } from '../../platform/network.ts';
 import { removedFrom } from './handshake.ts';

@@ -208,7 +208,10 @@ export class Peers {
     this.otherProtocol = handler;
   }
 
-  /** Calls the listener for each new connection to another broker, when requests can be sent over it. */
+  /**
+   * Registers a listener that is called whenever a new connection to another broker becomes ready
+   * for requests.
+   */
   onOpened(listener: (peer: NodeId) => void): void {
     this.openedListeners.push(listener);
   }
@@ -218,14 +221,17 @@ export class Peers {
     this.discovery.announce(addresses);
   }
 
-  /** Adds a candidate address for a peer. */
+  /**
+   * Adds an address to try when connecting to the broker `peer`, such as an address from
+   * `meta.properties`.
+   */
   suggest(peer: NodeId, address: Address): void {
     this.discovery.suggest(peer, address);
   }
 
   /**
-   * Maps a broker to its registered address if that address does not respond, although this broker
-   * has a working connection to it.
+   * The registered addresses that do not respond, by broker id. These brokers are still connected,
+   * but a new connection to the registered address fails.
    */
   get unanswered(): ReadonlyMap<NodeId, Address> {
     return this.discovery.unanswered;
@@ -249,8 +255,8 @@ export class Peers {
   }
 
   /**
-   * Removes brokers that have left the cluster permanently. If this broker is one of them, it stops
-   * taking part.
+   * Disconnects from brokers that have left the cluster permanently. If the list includes this
+   * broker itself, it disconnects from all of its peers.
    */
   remove(peers: readonly NodeId[]): void {
     for (const peer of peers) {
@@ -453,9 +459,9 @@ export class Peers {
     const { from, reason, cause } = error.theirs;
     if (cause === undefined) this.theirReason = reason;
     else if (cause !== 'outdated') this.exclude({ reason, cause });
-    // The peer has reported that its own data directory is outdated, so mark it as absent. Skip
-    // this if the peer is currently connected. In that case, the report came from an earlier
-    // process of that broker, because the connected process passed the same check.
+    // The peer has reported that its own data directory is outdated, so mark the peer as absent.
+    // But ignore the report if the peer is connected. A connected peer has passed the check for an
+    // outdated directory, so the report must have come from an earlier process of that broker.
     else if (from !== undefined && !this.isConnected(from)) this.absent.set(from, reason);
   }
 
@@ -491,10 +497,10 @@ export class Peers {
     const link = this.links.get(hello.nodeId);
     const known = link?.openTo;
     if (link === undefined || known === undefined) return undefined;
-    // A handshake is not a duplicate if it comes from the process that is already connected, which
-    // is recognized by its `startId`. A process that is still starting up sends an identity check
-    // with no `startId`. That process is always a different one, so it must go through the check
-    // below.
+    // Accept a reconnect from the process that is already connected, which has the same `startId`.
+    //
+    // A broker that is starting up sends an identity check before it has a `startId`. Such a
+    // handshake always comes from a new process, so it counts as a possible duplicate.
     const isNew = hello.isIdentityCheck === true && hello.start === undefined;
     if (!isNew && known.start?.startId === hello.start?.startId) return undefined;
     const { connectionNumber } = link;

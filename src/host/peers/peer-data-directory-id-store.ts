@@ -29,8 +29,9 @@ const OLD_HEADER = 'flotilla-peers 1';
 const CHECKSUM = 'crc32c=';
 
 /**
- * Advice for a broker that has lost its data. Its acknowledgments and votes are gone, so it cannot
- * rejoin under its old identity.
+ * Returns recovery instructions for the operator of a broker that has lost its data. The broker has
+ * forgotten its votes and the records that it acknowledged, so it cannot rejoin under its old
+ * identity.
  */
 export function rejoinAdvice(id: NodeId): string {
   return `Empty its data directory, start it with "npx flotilla broker join", then replace the old broker with it: npx flotilla broker replace ${id} NEW-ID`;

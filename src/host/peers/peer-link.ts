@@ -69,8 +69,8 @@ const FALLBACK_DIAL_MS = 1000;
  */
 const FAILURES_SHOWN_MAX = 16;
 /**
- * Messages that are never resent may use twice the buffer limit, so that they still fit when Raft
- * has filled the buffer.
+ * The factor by which the buffer limit is raised for messages that are never resent, such as
+ * responses. These messages then still fit when Raft traffic has filled the buffer.
  */
 const RESERVE = 2;
 /**
@@ -79,8 +79,8 @@ const RESERVE = 2;
  */
 const JOINED_BYTES_MAX = 1 << 20;
 /**
- * How many pieces of a long frame are buffered at once. Kept low so that other messages can be
- * interleaved.
+ * A large frame is sent in pieces. This is how many pieces are put in the connection's send buffer
+ * at a time. The number is low so that other messages do not have to wait for the whole frame.
  */
 const PIECES_AHEAD = 2;
 const NO_PIECE: Piece = { kind: 'piece', bytes: new Uint8Array(0), isLast: true };
@@ -102,7 +102,10 @@ export class PeerLink {
   private readonly modules: PeerLinkModules;
   private connection: Connection | undefined;
   private peerHello: Hello | undefined;
-  /** True if the broker with the lower id dialed this connection. */
+  /**
+   * True if the current connection was opened by whichever of the two brokers has the lower node
+   * id.
+   */
   private isDialedByLowerId = false;
   private outbox: PeerItem[] = [];
   private outboxBytes = 0;
@@ -160,8 +163,8 @@ export class PeerLink {
   }
 
   /**
-   * The number of bytes queued for the peer, and the most that there should ever be. `send` checks
-   * the limit before it adds an item, so the queue can exceed the limit by the size of one item.
+   * The current and maximum size of the peer's send queue, in bytes. The maximum allows for one
+   * extra item, because `send` checks the limit before it adds an item.
    */
   get queueLength(): QueueLength {
     return {

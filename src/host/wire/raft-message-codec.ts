@@ -373,8 +373,8 @@ export function decodeTerm(value: number | null | undefined): Term {
 }
 
 /**
- * Caches the text form of ids, since the same few arrive thousands of times per second. The key is
- * derived from the first four bytes, but all bytes are compared.
+ * Caches the string form of UUIDs, because the same few arrive thousands of times per second. The
+ * map key uses only the first four bytes of a UUID, so a lookup must also compare all 16 bytes.
  */
 const uuidTexts = new Map<number, { readonly bytes: Uint8Array; readonly text: Uuid }>();
 

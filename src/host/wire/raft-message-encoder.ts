@@ -23,8 +23,8 @@ const KINDS = { batch: 0, 'term-start': 1, configuration: 2, gap: 3 } as const;
 export type WrittenMessage = RaftItem | Uint8Array;
 
 /**
- * Prepares a Raft message for writing. Any bulk data of the message, such as record batches,
- * follows the frame header and is appended to `payloads`.
+ * Prepares a Raft message for `writeMessages`. The message itself goes into the frame's header. Its
+ * bulk data, such as record batches, is added to `payloads`, which are sent after the header.
  */
 export function prepareMessage(item: RaftItem, payloads: Uint8Array[]): WrittenMessage {
   const { id, message, generation = 0 } = item;

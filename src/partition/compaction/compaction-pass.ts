@@ -1,9 +1,11 @@
 /**
- * One compaction pass over a replica's log. It finds the newest offset of each key written since
- * the last pass, then copies all closed segments without the superseded records. The copies replace
- * the segments one by one, so an interrupted pass has only made changes that another pass would
- * make too. Only a complete pass advances the clean end, the offset below which the log has at most
- * one record per key.
+ * One compaction pass over a replica's log. The pass first finds the newest offset of each key that
+ * was written since the last pass. It then copies each closed segment without the superseded
+ * records, and replaces the segment with the copy.
+ *
+ * A pass can safely be interrupted, because the next pass would have made the same changes. Only a
+ * complete pass advances the "clean end", which is the offset below which the log has at most one
+ * record per key.
  */
 import type { KeyedHash } from '../../base/sip-hash.ts';
 import { offset } from '../../model/branded-id-and-offset-types.ts';
@@ -42,9 +44,9 @@ export interface PassModules {
 }
 
 /**
- * A tombstone can be removed only after a compaction pass has set its delete horizon. If a pass
- * leaves a tombstone without a horizon, another pass is triggered after this fraction of
- * `delete.retention.ms`. Without the delay, a busy log would be compacted continuously.
+ * The delay before a follow-up compaction pass, as a fraction of `delete.retention.ms`. A follow-up
+ * is needed if some tombstones still have no delete horizon (the time from which they can be
+ * removed). Without the delay, a busy log would be compacted continuously.
  */
 const HORIZON_DELAY = 0.1;
 /**
@@ -96,22 +98,24 @@ export class CompactionPass {
     if (end === undefined || remembered === undefined) return false;
     const { passedTo, cleanEnd } = this.before;
     const keysMax = keysIn(this.options.memoryBytes);
-    // Choose where to start collecting keys. The log is fully compacted up to `cleanEnd`, and the
-    // last pass stopped at `passedTo`. Superseded records can remain between the two offsets.
-    // Removing them requires all keys from `cleanEnd` onward, so start there if those keys fit into
-    // the key map. Otherwise start at `passedTo`.
+    // Choose the offset from which to collect keys. The log is fully compacted up to `cleanEnd`.
+    // The last pass stopped at `passedTo`, but might have left superseded records between these two
+    // offsets.
+    //
+    // To remove those records, this pass needs every key from `cleanEnd` onward. So start at
+    // `cleanEnd` if the key map is large enough for that, and at `passedTo` otherwise.
     const isFromCleanEnd = end.nextOffset - cleanEnd <= keysMax;
     const from = Math.max(isFromCleanEnd ? cleanEnd : passedTo, log.logStartOffset);
     const keysWanted = Math.max(end.nextOffset - from, 1);
     const newest = new NewestOffsets(Math.min(keysMax, keysWanted), this.modules.hash);
     const before = await this.findNewest(newest, from, end);
     if (before === undefined) return false;
-    // Read both values before the await, because they might change during it. Together they decide
-    // which transaction markers can be removed, so they must come from the same moment.
+    // Read both values before the `await`, so that they are consistent with each other. Together
+    // they decide which transaction markers can be removed.
     //
-    // `cleanEverywhere` is the offset up to which all replicas are compacted. `openInBases` lists
-    // the transactions that began before some replica's log start and were still open at that
-    // offset.
+    // All replicas are compacted up to `cleanEverywhere`, so markers below that offset can normally
+    // be removed. The exceptions are the transactions in `openInBases`, which some replica's
+    // producer state snapshot still lists as open.
     const { cleanEverywhere, openInBases } = this.replica.compaction;
     const isMarkerNeeded = await this.replica.producers!.neededMarkers(
       this.replica.commitIndex,

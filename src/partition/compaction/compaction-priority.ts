@@ -74,9 +74,9 @@ export function needOf(
     lastDeletion < Math.min(cleanEverywhere, ripe.at(-1)?.to.nextOffset ?? 0) &&
     nowMs >= horizonMs;
   const isDirty = dirtyRatio > settings.minCleanableDirtyRatio || isTooOld;
-  // If the only reason to compact is to remove expired tombstones, skip the segments that have
-  // never been compacted. They might contain tombstones that have not expired yet, and removing
-  // those would take another pass later.
+  // If the only goal is to remove expired tombstones, skip the segments that have never been
+  // compacted. Those segments might hold newer tombstones, which would then require yet another
+  // pass once they expire.
   const isForDeletions = areDeletionsOver && !isDirty;
   const segments = isForDeletions ? ripe.filter(({ from }) => from.nextOffset < passedTo) : ripe;
   const isDue = segments.length > 0 && (isDirty || areDeletionsOver);

@@ -24,13 +24,13 @@ const PAUSE_MS_MIN = 1;
  */
 const PAUSE_MS_MAX = 100;
 /**
- * The maximum pause time that compaction can carry over. Suppose that a pause lasts 3 ms longer
- * than required, for example because its timer fires late. Later pauses are then shortened by 3 ms.
+ * If a pause lasts too long, for example because its timer fires 3 ms late, later pauses are
+ * shortened by those 3 ms. This is the most time that can be saved up in that way.
  */
 const CREDIT_MS_MAX = 20;
 /**
- * A break of at least this length in the compaction work starts a new time slice, because the event
- * loop has presumably run during the break.
+ * If compaction has been idle for at least this long, assume that the event loop has run in the
+ * meantime, and start a new time slice.
  */
 const TURN_MS = 0.1;
 

@@ -64,8 +64,8 @@ export class AbortedTransactions {
   }
 
   /**
-   * Marks the list as incomplete below `offset`: it may lack any aborted transaction that ended
-   * before that offset. Returns false if the list was already marked that way.
+   * Records that aborted transactions that ended before `offset` might be missing from the list.
+   * Returns false if that was already recorded.
    */
   distrustBefore(offset: number): boolean {
     const { before, spanMax } = this.forgotten;

@@ -56,12 +56,11 @@ export function abortedAmong(
 }
 
 /**
- * Reads ahead in the log to find the commit or abort markers of the `undecided` transactions.
+ * Reads ahead in the log to find out which of the `undecided` transactions were aborted. The
+ * in-memory list of aborted transactions cannot tell, because its old entries have been evicted.
  *
- * These transactions are missing from the in-memory list of aborted transactions, so each one
- * either committed or was evicted from that list. The caller makes `range` long enough to reach the
- * abort marker of any evicted transaction. So if `range` has no marker for a transaction, that
- * transaction committed.
+ * The caller makes `range` long enough to include every such abort marker. So a transaction that
+ * has no marker in `range` was committed.
  */
 async function lookAhead(
   { log, compaction }: Replica,

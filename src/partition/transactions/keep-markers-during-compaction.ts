@@ -3,14 +3,16 @@
  *
  * A replica rebuilds its transaction state by loading a snapshot and replaying the log after it.
  * Suppose that the snapshot shows an open transaction of producer P. If compaction had removed all
- * of P's later markers, that transaction would stay open forever. So one later marker of P must be
- * kept.
+ * of P's later markers, that transaction would stay open forever. So compaction keeps P's first
+ * remaining marker after the snapshot.
  *
- * Any later marker of P will do. A marker is removed only after its batches have been rewritten as
- * non-transactional on every replica, so the outcome no longer depends on the marker.
+ * That marker might belong to a later transaction with a different outcome, which is harmless.
+ * Compaction removes a transaction's own marker only after every replica has rewritten the
+ * transaction's batches as non-transactional. From then on, no marker affects those batches.
  *
  * A new replica can get its snapshot from one leader and its log from another. So each replica
- * keeps the markers that any replica's snapshot needs (host/minimum-compacted-offset-of-replicas.ts).
+ * keeps the markers that any replica's snapshot needs
+ * (host/minimum-compacted-offset-of-replicas.ts).
  */
 import type { ProducerTable } from '../idempotent-producer-state-table.ts';
 import type { TransactionTable } from './transaction-table.ts';

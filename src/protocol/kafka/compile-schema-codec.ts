@@ -55,7 +55,10 @@ function compileType(type: WireType, version: number, form: Form): Codec {
   return scalarCodec(type.kind, form);
 }
 
-/** `tagged` is undefined in a version that has no tagged fields at all. */
+/**
+ * Builds the codec for a struct. `tagged` lists the struct's tagged fields, and is undefined if
+ * this API version does not support tagged fields.
+ */
 function structCodec(
   steps: readonly Step[],
   tagged: readonly TaggedStep[] | undefined,

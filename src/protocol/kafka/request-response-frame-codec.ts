@@ -22,7 +22,7 @@ import { isWithin } from './api-version-range.ts';
 import { WireReader } from './wire-reader.ts';
 import { WireWriter } from './wire-writer.ts';
 
-/** The fields of a request that its response repeats or depends on. */
+/** The fields of a request header that are needed to encode the response. */
 export interface Call<Name extends ApiName = ApiName> {
   readonly name: Name;
   readonly version: number;

@@ -1,7 +1,9 @@
 /**
- * Constants that both ends share for the Kafka protocol over WebSocket
- * (docs/reference/websocket-protocol.md). All brokers are behind one URL, so they have names instead of
- * addresses, and each connection names its target broker in the URL.
+ * Constants for the Kafka protocol over WebSocket, shared by the client and the broker
+ * (docs/reference/websocket-protocol.md).
+ *
+ * Clients reach all brokers through one URL. Each broker therefore advertises a placeholder host
+ * name, and a client selects the broker with a query parameter in that URL.
  */
 export const KAFKA_SUBPROTOCOL = 'kafka';
 

@@ -44,7 +44,10 @@ export class WireWriter extends ByteWriter {
     return this.uint8(rest);
   }
 
-  /** Writes a string with its length prefix: a varint of the length plus one, or an int16. */
+  /**
+   * Writes a string with a length prefix. A compact string has length + 1 as an unsigned varint,
+   * and a regular string has the length as an int16.
+   */
   text(value: string, isCompact: boolean): void {
     const { read, written } = encoder.encodeInto(value, scratch);
     invariant(read === value.length, `a string has at most ${STRING_BYTES_MAX} bytes`);

@@ -140,8 +140,8 @@ function decodeBlock(block: Uint8Array, plain: Uint8Array, start: number): numbe
 }
 
 /**
- * Version 1, independent blocks of up to 4 MiB, and no checksums except the one over the two
- * descriptor bytes.
+ * The LZ4 frame header that this encoder writes. It declares format version 1 and independent
+ * blocks of up to 4 MiB. The frame's only checksum is the header checksum, which is the last byte.
  */
 const FRAME_HEADER = [0x04, 0x22, 0x4d, 0x18, 0x60, 0x70, 0x73];
 const BLOCK_BYTES_MAX = 4 * 1024 * 1024;

@@ -126,7 +126,10 @@ function* framesOf(bytes: Uint8Array): Generator<Frame, void, undefined> {
   }
 }
 
-/** Reads a frame from the byte after its magic. */
+/**
+ * Scans one frame and returns its size information. `walk` must be positioned just after the
+ * frame's magic number.
+ */
 function frameAt(walk: FrameWalk): Omit<Frame, 'bytes'> {
   const descriptor = walk.uint(1);
   const isSingleSegment = (descriptor & 0x20) !== 0;

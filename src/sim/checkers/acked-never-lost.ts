@@ -67,8 +67,9 @@ export class AckedNeverLost extends Checker {
         `${this.partition} has [${logStart}, ${end}), and acknowledged ${offset} ${what}`,
       );
     }
-    // Check the records that were acknowledged without an offset. Skip this if retention has
-    // deleted any records, because a deleted record cannot be distinguished from a lost one.
+    // For some records, the broker sent an acknowledgment but did not report the offset. Search the
+    // whole log for those records. Skip the search if retention has deleted anything, because a
+    // deleted record would look like a lost one.
     if (logStart > 0 || this.somewhere.size === 0) return;
     const there = new Set(valueAt.values());
     const lost = [...this.somewhere].find((value) => !there.has(value));

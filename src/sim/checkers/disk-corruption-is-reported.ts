@@ -22,9 +22,8 @@ export class DamageIsReported extends Checker {
   }
 
   /**
-   * Called when a broker has failed to start. If `corrupted` lists any files, the check fails
-   * unless the broker deliberately refused to start (`isRefusal`) with a message that reports the
-   * damage.
+   * Called when a broker has failed to start. If any files are `corrupted`, the failure must be a
+   * deliberate refusal (`isRefusal`), and its message must report the damage.
    */
   refused(
     broker: number,
@@ -37,8 +36,8 @@ export class DamageIsReported extends Checker {
   }
 
   /**
-   * Adds `problems` to the number of checks performed. Called at the end of the run with the number
-   * of problems that the damaged broker reported correctly.
+   * Called at the end of the run. `problems` is the number of problems that the damaged broker
+   * reported correctly, and each counts as one completed check.
    */
   ended(problems: number): void {
     this.countCheck(problems);

@@ -22,8 +22,8 @@ export interface SyncedDisksOptions {
   readonly data: string;
   readonly matching: LogMatching;
   /**
-   * True if the disk has corrupted files of this replica, so they no longer show what it had
-   * synced.
+   * True if the simulation has corrupted this replica's files. The files then no longer show what
+   * the replica had synced.
    */
   readonly isCorrupted?: (broker: number, partition: WatchedPartition) => boolean;
 }

@@ -1,11 +1,10 @@
 /**
- * Leader Completeness (Raft, Figure 3): "if a log entry is committed in a given term, then that
- * entry will be present in the logs of the leaders for all higher-numbered terms". A leader without
- * the entry would overwrite it on every replica.
+ * Checks Leader Completeness (Raft, Figure 3): "if a log entry is committed in a given term, then
+ * that entry will be present in the logs of the leaders for all higher-numbered terms".
  *
- * The check runs whenever a replica becomes leader. It covers only entries that were committed in
- * terms below the new leader's, because a late vote may elect a leader in a term that is already
- * over.
+ * The check runs whenever a replica becomes leader, and covers only entries committed in earlier
+ * terms. For example, a delayed vote can elect a leader for term 5 after term 6 has begun. That
+ * leader does not need to have the entries of term 6.
  */
 import { isAtOrBefore, isBefore, showPosition } from '../../model/log-position.ts';
 import { Checker, type Tally } from './checker-base-class.ts';

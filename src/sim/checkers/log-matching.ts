@@ -1,10 +1,13 @@
 /**
- * Log Matching (Raft, Figure 3): "if two logs contain an entry with the same index and term, then
- * the logs are identical in all entries up through the given index". This holds if every (position,
- * term) that ever reaches a log identifies one entry with one predecessor. The checker verifies
- * that for each entry when it is appended anywhere, and again when it is synced to a disk. A gap
- * entry, which stands for records removed by compaction, must replace whole batches of its own
- * term.
+ * Checks Log Matching (Raft, Figure 3): "if two logs contain an entry with the same index and term,
+ * then the logs are identical in all entries up through the given index".
+ *
+ * It is enough to check that entries with the same position and term always have the same content
+ * and the same preceding entry. Each entry is checked when a replica appends it, and again when it
+ * is synced to disk.
+ *
+ * Compaction replaces removed batches with a placeholder, called a gap entry. A gap entry must
+ * cover only whole batches, all from the same term as the gap entry.
  */
 import { isBefore, isSamePosition, showPosition, type Position } from '../../model/log-position.ts';
 import { iterateRecords, type RecordView } from '../../record/iterate-records.ts';
@@ -29,8 +32,8 @@ const ORDINALS = 1 << 16;
 
 export class LogMatching extends Checker {
   /**
-   * The keys of compacted partitions. Their batches may contain only a subset of their original
-   * records.
+   * The partitions that are compacted. A batch in such a partition is allowed to lack some of its
+   * original records.
    */
   readonly compacted = new Set<string>();
   private readonly partitions = new Map<string, Map<number, Map<number, NamedEntry>>>();

@@ -62,9 +62,9 @@ export class SyncedJournal {
       // The journal reuses old files by renaming them, so check that the name is unchanged too. The
       // name contains the sequence number of the file's first frame.
       const isThere = names[i]?.text === name.text && nodes.get(name.text) === node;
-      // The frames parsed so far stay valid unless the first `parsedBytes` bytes of the file have
-      // changed. The rest of the file held only zeros, so a change there affects none of those
-      // frames.
+      // The parsed frames are still valid if the first `parsedBytes` bytes of the file are
+      // unchanged. Changes after that point do not matter, because no frame has been parsed from
+      // there.
       return isThere && node.changedSince(rewrites) >= parsedBytes;
     });
     if (!isAsBefore) {

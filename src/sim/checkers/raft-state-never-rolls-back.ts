@@ -1,8 +1,10 @@
 /**
- * Checks the state that a replica must never roll back. Until the broker restarts, the replica's
- * term, commit position and log start only grow. After a crash, the term, vote and log entries that
- * were reported to the Raft core as durable must still be there. A replica that forgets them could
- * vote twice, or would have been counted toward a majority that does not exist.
+ * Checks that a replica's Raft state never goes backward.
+ *
+ * While the broker is running, the term, commit position and log start must never decrease. After a
+ * crash, the replica must still have the term, vote and log entries that were reported as durable.
+ * Otherwise, it could vote twice, or lose entries that a leader has already counted toward a
+ * majority.
  */
 import type { HardState, LogBase } from '../../model/log-entry.ts';
 import { isBefore, ORIGIN, showPosition, type Position } from '../../model/log-position.ts';
@@ -68,8 +70,9 @@ export class MonotonicState extends Checker {
   }
 
   /**
-   * Called when the log is about to restart at another position. A crash may then leave either the
-   * old log or the new one.
+   * Called when the replica is about to discard its log to install the leader's snapshot. The
+   * checker stops requiring the old entries to survive a crash, because a crash can leave either
+   * the old log or the new, empty one.
    */
   resetting(name: string): void {
     const before = this.replicas.get(name);

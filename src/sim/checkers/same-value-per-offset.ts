@@ -24,8 +24,8 @@ export class OffsetStable extends Checker {
 }
 
 /**
- * Shortens a value for an error message. Values are padded, and their distinguishing part comes
- * first.
+ * Shortens a value for an error message. The start of a value identifies it, and the rest is
+ * padding.
  */
 function show(value: string): string {
   return JSON.stringify(value.slice(0, 20));

@@ -45,8 +45,8 @@ interface SegmentRead {
   node: FileNode;
   rewrites: number;
   /**
-   * The recovery file that holds replacement bytes for the end of a segment. Undefined unless such
-   * a rewrite is in progress.
+   * The temporary file that holds the new end of the segment while that end is being rewritten.
+   * Undefined if no rewrite is in progress.
    */
   rewrite: FileNode | undefined;
   parsedBytes: number;

@@ -1,7 +1,9 @@
 /**
- * The positions and terms that are known to be committed in one partition, across all replicas and
- * incarnations. By Log Matching these identify the entries, so two logs that agree on the term at a
- * position agree on everything before it.
+ * Records the term of every log position that is known to be committed in one partition. It
+ * collects them from all replicas, and keeps them across broker restarts.
+ *
+ * The entries themselves are not needed. By Raft's Log Matching Property, two logs that have the
+ * same term at a position are identical up to that position.
  */
 import type { LogBase, TermRun } from '../../model/log-entry.ts';
 import { isAtOrBefore, isBefore, later, ORIGIN, type Position } from '../../model/log-position.ts';
@@ -21,7 +23,7 @@ interface CommittedRun {
 }
 
 /**
- * The highest commit index (`end`) that was observed on a server while its current term was `term`.
+ * A term, and the highest commit index (`end`) that any server was seen to reach during that term.
  */
 interface Stage {
   readonly term: number;

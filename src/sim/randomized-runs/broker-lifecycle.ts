@@ -41,8 +41,8 @@ export class Fleet {
    */
   private readonly lifetimes = new Map<number, number>();
   /**
-   * The brokers that are kept powered off or cut off, and the simulated time in ms at which each
-   * may return.
+   * Maps each broker that was powered off or disconnected to the simulated time (in ms) at which it
+   * is due to come back.
    */
   private readonly absentUntil = new Map<number, number>();
   private readonly isolated = new Set<number>();

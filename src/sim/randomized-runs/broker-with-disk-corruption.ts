@@ -35,8 +35,8 @@ export class DamagedBroker {
   private readonly directories = new Set<string>();
   private readonly checker: DamageIsReported;
   /**
-   * The files that were damaged when the broker last tried to start, and that should have prevented
-   * the start.
+   * The files that had fatal corruption when the broker last tried to start. If there are any, the
+   * broker is expected to refuse to start.
    */
   private corruptedAtStart: readonly string[] = [];
 
@@ -86,8 +86,11 @@ export class DamagedBroker {
   }
 
   /**
-   * True if the damage must prevent the broker from starting: it is still present, it is in a
-   * broker-wide file that is not recreated, and it is in a part of the file that the broker uses.
+   * True if the broker is expected to refuse to start because of this corruption. All of these must
+   * hold:
+   * - The corrupted bytes are still on disk.
+   * - The file belongs to the whole broker, and the broker does not recreate it.
+   * - The broker uses the corrupted part of the file.
    */
   private isFatal({ path, node, at, bytes }: Hit): boolean {
     const name = path.slice(DATA_DIRECTORY.length + 1);

@@ -1,7 +1,7 @@
 /**
- * Heals a majority of the brokers while the rest stay down or cut off, and checks that the cluster
- * makes progress within a bounded time. Every partition with a majority of its replicas on healed
- * brokers must accept records, and topics must be changeable.
+ * Checks that the cluster makes progress within a time limit while a minority of the brokers is
+ * down or disconnected. The other brokers are repaired first. Then every partition with a majority
+ * of its replicas on those brokers must accept records, and a topic admin request must succeed.
  */
 import { clearFaults } from './end-of-run-invariant-checks.ts';
 import { pause, type SwarmWorld } from './shared-simulation-state.ts';

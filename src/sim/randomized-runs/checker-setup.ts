@@ -66,8 +66,8 @@ export class SwarmChecks {
       data: DATA_DIRECTORY,
       isCorrupted: (broker, { topic, id }) =>
         // Returns true for replicas whose files the checkers must not trust. In a run with flaky
-        // disks, that includes every replica of the main topic (`TOPIC`). Any of them may be
-        // damaged at any time, because a broker repairs damage only when a read finds it.
+        // disks, that includes every replica of the main topic (`TOPIC`). A broker repairs damage
+        // only when a read finds it, so any of those replicas might still have undetected damage.
         (plan.hasFlakyDisks && topic === TOPIC) ||
         this.lostLogs.has(broker, topic, id.partition) ||
         this.damaged?.corrupts(broker, topic, id.partition) === true,

@@ -54,7 +54,7 @@ export class PartitionHistory {
     this.acknowledgedCount += values.length;
   }
 
-  /** A client knows that the record was acknowledged, but not at which offset. */
+  /** Records an acknowledgment for which the client did not learn the record's offset. */
   acknowledgedSomewhere(value: string): void {
     this.checkers.ackedNeverLost.acknowledgedSomewhere(value);
     this.acknowledgedCount += 1;
@@ -96,7 +96,10 @@ export class PartitionHistory {
     this.checkers.noServeCorrupt.served(this.name, batches);
   }
 
-  /** Reports a fetch response, before its records are read. */
+  /**
+   * Checks the batches and the high watermark of a fetch response. Call this before reading the
+   * response's records.
+   */
   fetched(answer: FetchResult, shownWhenAsked: ReadonlyMap<number, number>): void {
     const { batches, leaderEpoch, highWatermark } = answer;
     this.checkers.noServeCorrupt.served(this.name, batches);

@@ -25,8 +25,9 @@ const VALUE_BYTES_MAX = 150;
 const LARGE_SEGMENT_BYTES = [10_000, 24_000] as const;
 const LARGE_VALUE_BYTES_MAX = 1600;
 /**
- * In the bad-blocks scenario, the producer's pauses are multiplied by this factor. The other
- * clients are slowed down by `world.pace`, but this producer has to keep filling segments.
+ * Multiplies this producer's pauses in the bad-blocks scenario, which corrupts disk blocks in
+ * closed segments. The producer must keep filling segments there, so it uses this factor instead of
+ * `world.pace`, which slows down the other clients.
  */
 const BAD_BLOCKS_PACE = 2;
 

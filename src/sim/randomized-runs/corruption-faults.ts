@@ -71,7 +71,10 @@ export function loseWrite(context: FaultContext): boolean {
   });
 }
 
-/** Picks a whole sector within the target range, or the partial last sector of the file. */
+/**
+ * Picks a random sector that lies entirely within the range that may be corrupted. If that range
+ * reaches the end of the file, the file's last, partial sector can be picked too.
+ */
 function drawSector({ node, end }: DamageTarget, random: SimRandom): number | undefined {
   const count =
     end === node.durableSize ? Math.ceil(end / SECTOR_BYTES) : Math.floor(end / SECTOR_BYTES);

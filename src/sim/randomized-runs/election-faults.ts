@@ -9,10 +9,14 @@ import type { FaultContext } from './fault-injection-context-type.ts';
 const DISK_STALL_MS = 5000;
 
 /**
- * Tests that a vote is durable before it is granted. It kills the leader, picks a candidate, and
- * stalls the disks of the remaining brokers so that they cannot store their votes. Those brokers
- * then lose power, restart and hold a new election with the old leader, while the candidate is cut
- * off. If they granted a vote without storing it, one term can now have two leaders.
+ * Tests that brokers write a vote to disk before they grant it.
+ *
+ * The fault kills the leader and stalls the disks of all other brokers except one, the candidate.
+ * If the stalled brokers wrongly grant their votes, the candidate becomes leader.
+ *
+ * The fault then isolates the candidate, cuts the power of the stalled brokers, and restarts them
+ * along with the old leader. They have forgotten their votes, so they could elect a second leader
+ * in the same term.
  */
 export function loseVotes({ world, random }: FaultContext, leader: number | undefined): boolean {
   const { fleet, simulation } = world;

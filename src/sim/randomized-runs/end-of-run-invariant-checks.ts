@@ -26,8 +26,8 @@ import { checkTransactions } from './transactions/end-of-run-outcome-checks.ts';
  */
 const FAULTS_OVER_MS = 4000;
 /**
- * While the run waits for the last faults to end, clients pause this many times longer between
- * requests. Requests during that time would not test anything new.
+ * Multiplies the clients' pauses between requests while the run waits for the last faults to end.
+ * Requests during that wait would not test anything new.
  */
 const WAITING_PACE = 20;
 const HEALTHY_MS_MAX = 40_000;

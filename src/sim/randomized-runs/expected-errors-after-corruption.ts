@@ -89,8 +89,8 @@ function lacksOne(problem: string): boolean {
 }
 
 /**
- * True if `problem` only says that a partition is waiting for `broker`, which is down, to rebuild
- * its corrupt replica.
+ * True if the health message `problem` reports only this: a partition's corrupt replica on `broker`
+ * cannot be rebuilt yet, because that broker is down.
  */
 function awaitsRepairOn(broker: number, problem: string): boolean {
   const [inSync = '', why = ''] = problem.split(', because it is moving ');

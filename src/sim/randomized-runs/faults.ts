@@ -151,10 +151,12 @@ function killLeader(context: FaultContext): boolean {
 }
 
 /**
- * Checks that a leader's copy of a record does not count toward a majority before it is synced. The
- * leader's disk is stalled while the followers keep writing. Then the leader loses power, and with
- * it all unsynced data. It restarts while another broker is down, so a record that was committed
- * too early can be lost.
+ * Tests that a leader counts itself toward a majority only for records that it has synced.
+ *
+ * The leader's disk is stalled while the followers keep writing. Then the leader loses power, and
+ * with it all unsynced data. It restarts while another broker is down. If a record was committed
+ * with only the leader's unsynced copy and that other broker's copy, no running broker has it
+ * anymore.
  */
 function loseSlowLeader(context: FaultContext): boolean {
   const { world, random } = context;

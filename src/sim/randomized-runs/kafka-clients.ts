@@ -17,8 +17,9 @@ import { TOPIC } from './run-plan-from-seed.ts';
 
 const HOST = 'kafka-client';
 /**
- * The first writer id of the Kafka clients. Ids appear in record values, so they must differ from
- * those in raw-produce-request-workload.ts.
+ * The Kafka clients are numbered from this value up. Each client puts its number in its record
+ * values to make them unique, so the numbers must differ from those in
+ * raw-produce-request-workload.ts.
  */
 const WRITER = 50;
 const ANSWER_MS_MAX = 9000;

@@ -35,8 +35,8 @@ const REFUSALS = [
   'INVALID_REQUEST',
   'INVALID_REPLICA_ASSIGNMENT',
   'NO_REASSIGNMENT_IN_PROGRESS',
-  // The `empty` action removes a draining broker once a randomly chosen broker reports that it has
-  // no replicas left. If that report is stale, the removal fails with this error.
+  // Removing a broker fails with this error if the broker still has replicas. That can happen in
+  // `empty` below, because the broker list that it checks first might be stale.
   'POLICY_VIOLATION',
   'UNKNOWN_TOPIC_OR_PARTITION',
 ];
@@ -202,9 +202,12 @@ function loseLog({ fleet, checks, simulation }: SwarmWorld, random: SimRandom): 
 }
 
 /**
- * Acts as the supervisor of the broker processes. A broker that learns that it was removed exits,
- * and is not restarted. A broker also exits if delayed frames from its previous incarnation make it
- * look as if a second process were running with its id. That broker is restarted.
+ * Simulates the two cases in which a broker exits on its own.
+ *
+ * A broker that was removed from the cluster is stopped permanently.
+ *
+ * A broker that reports a second process with its id is killed, and is restarted later. Delayed
+ * messages from the broker's own previous process can cause that report.
  */
 export function retireRemoved({ fleet }: SwarmWorld): void {
   for (const id of fleet.ids) {
@@ -248,8 +251,8 @@ async function unsettled(world: SwarmWorld, random: SimRandom): Promise<string |
         problem = `broker ${id} does not hear that it was removed`;
         return;
       }
-      // This broker was registered, but the response was lost, so the simulator has not added it
-      // yet.
+      // If the metadata lists a broker that the simulator does not know, add that broker to the
+      // simulation. This happens when a registration succeeds but its response is lost.
       if (state !== 'removed' && !world.fleet.ids.includes(id)) await world.fleet.admit(id, broker);
     }
     const [moving] = await admin.ask(listMoves, {});

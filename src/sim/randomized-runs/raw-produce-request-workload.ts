@@ -25,8 +25,8 @@ const ANSWER_MS_MAX = 9000;
 const ACKS_1_CHANCE = 0.1;
 const ACKS_0_CHANCE = 0.03;
 /**
- * The factor by which writers lengthen their pauses in runs with groups or a scenario, so that the
- * run's CPU time goes to those workloads.
+ * If a run also has consumer groups, a share group or a fault scenario, these writers pause this
+ * many times as long. That leaves more CPU time for the other workloads.
  */
 const BACKGROUND_PACE = 8;
 

@@ -170,7 +170,10 @@ export async function checkTables(world: SwarmWorld, table: WatchedPartition): P
   world.checks.lastValues.compare(await readReplicas(world, table));
 }
 
-/** Waits until all replicas have the same high watermark, and returns the records of each by broker. */
+/**
+ * Waits until all replicas have the same high watermark, then reads them. Returns a map from each
+ * broker id to the records in that broker's replica.
+ */
 export async function readReplicas(
   world: SwarmWorld,
   table: WatchedPartition,

@@ -51,13 +51,14 @@ export interface SwarmPlan {
   readonly snapshotEveryBytes: number | undefined;
   readonly hasDiskFaults: boolean;
   /**
-   * If true, old sectors become unreadable on several disks (bad-sector-and-fd-limit-faults.ts). No broker crashes in
-   * such a run, because a broker would have to read those sectors to restart.
+   * If true, sectors in old log segments are corrupted on several brokers
+   * (bad-sector-and-fd-limit-faults.ts). Such a run does not crash any broker, because a broker
+   * would have to read those sectors to restart.
    */
   readonly hasFlakyDisks: boolean;
   /**
-   * If true, brokers are cut off or powered off for so long that the other brokers delete log
-   * entries that the absent brokers still need.
+   * If true, some brokers are disconnected or powered off for a long time. Meanwhile, the other
+   * brokers delete log entries that the absent brokers need to catch up.
    */
   readonly hasLongAbsences: boolean;
   readonly hasBadClocks: boolean;
@@ -144,8 +145,8 @@ export const PACES = {
 } as const;
 
 /**
- * Runs with this seed or a higher one add and remove brokers. New features get new seed ranges, so
- * that lower seeds keep producing the same runs.
+ * The first seed of the runs that add and remove brokers. Each new feature gets its own range of
+ * seeds, so that lower seeds keep producing the same runs.
  */
 const FIRST_WITH_CHANGES = 10_000;
 
@@ -157,23 +158,26 @@ const FIRST_SHORT = 20_000;
 /** The first seed of the short runs with a compacted topic. */
 const FIRST_WITH_TABLE = 30_000;
 /**
- * The first seed of the short runs that can include transactions. Each of these runs has
- * compaction, transactions, both or neither.
+ * The first seed of the short runs that cover every combination of compaction and transactions,
+ * each turned on or off.
  */
 const FIRST_WITH_TRANSACTIONS = 40_000;
 /**
- * The first seed of the short runs with a consumer group of the new protocol, a share group, or
- * both.
+ * Seeds from this number up produce short runs that test groups. Each run has a KIP-848 consumer
+ * group, a share group, or both.
  */
 const FIRST_WITH_GROUPS = 50_000;
-/** Seeds from this number up produce the shortest runs, each of which has one scenario. */
+/**
+ * Seeds from this number up produce the shortest runs. Each run injects one multi-step fault
+ * scenario, such as a rack outage.
+ */
 const FIRST_WITH_SCENARIO = 900_000;
 const CRASHES = ['kill', 'power-cut', 'kill-leader', 'slow-leader-lost', 'lost-votes', 'blackout'];
 const RANDOM_DAMAGE = ['bit-flip', 'misdirected-write', 'lost-write'];
 
 /**
- * Generates the plan of a simulation run from its seed. The plan disables a random subset of the
- * fault types in `kinds`.
+ * Chooses the configuration of a simulation run from its seed. `kinds` lists all fault types, and
+ * each run disables a random subset of them.
  */
 export function drawPlan(seed: number, random: SimRandom, kinds: readonly string[]): SwarmPlan {
   const usual = drawUsualPlan(seed, random, kinds);
@@ -197,9 +201,9 @@ export function drawPlan(seed: number, random: SimRandom, kinds: readonly string
   if (seed >= FIRST_WITH_GROUPS) return withGroups(shortened(plan, random));
   if (seed >= FIRST_WITH_TRANSACTIONS) return lightened(shortened(plan, random), random);
   if (seed >= FIRST_SHORT) return shortened(plan, random);
-  // The remaining seeds add and remove brokers during the run. That keeps changing which brokers
-  // form a majority, and it replaces damaged replicas. The following options do not work under
-  // those conditions, so turn them off.
+  // Runs with the remaining seeds add and remove brokers. Turn off the options below, because they
+  // do not work if the membership changes. For example, `healsMajorityFirst` needs a fixed
+  // majority, and a membership change would replace the damaged replicas of `damagedBroker`.
   const others = {
     healsMajorityFirst: false,
     hasNewAddresses: false,
@@ -223,8 +227,8 @@ function shortened(plan: SwarmPlan, random: SimRandom): SwarmPlan {
     hasCommitters: false,
     healsMajorityFirst: false,
     damagedBroker: undefined,
-    // In runs with a compacted topic, keep brokers down for long periods, so that a replica has to
-    // catch up on a log that has compaction gaps.
+    // Seeds from `FIRST_WITH_TABLE` up include a compacted topic. In those runs, keep brokers down
+    // for a long time, so that a returning replica has to catch up on a compacted log.
     hasLongAbsences: plan.seed >= FIRST_WITH_TABLE,
     partitions: random.integer(1, 2),
     rounds: random.integer(4, 9),
@@ -236,9 +240,9 @@ function shortened(plan: SwarmPlan, random: SimRandom): SwarmPlan {
 }
 
 /**
- * Turns a plan into a light (low-load) run with compaction, transactions, both or neither. The two
- * lowest bits of the seed choose the journal size, and the next two choose the workload, so 16
- * consecutive seeds cover every combination.
+ * Turns a plan into a low-load run. The seed decides whether the run uses compaction (bit 2) and
+ * transactions (bit 3). Bits 0 and 1 choose the journal size, so 16 consecutive seeds cover every
+ * combination.
  */
 function lightened(plan: SwarmPlan, random: SimRandom): SwarmPlan {
   const hasCompaction = (plan.seed & 4) !== 0;
@@ -256,9 +260,9 @@ function lightened(plan: SwarmPlan, random: SimRandom): SwarmPlan {
 }
 
 /**
- * Adds groups to a plan. Of 20 consecutive seeds, 8 have a consumer group, 8 have a share group,
- * and 4 have both. Retention is off, because the share group's deliveries are checked against the
- * whole log.
+ * Adds groups to a plan. Of 20 consecutive seeds, 8 have only a consumer group, 8 have only a share
+ * group, and 4 have both. Retention is off, because the share group's deliveries are checked
+ * against the whole log.
  */
 function withGroups(plan: SwarmPlan): SwarmPlan {
   const kind = Math.floor(plan.seed / 4) % 5;
@@ -274,8 +278,8 @@ function withGroups(plan: SwarmPlan): SwarmPlan {
 }
 
 /**
- * Adds a scenario to a plan. The two lowest bits of the seed choose the journal size, and the next
- * two the scenario.
+ * Adds a fault scenario to a plan. The scenario changes only every fourth seed, because `seed % 4`
+ * selects the journal size. Each scenario therefore runs with every journal size.
  */
 function withScenario(short: SwarmPlan, random: SimRandom): SwarmPlan {
   const scenario = SCENARIOS[Math.floor(short.seed / 4) % SCENARIOS.length]!;

@@ -1,9 +1,13 @@
 /**
- * One random run of a cluster, derived entirely from a seed. Complete brokers run under load and
- * faults, and are then repaired and checked (end-of-run-invariant-checks.ts). The guarantees checked are: every
- * acknowledged record is present at its offset, once and in order; nothing is present that was not
- * sent; "latest" covers everything acknowledged; no replica fails without a disk fault; and all
- * brokers are healthy soon after the last fault.
+ * Runs one randomized cluster simulation, which is fully determined by its seed. The brokers run
+ * under load while faults are injected. Then the faults are repaired, and these guarantees are
+ * checked (end-of-run-invariant-checks.ts):
+ *
+ * - Every acknowledged record is at its offset, exactly once and in order.
+ * - The log contains only records that were sent.
+ * - The latest offset is above every acknowledged offset.
+ * - A replica fails only after a disk fault.
+ * - All brokers are healthy soon after the last fault.
  */
 import { GuaranteeViolation } from '../checkers/checker-base-class.ts';
 import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
@@ -368,8 +372,8 @@ function isOfMembers({ checks }: SwarmWorld, line: string): boolean {
 }
 
 /**
- * Counts how often a log is reset. Each reset renames an intent file, which records the pending
- * reset for crash recovery (storage/log-checkpoint-and-marker-files.ts), so this counts those renames.
+ * Counts log resets. Each reset creates the file `reset.new` for crash recovery and then renames it
+ * (storage/log-checkpoint-and-marker-files.ts), so this function counts those renames.
  */
 function countResets(world: SwarmWorld): () => number {
   let count = 0;

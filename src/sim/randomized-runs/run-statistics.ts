@@ -36,8 +36,8 @@ export interface SwarmSummary {
   readonly topicChanges: number;
   readonly looks: CheckCounts;
   /**
-   * How often a replica replaced its log with a snapshot, or with a later log start, that it
-   * received from its leader.
+   * The number of times that a follower discarded its log because the leader sent it an
+   * InstallSnapshot request.
    */
   readonly installs: number;
   readonly faults: Readonly<FaultCounts>;

@@ -1,15 +1,16 @@
 /**
- * Decides which bytes on the damaged broker's disk may be corrupted. A byte qualifies only if later
- * data proves that it was synced. Without that proof, a broker cannot distinguish corruption from a
- * write that a crash cut short.
+ * Decides which bytes on a broker's disk the simulation is allowed to corrupt. A broker can tell
+ * corruption from a torn write only if later data proves that the bytes were synced. So only bytes
+ * with such proof are eligible.
  *
- * In a log, each write records how far the log was synced when the write began. Only committed
- * writes count as proof, because a truncation could remove the others.
+ * In a log, the proof is a later write, which records how far the log was synced. That write must
+ * be committed, because otherwise a truncation could remove it.
  *
- * In the hard-state file, every block except the last durable one may be corrupted. The first block
- * always qualifies, because it was synced before the file was renamed into place.
+ * In the hard-state file, the last durable block has no such proof, so only the blocks before it
+ * are eligible. The first block is always eligible, because it was synced before the file was
+ * renamed into place.
  *
- * This module reads only the synced bytes of each file, because a power cut may discard the rest.
+ * Unsynced bytes are ignored, because a power failure might discard them.
  */
 import { partitionDirectory } from '../../host/files/partition-directory.ts';
 import { isAtOrBefore, isBefore, later, ORIGIN, type Position } from '../../model/log-position.ts';

@@ -1,4 +1,4 @@
-/** The broker settings for a simulation run with share groups or the new consumer protocol. */
+/** The broker settings for a simulation run with share groups or KIP-848 consumer groups. */
 import type { SimRandom } from '../sim-random.ts';
 
 /**

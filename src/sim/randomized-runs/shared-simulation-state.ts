@@ -25,7 +25,7 @@ export interface SwarmWorld {
   table: WatchedPartition | undefined;
   /** The commit history of each client in offset-commit-workload.ts. */
   readonly ledgers: CommitLedger[];
-  /** The number of acknowledged topic changes. */
+  /** How many admin requests to create, delete or alter a topic have succeeded. */
   topicChanges: number;
   /** Counts the changes to the cluster's membership, by kind. */
   readonly memberChanges: MemberChanges;

@@ -1,6 +1,6 @@
 /**
- * Tracks the replicas that have lost their log to a disk fault. Their disks no longer show which
- * entries they had synced.
+ * Tracks the replicas that have lost their log to a disk fault. The checkers must not trust the
+ * files of these replicas, because entries that were synced are missing from them.
  */
 export class LostLogs {
   private readonly replicas = new Set<string>();

@@ -16,8 +16,8 @@ const EVENTS_MAX = 2000;
 const NEIGHBOURS = 20;
 
 /**
- * The events around a moment. The moment is placed two thirds of the way in, because viewers want
- * to see what led up to it.
+ * Returns the events around the time `ms`. About two thirds of them come before that time, because
+ * viewers want to see what led up to it.
  */
 export function around(events: readonly RecordedEvent[], ms: number): readonly RecordedEvent[] {
   const found = events.findIndex(({ atMs }) => atMs >= ms);
@@ -54,8 +54,8 @@ export function remarkable(events: readonly RecordedEvent[]): readonly number[] 
 }
 
 /**
- * Returns the events that `isKept` selects. After each skipped stretch, inserts the latest state of
- * each server that changed during that stretch.
+ * Returns the events that `isKept` selects, and all notes. If a server's state changed during
+ * omitted events, its latest state is inserted before the next selected event.
  */
 function partOf(
   events: readonly RecordedEvent[],

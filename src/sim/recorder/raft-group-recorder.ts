@@ -73,8 +73,8 @@ export class GroupRecorder implements SwarmObserver {
 }
 
 /**
- * Turns a trace line into a sentence for display, such as `Broker 3 is killed (power).` or `The
- * simulator: one-way-cut.`, where the fault name is from src/sim/randomized-runs/faults.ts.
+ * Turns a trace line into a sentence for display. For example, `broker-3 is killed (power)` becomes
+ * `Broker 3 is killed (power).`
  */
 function wordsOf(line: string): string {
   return `${line.replace(/^broker-/, 'Broker ').replace(/^swarm:/, 'The simulator:')}.`;

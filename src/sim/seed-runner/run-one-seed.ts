@@ -7,12 +7,16 @@ import type { SeedResult } from './seed-results-file.ts';
 import { fastTurns, settle } from './run-pending-microtasks.ts';
 
 /**
- * One in this many seeds is run twice to check that it is deterministic. The second run processes
- * only one simulated event per turn of the event loop, instead of using the faster `fastTurns`.
+ * Every 50th seed is run twice to check that the simulation is deterministic. The first run uses
+ * `fastTurns`, which processes several simulated events per turn of the event loop. The second run
+ * processes only one per turn.
  */
 const REPEAT_EVERY = 50;
 
-/** Runs a seed, and returns both its result and the run, which has the trace. */
+/**
+ * Runs the simulation for one seed. Returns the `result` to report, and the full `run`, which
+ * includes the trace.
+ */
 export async function runSeed(seed: number): Promise<{ result: SeedResult; run: SwarmRun }> {
   const { run, cpuMs } = await measured(() => runSwarm({ seed, settle: fastTurns() }));
   const { outcome, traceHash: hash } = run;

@@ -30,7 +30,10 @@ export class Journal {
     this.identity = identity;
   }
 
-  /** The results of this version of the code, by seed. */
+  /**
+   * Returns the recorded results, by seed. It includes only runs with the current source code and
+   * Node version.
+   */
   known(): ReadonlyMap<number, SeedResult> {
     const { code, node } = this.identity;
     const lines = this.path === undefined ? [] : readJournal(this.path);

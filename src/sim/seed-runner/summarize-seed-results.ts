@@ -3,7 +3,10 @@ import { unusedCheckers, showCheckCounts } from '../checkers/checker-coverage-co
 import { NOTHING, showSummary, sum, type SwarmSummary } from '../randomized-runs/run-statistics.ts';
 import type { JournalLine, SeedResult } from './seed-results-file.ts';
 
-/** After this many seeds, a checker that has never run is reported. */
+/**
+ * The summary warns about checkers that never ran, but only once at least this many seeds have
+ * passed.
+ */
 const SEEDS_TO_SEE = 10;
 
 export class Figures {

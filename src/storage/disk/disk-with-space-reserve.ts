@@ -1,7 +1,7 @@
 /**
- * A Disk for priority operations, which either free space or must succeed on a full disk. If a
- * priority operation runs out of space, the broker releases its reserved disk space
- * (reserved-space.ts).
+ * A `Disk` wrapper for operations that must succeed even on a full disk, such as those that free
+ * space. If an operation runs out of space, the wrapper releases the broker's reserved disk space
+ * (reserved-space.ts) and retries the operation.
  */
 import type { DirectoryEntry, Disk, DiskFile, DiskLock, OpenMode } from '../../platform/disk.ts';
 import { isOutOfSpace, type PriorityReserve } from './free-space-waiter.ts';
@@ -76,8 +76,9 @@ class PriorityFile implements DiskFile {
   }
 
   /**
-   * A failed sync is not retried, because the kernel would not write the affected pages again. If
-   * the disk is full, the reserved space is released so that the caller can write the data again.
+   * If the sync fails because the disk is full, this releases the reserved space and rethrows the
+   * error. The caller must then write the data again. Retrying only the sync would not help,
+   * because the kernel does not write the failed pages a second time.
    */
   async sync(): Promise<void> {
     try {

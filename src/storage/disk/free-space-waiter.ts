@@ -55,7 +55,10 @@ interface SpaceWaiterModules {
 
 interface FindOptions {
   readonly isPriority?: boolean;
-  /** The space that the operation needs, if it is not a priority operation. */
+  /**
+   * The number of bytes that the operation will write. On a full disk, it decides whether the
+   * operation can use some of the reserved space. Ignored if `isPriority` is set.
+   */
   readonly bytes?: number;
   readonly betweenAttempts?: () => Promise<void>;
 }
@@ -96,8 +99,9 @@ export class SpaceWaiter {
   }
 
   /**
-   * Some disk space is reserved for priority operations. Returns true if an ordinary operation is
-   * allowed to write this many bytes, even if that uses part of the reserved space.
+   * True if an ordinary write of this size is allowed to use the disk space that is reserved for
+   * priority operations. On a full disk, it is allowed only if at least half of that space would
+   * remain free.
    */
   async canBorrow(bytes: number): Promise<boolean> {
     return this.reserve === undefined || this.reserve.canBorrow(bytes);
@@ -116,8 +120,9 @@ export class SpaceWaiter {
    * `betweenAttempts` runs before each retry. Rejects if `step` fails for another reason, or after
    * `giveUp` is called.
    *
-   * Some disk space is reserved for priority operations. If only that space is left, an ordinary
-   * operation is attempted only if writing `bytes` would leave at least half of it free.
+   * When the disk is nearly full, the remaining space is reserved for priority operations. Any
+   * other operation then waits, unless half of the reserved space would still be free after it has
+   * written its `bytes`.
    */
   async find<T>(
     step: () => Promise<T>,
@@ -164,8 +169,8 @@ export class SpaceWaiter {
   }
 
   /**
-   * Lets a disk operation that is waiting for space try once more. If there is still no space, the
-   * operation fails.
+   * Stops waiting for disk space. A waiting operation is retried one last time, and fails if the
+   * disk is still full.
    */
   giveUp(): void {
     this.isGivenUp = true;

@@ -1,8 +1,8 @@
 /**
- * Reserves disk space for priority operations, which are the operations that free space on a full
- * disk. They need a little space themselves. For example, retention stores the new log start, and a
- * deletion is recorded before its files are removed. In both cases, the broker must first store the
- * metadata change that causes the operation.
+ * Reserves disk space so that a broker with a full disk can still run the operations that free
+ * space. The code calls these priority operations. They need a little space themselves: retention
+ * has to store the new log start, and a deletion has to be recorded before its files are removed.
+ * The metadata change that triggers either operation has to be stored too.
  *
  * Each data directory has a reserve file for this purpose. As soon as any write runs out of space,
  * the file is emptied, and the freed space is kept for priority operations. Record writes wait
@@ -128,8 +128,8 @@ export class Reserve implements PriorityReserve {
   }
 
   /**
-   * Runs a step that is safe to repeat. If the step runs out of space and the reserve file can be
-   * emptied to free some, the step is retried once.
+   * Runs a disk operation, which must be safe to repeat. If the operation runs out of space, this
+   * method empties the reserve file. If that frees any space, the operation is retried once.
    */
   async spend<T>(step: () => Promise<T>): Promise<T> {
     const { timesReleased } = this;
@@ -138,8 +138,8 @@ export class Reserve implements PriorityReserve {
     } catch (error) {
       if (!isOutOfSpace(error)) throw error;
       await this.giveUp();
-      // A retry can help only if space was freed after this step began. The count `timesReleased`
-      // increases whenever this call or a concurrent one empties the reserve file.
+      // Retry only if the reserve file has been emptied since the step began, whether by this call
+      // or by a concurrent one.
       if (timesReleased === this.timesReleased) throw error;
       return step();
     }

@@ -57,8 +57,8 @@ export interface DumpOptions {
 }
 
 /**
- * `path` is a partition's directory, a whole data directory, or one file. Resolves with the number
- * of problems found.
+ * Dumps the files at `path`, which is a partition directory, a whole data directory, or a single
+ * file. Resolves with the number of problems found.
  */
 export async function dumpLog(disk: Disk, path: string, options: DumpOptions): Promise<number> {
   const entries = await listIfDirectory(disk, path);
@@ -85,8 +85,8 @@ async function listIfDirectory(
 }
 
 /**
- * A file of unknown type is reported as an error only if the user named it explicitly. If it is
- * found while dumping a directory, it is only listed.
+ * Dumps one file, and returns the number of problems found. An unrecognized file counts as a
+ * problem only if the user passed its own path rather than its directory.
  */
 async function dumpFile(
   disk: Disk,
@@ -190,9 +190,9 @@ function dumpSmallFile(name: string, path: string, bytes: Uint8Array, output: Du
 }
 
 /**
- * Reads the encoded topic id and partition number that follow the file's header. The decoders
- * reject a file of the wrong partition. The dump accepts any partition, so it gives each decoder
- * the values from the file itself.
+ * Returns the encoded topic id and partition number that follow the file's header. Each decoder
+ * takes an expected topic id and partition, and rejects a file that has different ones. The dump
+ * must accept any file, so it passes the file's own values as the expected ones.
  */
 function identityIn(bytes: Uint8Array): Uint8Array {
   return bytes.subarray(12, 12 + PARTITION_IDENTITY_BYTES);
@@ -245,8 +245,8 @@ function dumpCompacted(bytes: Uint8Array, output: DumpOutput): void {
 }
 
 /**
- * Prints the first three fields of the producer state. The full format is defined in
- * partition/producer-table-codec.ts, which is above the storage layer.
+ * Prints only the first three fields of the producer state. The full decoder is in
+ * partition/producer-table-codec.ts, which the storage layer must not import.
  */
 function dumpProducerState(bytes: Uint8Array, output: DumpOutput): void {
   const state = new ByteReader(decodeProducerState(identityIn(bytes), bytes));

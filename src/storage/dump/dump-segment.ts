@@ -123,8 +123,8 @@ function dumpRun(
 }
 
 /**
- * Reads the partition identity from the file's first write header (seal). The dump does not know
- * which partition it is reading, so it checks that all other seals name the same one.
+ * Reads the partition identity from the first header (called a seal) in the file. The dump is not
+ * told which partition the file belongs to, so it checks all later headers against this identity.
  */
 async function identityOf(file: DiskFile): Promise<Uint8Array> {
   const head = await file.read(8, PARTITION_IDENTITY_BYTES);

@@ -93,8 +93,8 @@ export class FrameBuilder {
   }
 
   /**
-   * Adds data that is already encoded: either truncation records, or log entries that were encoded
-   * with `encodeRuns`.
+   * Adds already encoded data to the write. The data holds either log entries or records of log
+   * truncations.
    */
   addItems(chunks: readonly Uint8Array[]): void {
     for (const chunk of chunks) {
@@ -122,8 +122,9 @@ export class FrameBuilder {
   }
 
   /**
-   * Updates the frame's checksum with the item that was just added. Only the item's own checksum is
-   * included, which is the `CRC_BYTES` bytes before `end` (see `crcOfItems`).
+   * Extends the checksum of the whole journal write to cover the item that was just added. The
+   * item's own checksum is in the `CRC_BYTES` bytes before `end`, and only those bytes are read
+   * (see `crcOfItems`).
    */
   private extendChecksum(end: number): void {
     this.itemsCrc = crc32cOfFew(this.buffer, end - CRC_BYTES, end, this.itemsCrc);

@@ -2,9 +2,9 @@
  * Manages the files of the journal, the write-ahead log that a broker's partitions share. Each
  * write is durable before the next one starts.
  *
- * Files are deleted oldest first, and each deletion is durable before the next one starts.
- * Otherwise a crash could leave truncated entries on disk without the later record that truncates
- * them.
+ * Files are deleted oldest first, and each deletion is durable before the next one starts. Suppose
+ * that file 1 holds some entries, and file 2 records that they were truncated. If a crash left only
+ * file 1 on disk, recovery would bring the truncated entries back.
  */
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Disk, DiskFile } from '../../platform/disk.ts';
@@ -39,9 +39,9 @@ export interface JournalFilesOptions {
 }
 
 /**
- * A file that is no longer needed is kept under this name and reused as the next file, because its
- * blocks are already allocated and its pages cached. Getting new ones from the kernel can cost many
- * times as much as the write.
+ * The name of an obsolete journal file that is kept for reuse as the next journal file. Reuse is
+ * faster because the file already has its disk blocks and cached pages. Allocating those for a new
+ * file can take many times as long as the write itself.
  */
 export const SPARE = 'spare';
 
@@ -51,8 +51,8 @@ export const SPARE = 'spare';
  */
 const ZEROS = new Uint8Array(256 * 1024);
 /**
- * Limits the zeros that are appended at once to this fraction of the configured journal file size.
- * The limit has an effect only if that size is below 1 MiB.
+ * A journal file is extended by at most this fraction of its configured size at a time. This
+ * matters only for files under 1 MiB, where the fraction is smaller than `ZEROS`.
  */
 const ZEROS_SHARE = 0.25;
 const NO_ZEROS = new Uint8Array(0);
@@ -90,15 +90,15 @@ export class JournalFiles {
   private bounds: BoundsFile | undefined;
   private readonly needed = new NeededWrites();
   /**
-   * Each journal write stores the sequence number of the oldest write that crash recovery needs.
-   * This field is the number that the latest write stored.
+   * The sequence number of the oldest write that crash recovery still needs, as recorded by the
+   * latest journal write. Every write records this number.
    */
   private lastNeeded = 0;
   private retry: Timer | undefined;
   private removing: Promise<void> | undefined;
   /**
-   * The size of the retired journal file that is kept for reuse (see `SPARE`), or 0 if there is
-   * none.
+   * The size of the spare file, or 0 if there is none. The spare file is an old journal file that
+   * is kept for reuse (see `SPARE`).
    */
   private spareBytes = 0;
   /**
@@ -140,8 +140,8 @@ export class JournalFiles {
   }
 
   /**
-   * True if all journal entries have reached the partitions' own files, but no journal write has
-   * recorded that fact yet.
+   * True if the journal's entries are no longer needed, but the journal on disk does not say so
+   * yet. An entry is no longer needed once it has been written to its partition's own files.
    */
   get isIdleAndUnrecorded(): boolean {
     const isAtRest = this.open !== undefined && this.needed.oldest === undefined;
@@ -150,8 +150,8 @@ export class JournalFiles {
 
   /**
    * Writes one frame to the journal. Calls `started` just before the write, and `taken` once the
-   * write is durable. The file that holds the frame is kept at least until `taken` is called. If
-   * the write fails, later writes are still possible.
+   * write is durable. The frame's file is not deleted before `taken` is called. A failed write does
+   * not prevent later writes.
    */
   async write(frame: FrameBuilder, { started, taken }: WriteObserver): Promise<void> {
     const { disk, directory, flush, fileBytes } = this.options;
@@ -204,8 +204,9 @@ export class JournalFiles {
   }
 
   /**
-   * Abandons the file after a failed write. The next write starts a new file and reuses the
-   * sequence number of the failed write, even though the abandoned file may contain that write.
+   * Stops using a file in which a failed write could not be rolled back. The next write goes to a
+   * new file and reuses the failed write's sequence number. So the same sequence number can appear
+   * in both files.
    */
   private giveUp({ file }: OpenFile): void {
     this.open = undefined;
@@ -257,14 +258,15 @@ export class JournalFiles {
   private async begin(): Promise<OpenFile> {
     const { disk, drawSalt } = this.options;
     const last = this.files.at(-1);
-    // If the last file starts at this sequence number, its first write failed. Remove it, because
-    // with two files of the same number a restart could read the wrong one.
+    // A journal file is named after the sequence number of its first write. If the last file
+    // already has the next sequence number, its first write failed. Remove that file, because a
+    // restart could read the wrong one of two files with the same number.
     if (last?.first === this.nextSequence) await this.remove(last);
     this.next ??= { first: this.nextSequence, salt: drawSalt() };
     const path = this.pathOf(journalFileName(this.next));
     const size = this.spareBytes;
-    // Reuse the spare file (an old journal file kept for recycling) if there is one. `spareBytes`
-    // is cleared only after the rename, so that no other file becomes the spare in the meantime.
+    // If an old journal file was kept as a spare, reuse it. Clear `spareBytes` only after the
+    // rename. While it is 0, another old file can be renamed to the spare's path.
     if (size > 0) await disk.rename(this.pathOf(SPARE), path).finally(() => (this.spareBytes = 0));
     const file = await disk.open(path, 'write-through');
     this.files.push({ ...this.next });
@@ -278,9 +280,8 @@ export class JournalFiles {
   }
 
   /**
-   * Closes the current journal file and truncates the preallocated space at its end. Older releases
-   * allow data after the last write only in the newest file, and treat it as corruption in any
-   * other file.
+   * Closes the current journal file and truncates the unused, preallocated space at its end. An
+   * older release would report that space as corruption once this file is no longer the newest one.
    */
   private async closeFile(): Promise<void> {
     const { open } = this;
@@ -324,7 +325,7 @@ export class JournalFiles {
     this.retry = this.options.clock.setTimer(REMOVE_RETRY_MS, () => this.removeUnused());
   }
 
-  /** The sequence number of the first write that remains once the oldest file is removed. */
+  /** The sequence number of the first write that is not in the oldest journal file. */
   private get secondFirst(): number {
     return this.files[1]?.first ?? this.nextSequence;
   }

@@ -28,8 +28,8 @@ const VERSION = 1;
 const CUT_BYTES = 44;
 export const CRC_BYTES = 4;
 /**
- * The maximum value of a 16-bit field in the frame header. The field holds the number of frames
- * that recovery still needs, counting back from this frame and including it.
+ * Each frame header has a 16-bit count of the frames that recovery still needs. For example, 3
+ * means this frame and the two before it. This constant is the largest count that fits.
  */
 const NEEDED_MAX = 0xffff;
 const SEAL_IDENTITY_AT = 8;
@@ -104,14 +104,14 @@ export function decodeFrameHeader(file: Uint8Array, at: number): FrameHeader | u
 }
 
 /**
- * Computes one checksum for a whole journal write, from the checksums of its items. An item is
- * either a group of log entries with a header, or a truncation record.
+ * Computes the checksum of a whole journal write by combining the checksums of its items (groups of
+ * log entries, and truncation records).
  *
- * Checking each item separately is not enough. Journal files are reused, so after a torn write, a
- * valid old item can be exactly where a new one should be.
+ * The combined checksum detects torn writes. Journal files are reused, so a torn write can leave an
+ * old item in the place of a new one, and the old item's own checksum would still be valid.
  *
- * The log entries themselves are not read, because their headers already protect them. Including
- * them would cost up to thirty times as much.
+ * For a group of entries, only the header's checksum is used, because the header already protects
+ * the entries. Reading the entries too would cost up to thirty times as much.
  */
 export function crcOfItems(chunks: readonly Uint8Array[]): number {
   const checksums = new Checksums(chunks.length);

@@ -24,8 +24,8 @@ import type { WriteObserver } from './journal-files.ts';
 import type { JournaledPart } from './journal-reader.ts';
 
 /**
- * One partition's part of a journal write. It uses callbacks instead of promises, because a write
- * can have parts for many partitions.
+ * One partition's share of a journal write. A single write can cover many partitions, so this uses
+ * callbacks to avoid creating a promise for each of them.
  */
 export interface JournalWrite extends WriteObserver {
   /**
@@ -60,7 +60,7 @@ export interface EntrySource {
   ended(isDurable: boolean): void;
 }
 
-/** The journal interface that each partition's `JournalMember` uses. */
+/** The operations that the shared journal provides to each partition. */
 export interface JournalLink {
   readonly takesMore: boolean;
   readonly settleBytes: number;
@@ -75,13 +75,13 @@ export interface JournalLink {
   release(write: number): void;
   now(): { readonly wallMs: number; readonly monotonicMs: number };
   /**
-   * Registers the partition with the journal again when the partition's log opens. The journal may
-   * have dropped the earlier registration when it switched to a new file.
+   * Registers the partition with the journal. Called each time the partition's log opens, because
+   * the journal might have unregistered the partition while the log was closed.
    */
   opened(identity: Uint8Array, member: JournalMember): void;
 }
 
-/** The entries that an earlier process left in the journal. */
+/** One partition's entries that were found in the journal when the broker started. */
 export interface FoundPart extends Pick<
   JournaledPart,
   'entries' | 'frames' | 'prevTerm' | 'replica'
@@ -113,8 +113,8 @@ export class JournalMember {
   /** The sequence number of the latest journal write that contains any data of this partition. */
   private newest: number;
   /**
-   * The journal has no entries of this partition after this position. Undefined if it never had
-   * any.
+   * The log position where this partition's entries in the journal end. Undefined if the journal
+   * has never had an entry of this partition.
    */
   private end: Position | undefined;
   /** The term of the entry that precedes the oldest journaled entry. */
@@ -130,11 +130,12 @@ export class JournalMember {
    */
   private settling: (() => void) | undefined;
   /**
-   * The number of unfinished journal writes started by `copy` or `cut`. While there is one, `copy`
-   * does nothing.
+   * The number of journal writes that `copy` or `cut` has started and that have not finished.
+   * `copy` does nothing unless this is 0.
    *
-   * Suppose that `cut` is writing a truncation record, and `copy` writes the same partition's
-   * entries after that record. Recovery would then bring back the truncated entries.
+   * Suppose that `cut` is writing a truncation record. Until that write ends, `entries` still holds
+   * the truncated entries. If `copy` wrote them again after the truncation record, recovery would
+   * bring them back.
    */
   private inFlight = 0;
 
@@ -155,17 +156,19 @@ export class JournalMember {
   }
 
   /**
-   * True if the journal might still contain data of this partition, including obsolete data. Only
-   * journal writes with a sequence number of `oldest` or higher are considered.
+   * True if the journal's files might still contain data of this partition, even if that data is
+   * obsolete. `oldest` is the sequence number of the oldest write that the journal still keeps.
    */
   isIn(oldest: number): boolean {
     return this.newest >= oldest;
   }
 
   /**
-   * Called when this replica's log opens. If the journal still has entries from an earlier replica
-   * of the same partition, they are discarded. A truncation record is written for such entries when
-   * their replica is removed, but that record can be lost.
+   * Called when this replica's log opens. Discards any journal entries that belong to an earlier
+   * replica of the same partition.
+   *
+   * Normally there are none, because removing a replica writes a record to the journal that
+   * truncates its entries. But that record can be lost.
    */
   belongTo(replica: number): void {
     if (this.replica !== 0 && this.replica !== replica && this.entries.length > 0) {
@@ -218,8 +221,9 @@ export class JournalMember {
   }
 
   /**
-   * Called when the log is closed or has failed. Entries that only the journal has stay in it, and
-   * entries that were never written are dropped.
+   * Disconnects the partition's log from the journal, after the log has been closed or has failed.
+   * Entries that were already written to the journal are kept. Entries that never reached the
+   * journal are dropped.
    */
   detach(): void {
     this.settling = undefined;
@@ -228,8 +232,8 @@ export class JournalMember {
   }
 
   /**
-   * True if the entries in the journal can extend the log's own files, without a gap, at least as
-   * far as `upTo`.
+   * True if the journal has every entry from the end of the log's own files up to the position
+   * `upTo`.
    */
   continues(files: FilesEnd, upTo: Position): boolean {
     const next = this.entries.findIndex(({ prev }) => isSamePosition(prev, files.end));
@@ -285,8 +289,9 @@ export class JournalMember {
   }
 
   /**
-   * Adds entries that were never written to the shared journal, so that the log writes them to its
-   * own segment files together with the journaled entries.
+   * Adds entries to the list of those that still have to be written to the log's segment files.
+   * Unlike the rest of that list, these entries have no durable copy in the journal, because they
+   * bypassed it or their journal write failed.
    */
   addUnwritten(entries: readonly LogEntry[]): void {
     this.add(entries, undefined);

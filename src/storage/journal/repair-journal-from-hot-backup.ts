@@ -21,9 +21,12 @@ export interface FilesEnd {
 }
 
 /**
- * Drops a partition's journal entries if they do not continue from the end of its own files.
- * Resolves when the change is durable. `directory` is the journal directory inside `data`. If a
- * partition's files cannot be read, `endOf` returns undefined and the entries are kept.
+ * Drops a partition's journal entries if they do not continue where the partition's segment files
+ * end. Resolves when the change is durable.
+ *
+ * `data` is the data directory, and `directory` is the journal directory inside it. `endOf` returns
+ * where a partition's segment files end, or undefined if they cannot be read. In that case the
+ * partition's journal entries are kept.
  */
 export async function truncateAfterGaps(
   disk: Disk,
@@ -53,9 +56,9 @@ function shouldContinue({ entries, prevTerm }: JournaledPart, files: FilesEnd): 
 
 async function append(disk: Disk, found: FoundJournal, cuts: readonly Uint8Array[]): Promise<void> {
   const { path, at, bytes } = found.lastFrame!;
-  // Remove the last journal file if it has no valid frame. The name of that empty file reserves the
-  // next sequence number, but the frame below takes that number and is appended to the previous
-  // file.
+  // Remove the last journal file if it has no valid frame. Each file is named after the sequence
+  // number of its first frame, so this file's name contains the next sequence number. That would
+  // conflict with the frame below, which gets the same number but is appended to the previous file.
   if (found.rest?.from === 0) await disk.remove(found.rest.path);
   const header = encodeFrameHeader({
     sequence: found.nextSequence,

@@ -44,9 +44,11 @@ export interface JournalOptions {
   readonly flush: FlushScheduler;
   readonly directory: string;
   /**
-   * True if recovery should use the file named `journal-files` to detect missing journal files
-   * (detect-missing-journal-files.ts). Older releases do not update that file, so it is used only
-   * if they cannot open this data directory.
+   * True if recovery should check for missing journal files, using the `journal-files` file
+   * (detect-missing-journal-files.ts).
+   *
+   * Must be false while an older release could still open this data directory, because that release
+   * would not keep the file up to date.
    */
   readonly hasBounds?: boolean;
   /**
@@ -84,8 +86,9 @@ const SETTLE_LOGS_MIN = 8;
 const SETTLE_BYTES_MAX = 1024 * 1024;
 const SETTLE_FILE_SHARE = 0.25;
 /**
- * A limit for `copyUnopened`, which copies the entries of unopened partition logs to the newest
- * journal file. It copies nothing if those entries would fill more than this fraction of the file.
+ * `copyUnopened` copies the entries of partitions that are not open to the newest journal file, so
+ * that older files can be deleted. It skips the copy if the entries would fill more than this
+ * fraction of a file.
  */
 const COPY_FILE_SHARE = 0.5;
 
@@ -363,10 +366,9 @@ export class Journal implements JournalLink {
     const due = waiting.filter(({ isAttached, sinceMs }) => isAttached && sinceMs <= before);
     const atOnce = Math.max(SETTLE_LOGS_MIN, Math.ceil(waiting.length * SETTLE_SHARE));
     for (const member of due.slice(0, atOnce)) member.askToSettle();
-    // An old journal file cannot be removed while it holds entries of a partition whose log is not
-    // open. Such entries are normally copied forward each time that a new file is started. But
-    // above FILES_MAX the journal takes no more appends and so starts no new file. Copy the entries
-    // here in that case.
+    // Copy the entries of unopened logs to the newest journal file, so that the old files can be
+    // removed. This normally happens whenever a new file is started. But with more than FILES_MAX
+    // files, the journal stops accepting appends, so no new file would ever be started.
     if (this.files.count > FILES_MAX) this.copyUnopened(this.files.newest!);
     if (waiting.length > 0) this.settleLater();
     // All entries have reached their partitions' own files. Record that fact by writing an empty
@@ -381,9 +383,9 @@ export class Journal implements JournalLink {
 }
 
 /**
- * Reads the file `journal-files`, which says which journal writes must exist. Throws if that file
- * is missing. Returns undefined if it is damaged. Recovery then continues, but cannot detect that a
- * whole journal file is missing.
+ * Reads `journal-files`, a file that records which journal files must exist. Throws if
+ * `journal-files` is missing. If it is damaged, returns undefined, and recovery continues without
+ * checking for missing journal files.
  */
 async function requireBounds({
   disk,

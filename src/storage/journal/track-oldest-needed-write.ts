@@ -1,7 +1,8 @@
 /**
- * Keeps a reference count for each journal write. A partition references the write that contains
- * its oldest journaled entry. All entries before the oldest referenced write are either already in
- * the partitions' own files or obsolete.
+ * Finds the oldest write in the shared journal that is still needed, by keeping a reference count
+ * for each write. Each partition holds one reference, to the write that contains its oldest entry
+ * in the journal. Writes before the oldest referenced one are not needed, because their entries are
+ * obsolete or already in the partitions' own files.
  */
 export class NeededWrites {
   private readonly counts = new Map<number, number>();
@@ -28,8 +29,8 @@ export class NeededWrites {
     }
     this.counts.delete(write);
     if (this.counts.size === 0) this.first = undefined;
-    // Write sequence numbers only increase, so over all calls this loop runs at most once per
-    // journal write.
+    // Advance to the oldest write that is still referenced. This is cheap overall, because sequence
+    // numbers only increase and so the loop passes each write only once.
     else while (!this.counts.has(this.first!)) this.first! += 1;
   }
 }

@@ -36,8 +36,9 @@ export class SharedReads {
   /** The cached disk reads, keyed by start offset, oldest first. */
   private readonly reads = new Map<Offset, SharedRead>();
   /**
-   * The start offsets and sizes of recent disk reads. If an offset is read again, caching starts. A
-   * read is forgotten once it is too old to have stayed in the cache.
+   * The start offsets and sizes of recent disk reads. Caching starts when one of these offsets is
+   * read again. The list is limited to RECENT_READS_MAX reads and to as many bytes as the cache can
+   * hold (KEPT_BYTES_MAX).
    */
   private readonly history: { readonly from: Offset; readonly bytes: number }[] = [];
   private historyBytes = 0;
@@ -60,8 +61,8 @@ export class SharedReads {
       return this.readFirst(range, readDisk);
     this.readsToKeep = RECENT_READS_MAX;
     const batches = await found.batches;
-    // The other consumer's read found no batches, because compaction removed all records in its
-    // range. This read's range extends further and may contain batches, so read it from the disk.
+    // The cached read can be empty if compaction removed every record in its range. If the
+    // requested range extends further, it might still contain batches, so read it from disk.
     if (batches.length === 0 && found.range.before < range.before) return readDisk();
     return partOf(batches, range);
   }

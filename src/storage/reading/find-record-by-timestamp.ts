@@ -64,9 +64,9 @@ function findInBatch(batch: Uint8Array, query: TimestampQuery): FoundTimestamp |
 /**
  * Returns the first record in the batch that matches the query.
  *
- * The broker may never have decompressed this batch before, so its records may be corrupt or too
- * large. In that case, the batch as a whole counts as the match. A client that reads from the
- * returned offset misses no records, and gets the decoding error itself.
+ * The broker might be decompressing this batch for the first time, and find that its records are
+ * corrupt or too large. In that case, this returns the batch's first offset (or `from`, if that is
+ * higher). A client that reads from there misses no records, and gets the decoding error itself.
  */
 function firstRecordOf(
   batch: Uint8Array,

@@ -12,8 +12,9 @@ import { invariant } from '../../base/invariant.ts';
 
 export interface CacheMember {
   /**
-   * Releases as much memory as possible and returns the bytes still held. To signal later that it
-   * can release more, the cache must call `CacheBudget.loosened`.
+   * Evicts as many cached entries as possible, and returns the number of bytes that are still
+   * cached. If more entries become evictable later, the cache must report that by calling
+   * `CacheBudget.loosened`.
    */
   release(): number;
 }
@@ -82,8 +83,8 @@ export class CacheBudget {
   }
 
   /**
-   * Signals that the cache `member` may now be able to release more memory than at its last
-   * `release`.
+   * Makes a cache eligible for eviction again. Call this after the log has written entries to its
+   * own files, because the cache can then drop those entries.
    */
   loosened(member: CacheMember): void {
     const place = this.nodes.get(member);

@@ -12,9 +12,9 @@ import type { LogEntry } from '../../model/log-entry.ts';
 import { isAtOrBefore, isBefore, isSamePosition, type Position } from '../../model/log-position.ts';
 
 /**
- * A log is assumed to have no readers once this many times the cache size has been appended without
- * any read. For example, with a 1 MiB cache, the limit is 16 MiB. Even a slow follower reads more
- * often than that.
+ * Decides when a log is assumed to have no readers, as a multiple of the cache size. For example,
+ * with a 1 MiB cache, that happens after 16 MiB have been appended without any read. Even a slow
+ * follower reads more often than that.
  */
 const MISSED_CACHES_MAX = 16;
 
@@ -67,8 +67,9 @@ export class RecentEntries {
   }
 
   /**
-   * True if the log has been read recently, so its newest `cacheBytes` are likely to be read too
-   * and are worth caching. Typically false on a follower, and on a leader whose log has no readers.
+   * True if the log seems to have a reader, which makes its newest entries worth caching. The log
+   * is assumed to have none if too much has been appended since the last read, relative to the
+   * cache size `cacheBytes`. That is typical of a follower.
    */
   hasReader(cacheBytes: number): boolean {
     return this.unreadBytes <= cacheBytes * (this.wasRead ? MISSED_CACHES_MAX : 1);

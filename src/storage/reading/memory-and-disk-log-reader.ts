@@ -28,8 +28,8 @@ export class LogView {
   }
 
   /**
-   * Returns the last known entry boundary at or before `position`, or undefined if none is known.
-   * The result may be before the start of the log.
+   * Rounds `position` down to the nearest point that is known to lie between two entries. Returns
+   * undefined if no such point is known. The result can be before the start of the log.
    */
   boundaryAtOrBefore(position: Position): Position | undefined {
     if (isAtOrBefore(this.recent.start, position)) return this.recent.boundaryAtOrBefore(position);
@@ -59,9 +59,11 @@ export class LogView {
    * of an entry, but it may point into an offset gap left by compaction.
    */
   entries(from: Position, upTo: Position): readonly LogEntry[] | Promise<readonly LogEntry[]> {
-    // `noteRead` tells the cache that entries are worth keeping in memory after they are written to
-    // the files. Skip the call if the read starts beyond the end of the files. That reader is a
-    // caught-up follower, and unwritten entries are in memory anyway.
+    // Tell the cache that this log has a reader. Without readers, the cache stops keeping entries
+    // that are already in the files.
+    //
+    // A caught-up follower does not count as a reader. It needs only entries that are not in the
+    // files yet, and those stay in memory anyway.
     if (isBefore(from, this.files.end)) this.recent.noteRead();
     const { start } = this.recent;
     if (isAtOrBefore(start, from)) return this.recent.between(from, upTo);
@@ -71,9 +73,10 @@ export class LogView {
   }
 
   /**
-   * Returns the batches in `range`. A read that starts on disk continues with the entries in
-   * memory, unless the log was emptied and restarted at a new offset in the meantime. `resets`
-   * returns the number of such restarts, so that the read can detect one.
+   * Returns the batches in `range`, first from disk and then from memory.
+   *
+   * `resets` returns how many times the log has been emptied. If that count changes during the disk
+   * read, the batches in memory are left out.
    */
   batches(
     range: BatchRange,
@@ -94,9 +97,9 @@ export class LogView {
     const batches = [...(await this.shared.read(cold, () => this.reader.batches(cold)))];
     const last = batches.at(-1);
     if (last === undefined) {
-      // Compaction has removed all batches in the on-disk part of the range. Start a new read at
-      // `coldEnd`, because the entries from there on may have been evicted from memory in the
-      // meantime.
+      // The disk read found nothing, because compaction has removed those batches. Continue at
+      // `coldEnd`, where the in-memory entries began. Use `batches` for that rather than reading
+      // memory directly, because those entries might have been evicted during the disk read.
       return coldEnd < before ? [...(await this.batches({ ...range, from: coldEnd }, resets))] : [];
     }
     const isReadToMemory = endOffsetOf(last) === coldEnd;

@@ -40,8 +40,8 @@ import type { Segment } from '../segments/segment.ts';
  */
 const SLACK_BYTES = 64 * 1024;
 /**
- * Once a fetch has at least one batch, it reads from the file again only if the response has room
- * for this many more bytes. With less room, part of that read would be wasted.
+ * A fetch that already has a batch does another file read only if its response has at least this
+ * much room left. Otherwise some of the bytes read would not fit in the response.
  */
 const REMAINING_BYTES_MIN = READ_BYTES;
 const ATTEMPTS = 3;
@@ -164,10 +164,12 @@ export class LogReader {
   }
 
   /**
-   * Decodes a group of entries and checks that they belong to the current log. A disk that lost a
-   * write may return its previous content, which consists of valid entries from an earlier log.
-   * Checking the term of the last entry is enough, because two logs with the same term at a
-   * position are identical up to that position.
+   * Decodes a group of entries and checks that they are not stale. If the disk lost a write, it
+   * might return the old entries that the write should have replaced, and their checksums are still
+   * valid.
+   *
+   * Only the term of the last entry needs checking. By Raft's Log Matching Property, if that term
+   * matches, all earlier entries match too.
    */
   private open(run: SealedRun): LogEntry[] {
     const entries = openRun(run);

@@ -57,8 +57,8 @@ import type { Segment } from '../segments/segment.ts';
 export interface RecoveredDirectory {
   readonly start: LogStart;
   /**
-   * The checkpoint that the layer above storage saved with this log. Undefined if that layer has to
-   * rebuild its state from the log.
+   * The checkpoint of the producer state that was saved with this log. Undefined if the file is
+   * missing or damaged, in which case the producer state has to be rebuilt from the log.
    */
   readonly checkpoint: Uint8Array | undefined;
   readonly compacted: Compacted;
@@ -69,8 +69,9 @@ export interface RecoveredDirectory {
    */
   readonly outline: LogOutline;
   /**
-   * Maintains the file that records the name of the newest segment. Undefined while an older
-   * release may still use the directory, because an older release would not update that file.
+   * Keeps the name of the newest segment in a file, so that recovery can detect the loss of that
+   * segment. Undefined as long as the broker can be downgraded to an older release, which would not
+   * keep the file up to date.
    */
   readonly newest: NewestSegment | undefined;
 }
@@ -115,20 +116,21 @@ export async function recoverDirectory(options: RecoveryOptions): Promise<Recove
 }
 
 /**
- * Returns the position that compaction has reached. Recovery takes this as proof that the segment
- * files were durable up to that position.
+ * Returns a position up to which the segment files are known to be durable, based on the saved
+ * compaction progress.
  *
- * Returns position 0 unless compaction got past the log start. A pass that finds no records saves
- * the log start as its progress. That proves nothing about the segment files, because the earlier
- * entries might have been written only to the shared write-ahead journal.
+ * Progress that is not past the log start proves nothing, so the result is then position 0. A
+ * compaction pass that finds no records still saves the log start as its progress, although the
+ * entries before it might be durable only in the shared write-ahead journal.
  */
 function passedWithin({ passedTo }: Compacted, { logStartOffset }: LogStart): Position {
   return position(passedTo > logStartOffset ? passedTo : 0, 0);
 }
 
 /**
- * Discards stored compaction progress that is beyond the log end, which can happen if an older
- * release has truncated the log. The records that reuse those offsets are not compacted yet.
+ * Deletes the stored compaction progress. Called when that progress is beyond the log end, which
+ * can happen if an older release truncated the log. Otherwise, new records at the truncated offsets
+ * would wrongly count as compacted.
  */
 async function discardCompacted({ disk, directory, logger }: RecoveryOptions): Promise<Compacted> {
   const path = `${directory}/${COMPACTED}`;

@@ -75,9 +75,9 @@ export class LogRepairer implements Repairer {
       found.push(...intactEntries(bytes, this.modules.identity));
       place = this.rangeAt(place.to);
     }
-    // If the disk lost a write, the file may still hold valid but outdated entries at that
-    // position. Filter out those outdated entries, because they would mask the gap that the lost
-    // write left.
+    // Filter out stale entries. If the disk lost a write, the file can still hold the older entries
+    // that the write should have replaced. They look valid, so they would hide the fact that data
+    // is missing.
     return found.filter(
       (entry) =>
         isAtOrBefore(from, entry.prev) && isAtOrBefore(entry.end, to) && this.isOurs(entry),
@@ -239,9 +239,9 @@ export class LogRepairer implements Repairer {
   private encode(entries: readonly LogEntry[], place: LocatedRange): Uint8Array | undefined {
     const sizes = entries.map((entry) => entryBytes(entry).length);
     const runs = (place.bytes - sizes.reduce((sum, size) => sum + size, 0)) / SEAL_BYTES;
-    // The entries and their headers must fill the damaged range exactly, so give up if that would
-    // take a fractional number of headers. This can happen because each replica compacts
-    // independently, so the fetched entries can differ in size from the local ones.
+    // `runs` is the number of group headers needed to fill the space that the entries leave in the
+    // damaged range. It might not be a whole number, because each replica compacts independently,
+    // so the fetched entries can differ in size from the local ones.
     if (!Number.isInteger(runs)) return undefined;
     const bytes = new Uint8Array(place.bytes);
     let at = 0;
@@ -249,8 +249,8 @@ export class LogRepairer implements Repairer {
     for (let runsLeft = runs; runsLeft > 0 && first < entries.length; runsLeft -= 1) {
       let next = first + 1;
       let size = sizes[first]!;
-      // Leave at least one entry for each of the remaining runs (groups of entries that share a
-      // header).
+      // Add entries to the current group, but stop early enough that each remaining group gets at
+      // least one entry.
       while (entries.length - next >= runsLeft && size + sizes[next]! <= RUN_BYTES_MAX) {
         size += sizes[next]!;
         next += 1;

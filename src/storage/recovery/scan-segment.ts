@@ -33,12 +33,15 @@ export interface SegmentScan {
    * part ends there.
    */
   readonly summary: SegmentSummary;
-  /** The highest position that any write header (seal) in the segment records as synced. */
+  /**
+   * How far the log is known to be synced. The header of each write records the log position that
+   * was synced at that time, and this is the highest such position in the segment.
+   */
   readonly mark: Position;
   /**
-   * The file position from which the data is not known to be synced. Recovery writes the valid data
-   * after this position again to make it durable. If all valid data is known to be synced, this is
-   * the position where that data ends.
+   * The file position up to which the data is known to be synced. Any valid data after it might not
+   * be durable, so recovery writes that data again. If there is no such data, this is the end of
+   * the valid data.
    */
   readonly unmarkedFrom: number;
   readonly fault: { readonly filePosition: number; readonly reason: string } | undefined;
@@ -47,13 +50,13 @@ export interface SegmentScan {
 export interface ScanOptions {
   readonly name: string;
   /**
-   * Where the previous segment ends. Undefined for the first segment, whose start is taken from its
-   * first write header (seal).
+   * Where the previous segment ends. Undefined for the first segment, whose start position is read
+   * from the header of the first write in its file.
    */
   readonly start: Position | undefined;
   /**
-   * The position at which the segment starts if its file contains no valid write. In that case,
-   * `prevTermIfEmpty` is the term of the entry before the segment.
+   * The start position to assume if the segment file has no valid data. `prevTermIfEmpty` is then
+   * assumed to be the term of the entry before the segment.
    */
   readonly startIfEmpty: Position;
   /**
@@ -200,9 +203,10 @@ function maxTimestampOf(entries: readonly LogEntry[]): number {
 }
 
 /**
- * Calls `visit` for each valid write header (seal) of this partition starting at `from`, until
- * `visit` returns false. Scans every byte, because the position of the next header is unknown after
- * damaged data.
+ * Finds the headers (seals) that begin each write to the segment, searching from file position
+ * `from`. Calls `visit` for each valid header of this partition, until `visit` returns false.
+ *
+ * Every byte is checked, because after damaged data the position of the next header is unknown.
  */
 export async function findSeals(
   source: RunSource,

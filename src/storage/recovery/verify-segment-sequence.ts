@@ -63,8 +63,8 @@ interface FoundDirectory {
   readonly start: LogStart;
   readonly cleanStop: CleanStop | undefined;
   /**
-   * The newest segment as recorded by the `newest-*` marker file. A segment is recorded only after
-   * its first write is durable. Later segments may exist too.
+   * The segment that the `newest-*` marker file names. The marker is updated only after the first
+   * write to a new segment is durable, so there might be an even newer segment on disk.
    */
   readonly newest: string | undefined;
   /**
@@ -225,7 +225,16 @@ export class SegmentChain {
     );
   }
 
-  /** Throws if the last segment lacks data that other files say was durable. */
+  /**
+   * Throws if the last segment has lost data that was already synced. Two checks detect such a
+   * loss:
+   *
+   * A segment that is named in the `newest-*` marker file had a durable write. So it must not be
+   * empty or end before the log start, unless the journal (the broker's shared write-ahead log) can
+   * restore it.
+   *
+   * If the journal has later entries, they must begin exactly where the segment ends.
+   */
   private requireWhole(name: string, { summary, fault }: SegmentScan): void {
     const { base } = this.start;
     const { segment } = summary;

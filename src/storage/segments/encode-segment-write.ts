@@ -41,13 +41,13 @@ export interface RunContext {
   readonly prevTerm: Term;
   readonly synced: Position;
   /**
-   * The position up to which the entries are already durable in the journal (the broker's shared
+   * The position up to which the log is already durable in the journal (the broker's shared
    * write-ahead log).
    *
-   * Entries are written in groups, and each group's header records how much of the preceding log is
-   * durable. Entries in the journal count as durable, even if this write is only now adding them to
-   * the segment. If this field is set, the last entry gets a header of its own, so that this header
-   * can cover all entries before it.
+   * A segment stores entries in groups. Each group's header records how much of the log before that
+   * group is durable, which includes entries in the journal. If this field is set, the last entry
+   * is written as a separate group, so that its header can mark the earlier entries of this write
+   * as durable.
    */
   readonly journaledTo?: Position | undefined;
   readonly writtenMs: number;
@@ -58,7 +58,10 @@ export interface RunContext {
   readonly replica?: number;
 }
 
-/** Returns the bytes of an entry as the file has them. The bytes of a batch are not copied. */
+/**
+ * Returns the bytes that represent an entry in the segment file. For a record batch, it returns the
+ * batch's own bytes without copying them.
+ */
 export function entryBytes(entry: LogEntry): Uint8Array {
   return entry.kind === 'batch' ? entry.bytes : encodeMarker(entry);
 }

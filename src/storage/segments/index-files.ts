@@ -1,8 +1,10 @@
 /**
- * The `.index` and `.timeindex` files of a closed segment (byte tables in docs/internals/formats/files.md).
- * They are caches, written when the segment is full or the log shuts down cleanly, and rebuilt if
- * they do not match the segment. The header of `.index` summarizes the segment with its terms and
- * configurations, so a start after a clean shutdown reads no segments.
+ * The `.index` and `.timeindex` files of a closed segment (the format is in
+ * docs/internals/formats/files.md). They are written when the segment is full or the log shuts down
+ * cleanly. They are only caches, and are rebuilt if they do not match the segment.
+ *
+ * The `.index` file also lists the segment's Raft terms and configurations. So after a clean
+ * shutdown, the broker can start without reading any segments.
  */
 import { MalformedBytes, type ByteReader } from '../../base/byte-reader.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';

@@ -1,14 +1,14 @@
 /**
- * An empty marker file names a log's newest segment, so that recovery notices if that segment is
- * missing. The segment name is part of the marker's file name, as in `newest-00000000000000000042`,
- * so a single rename updates it.
+ * An empty marker file records which segment of a log is the newest, so that recovery notices if
+ * that segment is missing. The segment name is part of the marker's file name, as in
+ * `newest-00000000000000000042`, so a single rename updates it.
  *
- * After any crash, the marker must name a segment that exists and is not empty. So it moves to a
- * new segment after the segment's first write is durable, but before that write is acknowledged.
- * And before a segment is deleted, the marker is moved or removed.
+ * After any crash, the marker must point to a segment that exists and is not empty. So the marker
+ * is renamed for a new segment after the segment's first write is durable, but before that write is
+ * acknowledged. Before a segment is deleted, a marker that points to it is renamed or removed.
  *
- * Older releases would not update the marker, so it is used only in data directories that they can
- * no longer open.
+ * Older releases would not update the marker. It is therefore used only in data directories whose
+ * format is too new for those releases to open.
  */
 import type { Disk } from '../../platform/disk.ts';
 import type { Logger } from '../../platform/logger.ts';
@@ -17,8 +17,8 @@ import { removeIfThere } from '../disk/checksummed-binary-file.ts';
 const NAME = /^newest-(\d{20})$/;
 
 /**
- * Returns the name of the newest segment as recorded by the `newest-*` file among these file names,
- * or undefined if there is no such file.
+ * Finds the `newest-*` marker file in a directory listing (`names`), and returns the segment name
+ * that it records. Returns undefined if there is no marker file.
  */
 export function newestSegmentIn(names: readonly string[]): string | undefined {
   return stemsIn(names).sort().at(-1);

@@ -1,6 +1,6 @@
 /**
- * Reads the runs of a segment file. A run is a header, called a seal, followed by the log entries
- * that it covers. encode-segment-write.ts writes them.
+ * Reads a segment file, which is a sequence of "runs". Each run consists of a header (`Seal`)
+ * followed by log entries. encode-segment-write.ts writes this format.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { crc32c } from '../../base/crc32c.ts';
@@ -64,7 +64,8 @@ export interface RunSource {
   /** The size of the first read. Later ones read READ_BYTES. */
   readonly firstReadBytes?: number;
   /**
-   * Called before each file read except the first. The scan of the file ends if it returns true.
+   * Lets the caller stop the scan early by returning true. It is called before each read from the
+   * file, except the first.
    */
   readonly isEnough?: () => boolean;
 }
@@ -164,7 +165,10 @@ export function openRun(run: SealedRun): LogEntry[] {
   return entries;
 }
 
-/** Verifies everything but the CRC of a batch. Throws LogDamage. */
+/**
+ * Decodes one log entry, and throws LogDamage if it is malformed. The CRC of a record batch is
+ * checked separately, by `entryIsIntact`.
+ */
 export function decodeEntry(bytes: Uint8Array, prev: Position): LogEntry {
   if (magicAt(bytes) !== MAGIC_V2)
     throw new LogDamage('has an entry that is not a record batch v2');

@@ -60,9 +60,11 @@ export class SegmentCopy {
   }
 
   /**
-   * True if the disk has enough space to add `bytes` to the segment copy. Some space must stay free
-   * afterward: a 1 MiB copy must leave 1 MiB, and a large copy must leave `SPARE_BYTES`. Small
-   * copies need less so that compaction can still free space on a nearly full disk.
+   * True if the disk has enough space to add `bytes` to this new segment.
+   *
+   * The write must leave as much free space as the new segment's size, up to `SPARE_BYTES`. For
+   * example, a 1 MiB segment must leave 1 MiB free. The margin is smaller for small segments so
+   * that compaction still works on a nearly full disk.
    */
   async hasSpaceFor(bytes: number): Promise<boolean> {
     const { disk, directory } = this.modules;

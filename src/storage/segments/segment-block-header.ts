@@ -3,13 +3,15 @@
  * docs/internals/formats/segment.md). The code calls the group a "run" and its header a "seal". The
  * header is local to this broker: it is neither replicated nor sent to clients.
  *
- * The header has three purposes. Its checksum covers the fields that a batch's CRC leaves out
- * (offset, length and term). It names the partition, so that bytes written to the wrong file are
- * detected. And it records how far the log was synced when the write started (the "durable mark").
+ * The header has three purposes:
+ * - Its checksum covers the fields that a batch's CRC leaves out (offset, length and term).
+ * - It names the partition, so that bytes written to the wrong file are detected.
+ * - It records how far the log was synced when the write started (the "durable mark").
  *
- * The durable mark is normally the start of the write, because each write waits until the previous
- * one is synced. It can be later if entries are already durable in the journal, the broker's shared
- * write-ahead log. It never lies beyond the start of its own group.
+ * Each write waits until the previous one is synced, so the durable mark is normally the position
+ * at which the write starts. The mark can be further ahead if the entries being written were
+ * already synced to the journal, the broker's shared write-ahead log. Even then, it is never past
+ * the position at which the header's own group starts.
  */
 import { crc32c, crc32cOfFew } from '../../base/crc32c.ts';
 import { uuidToBytes, uuidToText } from '../../base/kafka-uuid-base64url.ts';
@@ -26,8 +28,9 @@ export const SEAL_BYTES = 80;
 export const SEAL_MAGIC = 0x464c5347;
 export const SEAL_VERSION = 1;
 /**
- * How many bytes at the start of each batch are included in the seal's checksum. They contain the
- * batch's CRC, and the offset, length and term, which the batch's CRC does not cover.
+ * The checksum in this header covers this many bytes at the start of each batch. Those bytes hold
+ * the batch's offset, length, term and CRC. The first three need this checksum, because the batch's
+ * own CRC does not cover them.
  */
 export const SEALED_HEADER_BYTES = 21;
 
@@ -43,7 +46,7 @@ const REPLICA_UNIT = 2;
 const REPLICAS = 0x7fff;
 
 export interface Seal {
-  /** Where the entry before this group of entries ends, and the term of that entry. */
+  /** The end position and the term of the last entry before this header. */
   readonly prev: Position;
   readonly prevTerm: Term;
   /** How far the log was synced when this write started (the "durable mark"). */
@@ -61,12 +64,15 @@ export interface Seal {
   readonly writtenMs: number;
   readonly entryCount: number;
   readonly entriesBytes: number;
-  /** A checksum of the first 21 bytes of each entry in the group. */
+  /**
+   * A checksum over the start of each entry in the group (`SEALED_HEADER_BYTES` bytes per entry).
+   * Those bytes contain the batch's offset, length, term and CRC.
+   */
   readonly headersCrc: number;
   /**
-   * Distinguishes the replica that wrote these entries from earlier replicas of the same partition
-   * on this broker (see `sealedReplica`). It is set only in the journal, the broker's shared
-   * write-ahead log. It is 0 or absent if the replica is unknown.
+   * A tag for the replica that wrote these entries (see `sealedReplica`). If the partition moves
+   * off this broker and back, the new replica has a different tag. It is set only in the journal,
+   * the broker's shared write-ahead log. It is 0 or absent if the replica is unknown.
    */
   readonly replica?: number;
 }

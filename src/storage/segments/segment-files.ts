@@ -1,8 +1,10 @@
 /**
- * The segment files of one log, and all changes to them. This is the log as it is on *disk*, which
- * lags behind the log in memory. Calls are made one at a time, in the order of the log's changes
- * (segmented-log.ts). Only compaction may run concurrently with an append, under `lock`. After a
- * call rejects, the files may differ from this object's state.
+ * Makes all changes to the segment files of one log. These files lag behind the log in memory.
+ *
+ * The caller (segmented-log.ts) makes one call at a time, in the order in which the log changed.
+ * The only exception is compaction, which holds `lock` and can run during an append.
+ *
+ * If a call fails, this object's state might no longer match the files on disk.
  */
 import { invariant } from '../../base/invariant.ts';
 import type { Term } from '../../model/branded-id-and-offset-types.ts';
@@ -98,8 +100,8 @@ export class SegmentFiles {
   segments: Segment[];
   readonly gate = new ReadGate();
   /**
-   * Serializes changes to the segment files. `cut` and `startOver` take this lock themselves. For
-   * all other changes except appends, the caller must hold it.
+   * Serializes all changes to the segment files except appends. The caller must hold this lock,
+   * unless it calls `cut` or `startOver`, which acquire the lock themselves.
    */
   readonly lock = new LayoutLock();
 
@@ -118,8 +120,9 @@ export class SegmentFiles {
   private isClosed = false;
 
   /**
-   * Maintains the file that records the name of the newest segment. Undefined while an older
-   * release may still use the directory, because that release would not update the file.
+   * Keeps the name of the newest segment in a separate file. This field is undefined as long as the
+   * broker can still be downgraded to an older release, because that release would not keep the
+   * file up to date.
    */
   private readonly newest: NewestSegment | undefined;
   private readonly options: SegmentFilesOptions;
@@ -149,9 +152,9 @@ export class SegmentFiles {
   }
 
   /**
-   * Returns where a read of about `bytesMax` bytes from `position` should end. That is the last
-   * known entry boundary within `bytesMax`. If there is none, it is the first one beyond that
-   * limit.
+   * Returns where a read of about `bytesMax` bytes from `position` should end. The read ends at the
+   * furthest known entry boundary within `bytesMax`. If no boundary is that close, the read exceeds
+   * `bytesMax` and ends at the next one.
    */
   reach(position: Position, bytesMax: number): Position {
     const segment = this.segments.find(({ end }) => isBefore(position, end));
@@ -241,8 +244,8 @@ export class SegmentFiles {
       // Another change may have replaced, deleted or reopened the segment meanwhile.
       if (this.closed.includes(last)) await this.writeIndexFiles(last);
     };
-    // The error can be ignored. The lock rejects only after another change has failed, and that
-    // failure has already put the log into its failed state.
+    // Write the index files in the background. A rejection is safe to ignore: it happens only if
+    // another change to the files has failed, and the log has then already been marked as failed.
     this.lock.run(index).catch(() => undefined);
   }
 
@@ -452,9 +455,12 @@ export class SegmentFiles {
   }
 
   /**
-   * True if replacing these segments could conflict with a concurrent append. That is the case if
-   * one of them is the last segment, which receives the appends. It is also the case if the
-   * `newest-` marker file might point to one of them, because an append can update that file.
+   * True if replacing these segments could race with an append. There are two such cases:
+   *
+   * One of the segments is the last one, to which appends are written.
+   *
+   * One of the segments might be named in the marker file that records the log's newest segment. An
+   * append can update that marker.
    */
   concernsAppends(sources: readonly SwapSource[]): boolean {
     return sources.some(

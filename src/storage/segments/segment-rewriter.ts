@@ -80,8 +80,8 @@ export const COPY_BYTES = 64 * 1024;
 const ENTRIES_PER_READ = 200;
 const READ_BYTES_MAX = 512 * 1024;
 /**
- * The maximum number of segments merged into one, because truncation and retention have to wait
- * while the replaced segments are deleted.
+ * The maximum number of segments that are merged into one. The number is limited because truncation
+ * and retention are blocked while the old segments are being deleted.
  */
 const SOURCES_MAX = 32;
 
@@ -182,8 +182,8 @@ export class SegmentRewriter implements Rewriter {
   }
 
   /**
-   * Rewrites the closed segment that contains the first entry after `at`. `entriesFrom` supplies
-   * the new entries.
+   * Replaces one closed segment with a new copy, whose entries come from the `entriesFrom`
+   * callback. The segment is the one that holds the entry immediately after position `at`.
    */
   async replace(at: Position, entriesFrom: EntriesFrom): Promise<void> {
     await this.alone(async () => {
@@ -243,9 +243,11 @@ export class SegmentRewriter implements Rewriter {
   }
 
   /**
-   * Compacts the `candidates` segments into `copy`, and returns the segments that it covered. Most
-   * segments of a large log need no change. So writing starts only once a batch changes or a second
-   * segment is merged in.
+   * Compacts segments from `candidates` into `copy`, and returns the segments that were processed.
+   *
+   * Most segments of a large log need no change, so this method only reads at first. It starts
+   * writing the copy when it finds a batch that must change, or a second segment to merge with the
+   * first.
    */
   private async compact(
     copy: SegmentCopy,
@@ -272,8 +274,8 @@ export class SegmentRewriter implements Rewriter {
         const pendingBytes = isCopying ? 0 : first.bytes;
         const merge = { first, next, copyBytes: copy.bytes + pendingBytes };
         if (!mayMerge(merge, this.modules.settings())) break;
-        // If the copy might not fit on the disk with the next segment included, stop here, so that
-        // the segments copied so far are replaced and their space is freed first.
+        // Stop merging if the disk might not have room to copy the next segment. The segments that
+        // are already in the copy are then replaced first, which frees their space.
         if (!(await copy.hasSpaceFor(pendingBytes + next.bytes))) break;
         if (!isCopying) await startCopying(next.start);
       }
@@ -318,9 +320,9 @@ export class SegmentRewriter implements Rewriter {
     const holdsAppends = files.concernsAppends(copy.sources);
     let isSwapped = false;
     await (holdsAppends ? runExclusive : runOutsideQueue)(async () => {
-      // If `holdsAppends` is false, appends continue during the swap, so the swap must not touch a
-      // segment that they use. While the swap was waiting to run, a truncation may have made a
-      // source segment the active segment. Skip the swap in that case.
+      // Check again whether the swap could conflict with an append. While the swap was waiting to
+      // run, a truncation might have made a source segment the active segment. If appends were not
+      // blocked for this swap (`holdsAppends` is false), it is then unsafe and must be skipped.
       if (this.isStopped || (!holdsAppends && files.concernsAppends(copy.sources))) return;
       isSwapped = await files.swap(copy);
       if (isSwapped) swapped(copy.segment.end);

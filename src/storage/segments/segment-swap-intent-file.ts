@@ -27,8 +27,8 @@ import type { Segment } from './segment.ts';
 const SWAP_FILE: FrameKind = { magic: 'FLSW', version: 1, name: 'the swap intent' };
 const READ_BYTES = 1 << 20;
 /**
- * Compaction pauses between segment deletions, so that syncs of produced records are not delayed.
- * This limit keeps the pauses short, so that compaction keeps up even on a slow disk.
+ * Limits the pause that compaction takes between two segment deletions. The pause lets the disk
+ * sync newly produced records. It must be short, or compaction would fall behind on a slow disk.
  */
 const PAUSE_MS_MAX = 5;
 
@@ -38,7 +38,7 @@ export interface SegmentSwap {
   readonly bytes: number;
   /** CRC-32C of the whole new file. */
   readonly crc: number;
-  /** The names of the remaining segments that are replaced, from the second one on. */
+  /** The names of all the replaced segments except the first. */
   readonly others: readonly string[];
 }
 
@@ -173,10 +173,11 @@ export async function dropSwap(disk: Disk, directory: string): Promise<void> {
 }
 
 /**
- * Recovers a segment swap after a crash or an error. `names` lists the files in the directory. If
- * the new segment is complete, under either its final or its temporary name, this finishes the
- * swap. If the new segment is incomplete, or the log removed it after the error, this keeps the old
- * segments.
+ * Recovers a segment swap that a crash or an error interrupted. If the new segment is complete, the
+ * swap is finished. If the new segment is incomplete or missing, the old segments are kept.
+ *
+ * The new segment can have either its temporary or its final name. `names` lists the files in the
+ * directory.
  */
 export async function recoverSwap(
   disk: Disk,

@@ -45,8 +45,8 @@ export class Segment {
   }
 
   /**
-   * Whether the segment covers at least one offset. Segments are named after their first offset, so
-   * the next one cannot start until this is true.
+   * True if the segment contains at least one offset. The log cannot roll until then: segments are
+   * named after their first offset, so the next segment would get the same name.
    */
   get spansAnOffset(): boolean {
     return this.start.nextOffset < this.end.nextOffset;

@@ -25,13 +25,12 @@ export function mayMerge(
 }
 
 /**
- * Returns the age difference between two segments. It is measured in two ways, and the larger
- * result is used, because each way can give too small a result.
+ * Returns the age difference between two segments. It compares both their creation times and the
+ * timestamps of their newest records, and returns the larger difference.
  *
- * By newest record: every merge adds newer records to `first`, which makes it look younger.
- *
- * By creation time: a new replica has just created all of its segments, so they all look the same
- * age.
+ * Creation times alone are not enough, because a new replica creates all of its segments at about
+ * the same time. Record timestamps alone are not enough either, because earlier merges might have
+ * added newer records to `first`, which makes it look younger.
  */
 function ageDifferenceMs(first: Segment, next: Segment): number {
   const byRecords = first.maxTimestampMs < 0 ? 0 : next.maxTimestampMs - first.maxTimestampMs;

@@ -4,9 +4,9 @@
  * A segment consists of runs, which are groups of entries that share a header. For some runs, the
  * index holds the first offset, the file position, and the highest timestamp before the run.
  *
- * Raft control entries take up no offset, so several log positions can share an offset and differ
- * only in their ordinal. Only runs that start at ordinal 0 are indexed, so an offset alone
- * identifies an index entry.
+ * Raft control entries take up no offset, so several runs can start at the same offset. A
+ * position's `ordinal` tells them apart by counting the control entries since the last batch. Only
+ * runs that start at ordinal 0 are indexed, so each offset appears in the index at most once.
  */
 import type { Position } from '../../model/log-position.ts';
 
@@ -31,8 +31,9 @@ export class SparseIndex {
   }
 
   /**
-   * Indexes a run (a group of entries that share a header). `maxTimestampMs` is the highest
-   * timestamp in the segment before this run.
+   * Adds an index entry for a run (consecutive log entries that share a header), unless the run is
+   * too close to the last indexed one or does not start at ordinal 0. `maxTimestampMs` is the
+   * highest timestamp in the segment before this run.
    */
   add(prev: Position, filePosition: number, maxTimestampMs: number): void {
     if (prev.ordinal !== 0) return;

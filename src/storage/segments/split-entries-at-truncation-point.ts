@@ -1,6 +1,7 @@
 /**
- * Supports truncating a log in the middle of a run, which is a group of entries that share one
- * header (seal) in a segment file.
+ * Finds the entries to keep when a log is truncated. A segment file stores entries in groups
+ * (called runs) that share one header, and the truncation point can fall in the middle of such a
+ * group.
  */
 import { cutEntries } from '../../model/compaction-gap-entry.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
@@ -19,11 +20,11 @@ export interface SplitRun {
 }
 
 /**
- * Finds the run (a group of entries that share one header) in which the log is to be truncated.
- * Returns the run's file position and its entries before the log position `to`. There are no such
- * entries if `to` is at the start of the run.
- *
+ * Finds the run (a group of entries that share one header) that contains the truncation point `to`.
  * The search starts at byte `from` of the segment file.
+ *
+ * Returns the run's file position, and the entries of that run that survive the truncation. That
+ * list is empty if `to` is at the start of the run.
  */
 export async function splitRun(
   path: string,

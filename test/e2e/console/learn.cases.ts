@@ -20,7 +20,7 @@ export const cases: ConsoleCases = (rig) => {
     await rig().check(page);
   });
 
-  it('a Raft scenario plays up to its next chapter, and the arrow keys step forward and backward', async () => {
+  it('playback of a Raft tutorial pauses at the next chapter, and the arrow keys then step forward and backward', async () => {
     const page = await rig().open('/learn?story=election');
     await page.getByLabel('Speed').selectOption('4');
     await page.getByRole('button', { name: 'Play' }).click();

@@ -86,7 +86,7 @@ export const cases: ConsoleCases = (rig) => {
     await rig().check(page);
   });
 
-  it('the message browser searches, points out syntax errors in the query, and jumps to a timestamp', async () => {
+  it('the message browser can search records, report syntax errors in a query, and jump to a timestamp', async () => {
     const now = Date.now();
     const records = Array.from({ length: 300 }, (_, i) => ({
       key: `order-${i}`,
@@ -109,7 +109,7 @@ export const cases: ConsoleCases = (rig) => {
     await page.locator('tbody.here').getByText('order-100').waitFor();
   });
 
-  it('tails a busy topic, and stops on request', async () => {
+  it('the live tail shows the newest records of a busy topic until the user stops it', async () => {
     const write = await topicWith(rig(), 'busy', []);
     const page = await rig().open('/topics/busy');
     await page.getByText('There are no records here.').waitFor();

@@ -24,7 +24,7 @@ test.each([
     unusedBytes: 20_000,
     isCopied: true,
   },
-])('the archive object builder uses $what', ({ valueBytes, unusedBytes, isCopied }) => {
+])('the archive object builder decides whether to copy its input, and stores $what', ({ valueBytes, unusedBytes, isCopied }) => {
   const batches = Array.from({ length: 7 }, (_, at) => batchAt(at, valueBytes, unusedBytes));
   const builder = new ObjectBuilder(20_000);
   for (const batch of batches) builder.add(batch);

@@ -143,7 +143,7 @@ describe('a frame assembler', () => {
       expect(send(MIB)).toBe(200 * KIB);
     });
 
-    it('is available for direct socket reads only while a large frame is incomplete', () => {
+    it('is offered for the socket to read into only while that frame is incomplete', () => {
       const assembler = new FrameAssembler(64 * MIB, allocate);
       expect(assembler.room()).toBeUndefined();
       assembler.push(frameHeader(1000));

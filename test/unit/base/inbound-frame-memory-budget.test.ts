@@ -19,7 +19,7 @@ class Sender implements BudgetHolder {
 }
 
 describe('the memory budget for frames', () => {
-  it('lets every frame complete, and is exceeded by at most one frame in total plus one read per connection', () => {
+  it('stays within a bounded overshoot and lets every frame complete, in any arrival order', () => {
     const [bytesMax, frameBytes, step] = [100, 60, 10];
     fc.assert(
       fc.property(

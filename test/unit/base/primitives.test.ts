@@ -113,7 +113,7 @@ describe('a uniformly distributed random integer', () => {
     for (const count of counts) expect(Math.abs(count - 10_000)).toBeLessThan(400);
   });
 
-  it('rejects invalid bounds', () => {
+  it('cannot be generated if its bounds are invalid', () => {
     const draw = (): number => 0;
     expect(() => uniformInteger(draw, 2, 1)).toThrow('not above');
     expect(() => uniformInteger(draw, 0, 0.5)).toThrow('safe integers');

@@ -70,7 +70,7 @@ test('the defaults are five seconds of 1 KiB records with acks=all, written to a
   });
 });
 
-test('every command-line option is passed to the benchmark, and --records replaces the default duration', async () => {
+test('the benchmark receives every command-line option that it is given', async () => {
   const line =
     'produce orders --broker h:1 --records 1000 --record-size 100 --batch-bytes 1MiB --in-flight 8 ' +
     '--acks 1 --rate 500.5 --partition 2 --connections 3 --no-ceil --durability page-cache --directory /d';

@@ -58,7 +58,7 @@ test.each([
   { leg: 'ws', durability: 'page-cache', replicas: 3 },
   { leg: 'tcp', durability: 'page-cache', replicas: 1 },
 ] as const)(
-  'the minimal replication pipeline that benchmarks use as a baseline acknowledges every batch ($replicas replicas, transport $leg)',
+  'the baseline replication benchmark gets an acknowledgment for every batch ($replicas replicas, transport $leg)',
   async (shape) => {
     const load = { inFlight: 4, batches: 50 };
     const report = await measureCeil({ ...shape, batchBytes: 70_000 }, load, new NodeClock());

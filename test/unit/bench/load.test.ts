@@ -71,7 +71,7 @@ test('a stall adds to the latency of every batch that was due during it (no coor
   expect(result.latency.getValueAtPercentile(95) / 1000).toBeGreaterThan(400);
 });
 
-test('batches that were due during a stall at the end of an open-loop load are still sent and measured', async () => {
+test('a fixed-rate benchmark still sends and measures the batches that a stall delays past the end of the run', async () => {
   const result = await run({ inFlight: 1, durationMs: 1000, batchesPerSecond: 100 }, (after) => {
     return (sequence, done) => after(sequence === 90 ? 5000 : 1, done);
   });

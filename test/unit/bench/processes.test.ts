@@ -22,7 +22,7 @@ describe('JIT compiler time', () => {
     ['C2 CompilerThre', 1500],
     ['GC Thread#0', 0],
   ])(
-    'in the JVM is the CPU time of its compiler threads (thread %s contributes %d ms)',
+    'in the JVM counts only compiler threads, so thread %s contributes %d ms',
     (name, ms) => {
       const stat = `42 (${name}) S 7 42 42 0 -1 4194560 1 2 3 4 100 50 10 5 20 0 11 0 9000 1 2`;
       expect(parseJvmCompilerMs(stat)).toBe(ms);

@@ -8,7 +8,7 @@ import { warmUp } from '../../../bench/run/warm-up.ts';
 import { CPU, measured, resultsOf } from './results.ts';
 
 describe('selecting benchmarks by name', () => {
-  it('accepts names and prefixes, and runs a workload only once if several benchmarks share it', () => {
+  it('accepts full names and prefixes, and runs a shared workload only once', () => {
     const rows = selectRows(['produce-1', 'latency-*']);
     expect(rows.map(({ name }) => name)).toEqual(['produce-1', 'latency-p50', 'latency-p99']);
     expect(loadsOf(rows).map(({ name }) => name)).toEqual(['produce-1', 'latency']);
@@ -47,7 +47,7 @@ describe('the warm-up', () => {
     });
   });
 
-  it('does not report a system as warmed up if the warm-up was skipped or did no work', async () => {
+  it('is reported as incomplete if it was skipped or did no work', async () => {
     expect(await warm(['produce-1'], [], 0)).toEqual({ seconds: 0, isWarm: false });
     expect(await warm(['produce-1'], [], 50, 0)).toMatchObject({ isWarm: false });
   });

@@ -302,7 +302,7 @@ describe("a broker's replicas", () => {
     });
   });
 
-  test('are removed on a later attempt if deleting their files fails, whether the topic was deleted or the replica was moved', async () => {
+  test('are removed on a later attempt if deleting their files fails', async () => {
     await play(async ({ disk, want, living, settled, names }) => {
       const [a, b] = [specOf('a', 0), specOf('b', 1)];
       living.add(b.id.topicId);

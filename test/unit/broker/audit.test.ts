@@ -45,7 +45,7 @@ describe('the audit log', () => {
     expect(lines).toHaveLength(1);
   });
 
-  it('logs the first ten different denials of a client and only counts the rest, without suppressing the denials of other clients', () => {
+  it('logs only the first ten distinct denials of each client, and counts the rest', () => {
     for (let i = 0; i < 5000; i += 1) refuse(`read ${i}`);
     refuse('write', { ...alice, host: '10.0.0.2' });
     expect(lines).toHaveLength(11);
@@ -55,7 +55,7 @@ describe('the audit log', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('logs at most 500 authentication failures per minute from different clients, and then only the number of the remaining ones', () => {
+  it('logs the first 500 authentication failures in a minute individually, and only counts the rest', () => {
     for (let i = 0; i < 5000; i += 1) {
       audit.tell('authentication-failed', { host: `host ${i}`, door: 'http' }, { reason: 'x' });
     }

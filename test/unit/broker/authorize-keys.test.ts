@@ -88,7 +88,7 @@ it('a batch is decompressed only once when many clients with different key permi
   expect(times).toBe(1);
 });
 
-it('a read that filters by key returns the batches before an oversized batch, and fails if it starts at that batch', async () => {
+it('a key-filtered read stops before a batch that is too large to filter, and the next read from that batch fails', async () => {
   const tooLarge = batchAt(CLIENTS, 70_000);
   expect(await offsetsFor(7, [batchAt(0), tooLarge, batchAt(2 * CLIENTS)])).toEqual([7]);
   await expect(offsetsFor(7, [tooLarge, batchAt(2 * CLIENTS)])).rejects.toMatchObject({

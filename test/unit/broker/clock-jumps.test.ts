@@ -51,7 +51,7 @@ class Machine {
   }
 }
 
-test('a forward clock jump does not age existing data, and data written after the jump ages normally', async () => {
+test('the time skipped by a forward clock jump does not count toward the age of any data', async () => {
   const machine = await new Machine().start();
   await machine.run(HOUR);
   machine.wallMs += WEEKS;
@@ -73,7 +73,7 @@ test('a forward clock jump that is later reverted does not affect the age of dat
   expect(machine.ageOf(START)).toBe(26 * HOUR);
 });
 
-test('weeks of downtime count toward the age of the data only after the broker has run for another 24 hours in total', async () => {
+test("weeks of broker downtime are added to the data's age only after 24 more hours of uptime, summed across restarts", async () => {
   const machine = await new Machine().start();
   await machine.run(HOUR);
   machine.wallMs += WEEKS;

@@ -88,7 +88,7 @@ test('the cleaner compacts the dirtiest log first, skips clean logs, and pauses 
   expect([await pass(1), await pass(1), await pass(1)]).toEqual([round, [], round]);
 });
 
-test('the cleaner does not compact records that were committed while it was waiting for the controller to confirm the topic config', async () => {
+test('a compaction pass stops at the commit index that it saw before confirming the topic config with the controller', async () => {
   const replica = fakeReplica('a');
   replica.commitIndex = position(20, 0);
   const { metadataCaughtUp, pass } = start(replica);
@@ -100,7 +100,7 @@ test.each([
   ['is no longer compacted', undefined],
   ['has a longer min.compaction.lag.ms', { ...SETTINGS, minCompactionLagMs: 1e6 }],
 ])(
-  'the cleaner does not compact a log if the latest topic config from the controller no longer allows compaction (here the topic %s)',
+  'the cleaner skips a log if the latest metadata shows that its topic %s',
   async (_what, settings) => {
     const replica = fakeReplica('a');
     const { metadataCaughtUp, pass } = start(replica);
@@ -129,7 +129,7 @@ test('the cleaner compacts only closed segments while a write is waiting for dis
   expect(replica.log.rewriter.closeOpen).not.toHaveBeenCalled();
 });
 
-test('if compaction fails on log damage that is repaired immediately, the cleaner retries the log in its next pass', async () => {
+test('the log cleaner retries a damaged log in its next pass if the damage was repaired in the meantime', async () => {
   const { run, pass } = start(fakeReplica('a'));
   run.mockRejectedValueOnce(new LogDamage('bad block'));
   expect([await pass(1), await pass(1)]).toEqual([['a to 40'], ['a to 40']]);

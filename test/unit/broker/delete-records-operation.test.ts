@@ -33,7 +33,7 @@ it('a request to delete records skips the remaining partitions and reports why i
   expect(kept[0]?.reason).toBe('The topic orders was deleted or recreated in the meantime.');
 });
 
-it('rejects an invalid topic id as malformed', () => {
+it('a request to delete records is rejected as malformed if its topic id has the wrong length', () => {
   const request = { topic: 'orders', topicId: new Uint8Array(3), partitions: [] };
   expect(() => deleteRecords.request.fromWire({ deleteRecords: request })).toThrow(MalformedBytes);
 });

@@ -56,7 +56,7 @@ describe('the settings of a broker', () => {
     ]);
   });
 
-  it('list the default next to a configured value', () => {
+  it('list both the configured value and the default as config synonyms', () => {
     const config = described({ 'num.partitions': 4 });
     expect(config('num.partitions').synonyms).toEqual([
       { name: 'num.partitions', value: '4', source: 'broker' },

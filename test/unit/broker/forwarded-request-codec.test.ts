@@ -173,7 +173,7 @@ describe('a forwarded DeleteRecords', () => {
 describe('a forwarded request', () => {
   const request = { ...TP, acks: -1 as const, records: batchOf('a'), timeoutMs: 400 };
 
-  test('that fails on the other broker returns the same error, without the stack trace of an unexpected error', async () => {
+  test("that fails on the other broker returns that broker's error, or UNKNOWN_SERVER_ERROR for an unexpected exception", async () => {
     await play({}, async (remote) => {
       await expect(remote.produce(request)).rejects.toMatchObject({
         errorName: 'NOT_LEADER_OR_FOLLOWER',
@@ -190,7 +190,7 @@ describe('a forwarded request', () => {
     });
   });
 
-  test('fails with REQUEST_TIMED_OUT or NETWORK_EXCEPTION, meaning that its outcome is unknown, if it times out or the connection closes', async () => {
+  test('fails with REQUEST_TIMED_OUT if it times out, or with NETWORK_EXCEPTION if the connection closes', async () => {
     const never: ForwardedOperations['produce'] = () => new Promise(() => undefined);
     await play({ produce: never }, async (remote) => {
       await expect(remote.produce(request)).rejects.toMatchObject({

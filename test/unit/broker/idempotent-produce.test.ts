@@ -146,7 +146,7 @@ describe("a batch that reuses the previous batch's sequence number for different
   const baseOffsetOf = (outcome: ProduceReceipt | string) =>
     typeof outcome === 'string' ? outcome : outcome.baseOffset;
 
-  test('is written, and the producer continues after it', async () => {
+  test("is appended as a new batch, and so is the producer's next batch", async () => {
     const rig = await makeRig();
     const write = async (shape: ProducedShape): Promise<number | string> => {
       const sent = rig.send(shape);
@@ -176,7 +176,7 @@ describe("a batch that reuses the previous batch's sequence number for different
 });
 
 describe('an out-of-order batch', () => {
-  test('is not written, whether it skips a sequence number, has an old producer epoch, or is a duplicate too old to be remembered', async () => {
+  test('is rejected and not written if its sequence number or producer epoch is invalid', async () => {
     const rig = await makeRig();
     for (let sequence = 0; sequence < 7; sequence += 1) void rig.send({ sequence, epoch: 1 });
     await rig.sync();
@@ -212,7 +212,7 @@ describe('an out-of-order batch', () => {
   });
 });
 
-describe('a producer that may have written to an earlier topic with the same name', () => {
+describe('a producer whose topic may have been deleted and re-created', () => {
   /** All batches use producer id 7. */
   const makeRounds = async (rules = { producersBefore: 8 }) => {
     const rig = await makeRig();
@@ -233,14 +233,14 @@ describe('a producer that may have written to an earlier topic with the same nam
   const again = 'NOT_ENOUGH_REPLICAS';
   const gap = 'OUT_OF_ORDER_SEQUENCE_NUMBER';
 
-  test('is allowed to start at a nonzero sequence number once it has resent its rejected batches', async () => {
+  test('has a first batch with a nonzero sequence number rejected once, and accepted when it is resent', async () => {
     const { send } = await makeRounds();
     expect(await send(90, 91)).toEqual([again, gap]);
     expect(await send(90, 91)).toEqual([0, 1]);
     expect(await send(91, 92)).toEqual([1, 2]);
   });
 
-  test('has its batches written in sequence order when the first batch is lost and then resent', async () => {
+  test('gets its batches appended in order, even if its first batch is lost and resent', async () => {
     const { send } = await makeRounds();
     // Sequence 90 was lost with the old leader.
     expect(await send(91)).toEqual([again]);
@@ -248,14 +248,14 @@ describe('a producer that may have written to an earlier topic with the same nam
     expect(await send(90, 91)).toEqual([0, 1]);
   });
 
-  test('gets OUT_OF_ORDER_SEQUENCE_NUMBER for a batch that precedes the first one that the new topic accepted', async () => {
+  test('gets OUT_OF_ORDER_SEQUENCE_NUMBER for sequence 89 if its first accepted batch had sequence 90', async () => {
     const { send } = await makeRounds();
     expect(await send(90)).toEqual([again]);
     expect(await send(90, 91, 92, 93, 94, 95)).toEqual([0, 1, 2, 3, 4, 5]);
     expect(await send(89)).toEqual([gap]);
   });
 
-  test('must start at sequence 0 once 1,000 other producers have written to the partition', async () => {
+  test('cannot continue its old sequence numbers once 1,000 other producers have written to the new partition', async () => {
     const rig = await makeRounds();
     const others = Array.from({ length: 1000 }, (_, at) => rig.sendAs(2000 + at));
     await rig.sync();
@@ -264,7 +264,7 @@ describe('a producer that may have written to an earlier topic with the same nam
     expect(await rig.send(0)).toEqual([1000]);
   });
 
-  test('must start at sequence 0 if its producer id is newer than the re-created topic', async () => {
+  test('must start at sequence 0 if it got its producer id after the topic was re-created', async () => {
     const rig = await makeRounds({ producersBefore: 7 });
     expect([await rig.send(90), await rig.send(90)]).toEqual([[gap], [gap]]);
   });

@@ -96,7 +96,7 @@ function rig(given: Given = {}): Rig {
 }
 
 describe('leadership returns to the preferred leader', () => {
-  it('after its broker has been connected at two periodic checks', async () => {
+  it("after the preferred leader's broker has been connected for two consecutive checks", async () => {
     const { run, begunMs } = rig();
     await run(60_000);
     expect(begunMs).toEqual([2 * CHECK_MS]);
@@ -111,7 +111,7 @@ describe('leadership returns to the preferred leader', () => {
     expect(begunMs).toEqual([5 * CHECK_MS]);
   });
 
-  it("one periodic check later than usual if the preferred leader's broker reconnects between two checks", async () => {
+  it("only after two more periodic checks if the preferred leader's broker reconnects", async () => {
     const { run, begunMs, balance } = rig();
     await run(1.5 * CHECK_MS);
     balance.peerOpened(PREFERRED);
@@ -175,7 +175,7 @@ it('a failed transfer is retried with a growing backoff, and does not block othe
   expect(pausesMs.map((ms) => Math.floor(ms / 10_000))).toEqual([1, 2, 4]);
 });
 
-it('if every leadership transfer to a broker fails, the balancer backs off instead of trying each of its partitions', async () => {
+it('the leader balancer backs off when leadership transfers to a broker keep failing', async () => {
   const { run, begunMs } = rig({ partitions: 100, fails: () => true });
   await run(2 * CHECK_MS + 9000);
   expect(begunMs).toHaveLength(5);

@@ -52,7 +52,7 @@ describe('looking up a partition leader', () => {
     expect(await run(() => waiting)).toBe('LEADER_NOT_AVAILABLE');
   });
 
-  test('fails with LEADER_NOT_AVAILABLE if no leader is found in time, and a leader announcement after the timeout causes no error', async () => {
+  test('fails with LEADER_NOT_AVAILABLE if no leader is found before the timeout', async () => {
     const { learn, lookup, run, clock } = rig();
     const waiting = lookup.find(GROUP, 1200, 'orders/0');
     const refused = expect(run(() => waiting)).rejects.toMatchObject({

@@ -42,7 +42,7 @@ test('the leadership history of a partition shows the most recently elected lead
   expect(leadershipAt(leaderships, 1000)).toBe(leaderships[0]);
 });
 
-test("when a leader stops responding, the history shows its leadership ending at the moment its successor's election timeout expired", () => {
+test("the history records an unresponsive leader's term as ending when the next leader's election timeout expired", () => {
   expect(endOfFirst([...LED, ...OTHER_ELECTED])).toEqual({
     untilMs: 50,
     reason: 'Broker 2 stopped hearing from broker 1.',
@@ -64,7 +64,7 @@ test('the leadership history distinguishes a leader that closed its connections 
   });
 });
 
-test('a leader that restarted is reported as crashed, unless it was shut down cleanly', () => {
+test('the leadership history reports a crash if the leader restarted without a clean shutdown', () => {
   const started = { atMs: 90, nodeId: 1, kind: 'broker-started' };
   expect(endOfFirst([...LED, ...OTHER_ELECTED, started])).toEqual({
     untilMs: 50,

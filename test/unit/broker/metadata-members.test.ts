@@ -83,7 +83,7 @@ describe('the members of the metadata partition', () => {
     expect(steps({ ...world, racks: 'abcabc', lost: [2] })).toEqual(['1 5 3 + 2 4 6']);
   });
 
-  test('are promoted to voters in an order that prefers learners in racks that have no voter yet', () => {
+  test('are chosen as new voters first from racks that have no voter yet', () => {
     const brokers = [1, 2, 3, 4, 5, 6, 7];
     const learners = [4, 5, 6, 7];
     expect(steps({ voters: [1, 2, 3], learners, brokers, racks: 'abcabcd' })).toEqual([
@@ -91,7 +91,7 @@ describe('the members of the metadata partition', () => {
     ]);
   });
 
-  test('are demoted from voter to learner if a smaller quorum can survive the loss of any one rack', () => {
+  test('are demoted from voter to learner if having fewer voters lets the quorum survive the loss of any rack', () => {
     const four = { voters: [1, 2, 3, 4], brokers: [1, 2, 3, 4] };
     expect(steps({ ...four, racks: 'abca' })).toEqual(['1 2 3 + 4']);
     expect(steps({ ...four, racks: 'abca', lost: [2] })).toEqual([]);

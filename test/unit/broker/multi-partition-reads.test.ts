@@ -169,7 +169,7 @@ describe('a fetch with size limits', () => {
     expect(readFrom).toEqual([1, 2]);
   });
 
-  test('does not wait for min_bytes if partition_max_bytes or max_bytes excludes records that are already available', async () => {
+  test('returns without waiting for min_bytes if more records are available than partition_max_bytes or max_bytes allows', async () => {
     const limits = { of: 2 * BATCH_BYTES, min: 10 * BATCH_BYTES };
     expect(await play([1, 5], limits)).toMatchObject({ hasWaited: false, given: [1, 2] });
     expect(await play([1, 2], limits)).toMatchObject({ hasWaited: true, given: [1, 2] });

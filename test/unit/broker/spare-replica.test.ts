@@ -71,7 +71,7 @@ describe('a damaged replica', () => {
     ['lacks an entry without records', { match: [10, 0] }],
     ['does not vote', { isLearner: true }],
   ] as const)(
-    'cannot be discarded unless the other follower is a reachable, up-to-date voter (here that follower %s)',
+    'cannot be discarded if the other follower %s',
     (_, changes) => {
       const others = [follower(2, changes)];
       if ('isLearner' in changes) others.push(follower(4, { lastContactMs: 60_000 }));

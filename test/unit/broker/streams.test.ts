@@ -144,7 +144,7 @@ describe('reading a stream whose records are interleaved with those of other str
       ),
     ));
 
-  test('reading the first page of a stream that is spread over 1,000 offset ranges takes fewer than 100 fetches', async () => {
+  test('takes fewer than 100 fetches for the first page, even if the stream spans 1,000 offset ranges', async () => {
     const log = new MemoryLog(0, 32);
     log.add('a', { op: 'create' });
     for (let count = 0; count < 1000; count += 1) {
@@ -159,7 +159,7 @@ describe('reading a stream whose records are interleaved with those of other str
 });
 
 describe('the stream table (one row of state per stream)', () => {
-  test('has the same rows that the writer computed when it is rebuilt from the log', () =>
+  test('can be rebuilt from the log, and then has the same rows as before', () =>
     fc.assert(
       fc.property(randomLog, (log) => {
         const table = tableOf(log.batches);
@@ -169,7 +169,7 @@ describe('the stream table (one row of state per stream)', () => {
       }),
     ));
 
-  test('is restored correctly from a checkpoint even if some checkpointed rows already include later log records', () =>
+  test("is restored correctly even if some rows in the checkpoint are newer than the checkpoint's offset", () =>
     fc.assert(
       fc.property(randomLog, fc.nat(), fc.infiniteStream(fc.nat()), (log, at, ahead) => {
         const { batches } = log;
@@ -266,7 +266,7 @@ describe('parsing of stream requests', () => {
     (name) => expect(() => checkName(name)).toThrow('A stream name must have'),
   );
 
-  test('the JSON bodies of several appends are read back as one array, and a body that is itself an array is flattened into it', () =>
+  test('appended JSON values are read back as one array, with each appended array flattened into its elements', () =>
     fc.assert(
       fc.property(fc.array(fc.json()), fc.constantFrom('', ' \n'), (bodies, space) => {
         const type = 'Application/JSON; charset=utf-8';

@@ -24,7 +24,7 @@ import { EntryMaker, SILENT } from '../../support/log-entries.ts';
 import { hostOf } from '../../support/peer-rig.ts';
 import { simulatedWorld, sleep } from '../../support/worlds.ts';
 
-test('a broker keeps the Raft vote of a deleted partition until a metadata snapshot without that partition is durable', async () => {
+test('a broker keeps its Raft vote for a deleted partition until it has stored a metadata snapshot that includes the deletion', async () => {
   const { simulation, clock } = simulatedWorld();
   await simulation.run(
     (async () => {

@@ -115,12 +115,12 @@ describe('the checker accepts', () => {
     expect(found(...SOUND, one, polled('final', run(1, 11)))).toEqual([]);
   });
 
-  it('two records in flight that are acknowledged out of order', () => {
+  it('acknowledgments that arrive in a different order than their records were sent', () => {
     const happenings = [sent(1), sent(2), acknowledged(2, 1), acknowledged(1, 0)];
     expect(found(...happenings, polled('final', run(0, 1, 2)))).toEqual([]);
   });
 
-  it('an older committed offset in the response to a request that was sent before the latest commit', () => {
+  it('a stale committed offset if it was requested before the latest commit', () => {
     const happenings = [groupPolled('member', run(0, 10, 11)), committed(1), asked, committed(2)];
     expect(found(...SOUND, ...happenings, told(1), asked, told(2))).toEqual([]);
   });
@@ -143,14 +143,14 @@ describe('the checker reports a lost write for', () => {
   });
 });
 
-describe('the checker reports as missing', () => {
+describe('the checker reports missing data for', () => {
   it('an acknowledged record whose offset is beyond the log end that the final read reached', () => {
     expect(found(...SOUND, sent(12), acknowledged(12, 2), readToEnd('final', 2))).toEqual([
       'unseen',
     ]);
   });
 
-  it('a record that was read earlier but is now beyond the end of the log', () => {
+  it('a record that was read earlier but is beyond the log end in the final read', () => {
     expect(found(...SOUND, sent(12), polled('reader', run(2, 12)), readToEnd('final', 2))).toEqual([
       'unseen',
     ]);
@@ -180,7 +180,7 @@ describe('the checker also detects', () => {
     expect(found(sent(12), ...SOUND, acknowledged(12, 1))).toContain('inconsistent-offset');
   });
 
-  it('an aborted read: a polled record whose send was rejected, either before or after the poll', () => {
+  it('an aborted read, in which a consumer receives a record whose send was rejected', () => {
     expect(found(...SOUND, sent(12), refused(12), polled('final', run(2, 12)))).toEqual([
       'aborted-read',
     ]);
@@ -237,7 +237,7 @@ describe('the checker also detects', () => {
     expect(found(...SOUND, ...other)).toEqual(['commit-went-back']);
   });
 
-  it('an offset commit that covers records that no group member has polled', () => {
+  it('a committed offset that skips records that no group member has polled', () => {
     expect(found(...SOUND, groupPolled('member', run(0, 10)), committed(2))).toEqual([
       'commit-of-unread',
     ]);
@@ -245,7 +245,7 @@ describe('the checker also detects', () => {
 });
 
 describe('a batch', () => {
-  it('of polled records is split wherever an offset is not the previous offset plus 1', () => {
+  it('of polled records is split into runs of consecutive offsets', () => {
     const records = [4, 5, 7, 6].map((offset) => ({ offset, id: offset * 10 }));
     expect(runsOf(records)).toEqual([run(4, 40, 50), run(7, 70), run(6, 60)]);
     expect(runsOf([])).toEqual([]);

@@ -127,7 +127,7 @@ describe('a proxied network link', () => {
     await arrives('ab');
   });
 
-  it('that is holding back traffic also holds back the bytes of new connections until it heals', async () => {
+  it('that is paused delivers no data from new connections until it is resumed', async () => {
     link.hold('there', 'back');
     const one = dial();
     one.socket.write('a');
@@ -151,7 +151,7 @@ describe('a proxied network link', () => {
     expect(listener.texts[0]).toBe('a');
   });
 
-  it("can deliver a connection's delayed bytes to the server after the client side has been closed", async () => {
+  it('can deliver delayed bytes to the server after the client has already been disconnected', async () => {
     const one = dial();
     one.socket.write('a');
     await arrives('a');
@@ -217,7 +217,7 @@ describe('the proxy of a broker', () => {
     return asked;
   }
 
-  it("reads the connecting broker's id from the handshake and passes the handshake on", async () => {
+  it('identifies the connecting broker from its handshake, and forwards the handshake unchanged', async () => {
     expect(await greeted(hello(1))).toEqual([1]);
     expect(link.connections).toBe(1);
   });

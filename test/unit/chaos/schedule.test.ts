@@ -58,8 +58,8 @@ describe('a missing tool', () => {
   });
 });
 
-describe('the command line', () => {
-  it('is parsed into options', () => {
+describe('the command line of the chaos test', () => {
+  it('sets the seed, the duration and the kinds of fault', () => {
     expect(parseOptions([], 5)).toMatchObject({ seed: 5, faults: FAULT_NAMES, forMs: 300_000 });
     const args = ['--minutes', '0.5', '--seed', '17', '--faults', 'kill,pause'];
     expect(parseOptions(args, 5)).toMatchObject({

@@ -41,7 +41,7 @@ it('the cert command creates a CA and certificates for the brokers and an admini
   expect(Math.round(days)).toBe(5);
 });
 
-it('the cert command prints broker settings that parse and that load the generated TLS certificates', async () => {
+it('the cert command prints valid broker settings, with which a broker can load the generated certificates', async () => {
   const text = describeCertificates(directory, makeDevCertificates({ directory, days: 5 }));
   const yaml = text.split('\n').filter((line) => /^[\w.]+: (?!npx)/.test(line));
   const config = parseBrokerConfig(yaml.join('\n'), 'broker.yaml');

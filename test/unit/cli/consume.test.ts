@@ -99,7 +99,7 @@ test('the reader stops at an end offset within a batch, and after the requested 
   expect(counted.text()).toBe(expected(3, 23));
 });
 
-test('the reader follows new records until it is aborted', async () => {
+test('the consume command keeps printing new records until it is aborted', async () => {
   const broker = await filled(5);
   const reading = read(broker, { start: 0 });
   await eventually(() => expect(reading.text()).toBe(expected(0, 5)));
@@ -125,7 +125,7 @@ test('transient errors cause no lost or duplicate records', async () => {
   expect(reading.text()).toBe(expected(0, 50));
 });
 
-test('when retention deletes all remaining records, the consume command prints one notice, and then exits if it has an end offset or otherwise waits for new records', async () => {
+test('the consume command prints one notice and skips ahead when retention has deleted all of its unread records', async () => {
   const broker = await filled(7);
   broker.logStartOffset = 7;
   const toEnd = read(broker, { start: 3, end: 7 });
@@ -178,7 +178,7 @@ test.each([
   [{ kind: 'offset', offset: 17 }, 17],
   [{ kind: 'offset', offset: 50 }, 50],
 ] as const)(
-  'each kind of start option makes the reader start at the matching offset (here %j starts at offset %i)',
+  'the start option %j makes the reader start at offset %i',
   async (startAt, start) => {
     const broker = await filled(50);
     expect(await resolveRange(broker.api(), DEMO, startAt)).toEqual({ start, end: 50 });

@@ -146,7 +146,7 @@ test('doctor reports a default replication factor above the broker count, and a 
   ]);
 });
 
-test('doctor checks the Kafka listener that has the same name as the HTTP listener it connected to', () => {
+test('doctor checks the Kafka listener named OUTSIDE if it connected through the HTTP listener named OUTSIDE', () => {
   const address = (door: 'http' | 'kafka', listener: string, port: number) => ({
     nodeId: nodeId(1),
     door,
@@ -165,7 +165,7 @@ test('doctor checks the Kafka listener that has the same name as the HTTP listen
   expect(kafkaAddressesFor({ brokers: [told] }, addresses).map(({ port }) => port)).toEqual([4]);
 });
 
-test('doctor recommends running several brokers ("broker start --brokers") instead of setting "threads" above 1', () => {
+test('doctor recommends running several brokers if the "threads" setting is greater than 1', () => {
   const found = (threads: string) =>
     brokerChecks(at(brokerOf(1, { threads }))).filter(({ name }) => name === 'threads');
   expect(found('1')).toEqual([]);

@@ -153,7 +153,7 @@ test('an assignment of a non-consumer protocol type is not decoded', () => {
   expect(partitionsOf({ assignment: new Uint8Array() })).toEqual([]);
 });
 
-test('a dry run of an offset reset shows the new offsets for each kind of target, and commits nothing', async () => {
+test('a dry run of an offset reset shows the new offsets without committing them', async () => {
   await commit('planned', { 0: 2 });
   expect(await movesOf('planned', { kind: 'start' })).toEqual(['orders/0 2 > 0']);
   expect(await movesOf('planned', { kind: 'end' })).toEqual(['orders/0 2 > 4']);

@@ -61,7 +61,7 @@ it("doctor reports a certificate that is valid only for the broker's previous ad
   expect(await problemsOf(['10.1.0.1'], settings)).toEqual([]);
 });
 
-it('doctor warns about clients without a certificate when ssl.client.auth is "requested"', async () => {
+it('doctor warns that client certificates are optional when ssl.client.auth is "requested"', async () => {
   const asks = { 'ssl.client.auth': 'requested', 'http.listeners': 'SSL://localhost:8443' };
   expect(await problemsOf([HOST], asks)).toEqual(['client-certificates']);
 });

@@ -87,7 +87,7 @@ describe('the configuration of the brokers on one machine', () => {
 });
 
 describe('the files that --brokers keeps in the data directory', () => {
-  it('keep the default rack name the same when the host name changes', async () => {
+  it('remember the default rack name, so that renaming the host does not change the rack', async () => {
     const data = join(root, 'rack');
     mkdirSync(join(data, 'brokers'), { recursive: true });
     await expect(defaultRack(data, 'localhost.localdomain')).rejects.toThrow('cannot serve');
@@ -95,7 +95,7 @@ describe('the files that --brokers keeps in the data directory', () => {
     expect(await defaultRack(data, 'second')).toBe('first');
   });
 
-  it('cause an error that suggests `broker remove` when the broker count is lowered', async () => {
+  it('are checked when the broker count is lowered, and the error for a leftover broker suggests `broker remove`', async () => {
     const data = join(root, 'fewer');
     const third = join(data, 'brokers/3');
     const voters = [{ nodeId: 8, host: 'a', port: 1, directoryId: undefined }];
@@ -136,7 +136,7 @@ describe('the safety checks for running several brokers on one machine', () => {
     expect(joining([entry(1), entry(2), entry(3)])).toMatch('has not registered its rack');
   });
 
-  it('reject two machines in the same rack if there are fewer racks than the default replication factor', () => {
+  it('reject two machines in one rack if the cluster would have fewer racks than the default replication factor', () => {
     expect(joining([inRackA(1), inRackA(2), entry(3)])).toMatch('Broker 2 at host-2 is also in');
     expect(joining([inRackA(1), inRackA(2), entry(3), entry(4)])).toBeUndefined();
   });
@@ -153,7 +153,7 @@ describe('the safety checks for running several brokers on one machine', () => {
     expect(at({ ...lost, state: 'removed' })).toBeUndefined();
   });
 
-  it("reject a registered broker's address unless the new broker is allowed to replace that broker", () => {
+  it('let a new broker use the address of a registered broker only if it may replace that broker', () => {
     const list = { level: METADATA_LEVEL, brokers: [entry(4)] };
     const joining = {
       host: 'host-4',

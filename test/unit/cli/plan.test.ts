@@ -85,7 +85,7 @@ it('changing the replication factor only adds or removes replicas, and does not 
   expect(() => plan(4)).toThrow('4 replicas need as many brokers, but there are only 3.');
 });
 
-it('the balance plan spreads replicas and leaders evenly, lists no broker twice for a partition, and leaves nothing for a second run to move', () => {
+it('the balance plan spreads replicas so evenly that a second plan has nothing to move', () => {
   const brokers = ids(1, 2, 3, 4, 5);
   const anyPlace = fc.shuffledSubarray([...brokers], { minLength: 2, maxLength: 3 });
   fc.assert(

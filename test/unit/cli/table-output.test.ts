@@ -37,7 +37,7 @@ it('`consume --table` writes one line for each key that was not deleted, sorted 
   expect(await tableOf(records, 1)).toBe('font=serif 0\n');
 });
 
-it('`consume --table` keeps the record with the later timestamp if a key is in two partitions, and the record with the later offset within one partition', async () => {
+it("`consume --table` picks a key's latest record by offset within a partition, and by timestamp across partitions", async () => {
   const records: Record[] = [
     [0, 9, 'theme', 'new'],
     [1, 5, 'theme', 'old'],

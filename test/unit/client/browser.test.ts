@@ -84,7 +84,7 @@ describe('the client in a browser', () => {
     expect(await client.closed).toContain('closed by the client');
   });
 
-  it('counts a shrinking WebSocket send buffer as a sign that the connection is alive, but not a send() call alone', async () => {
+  it('treats the connection as alive when the WebSocket send buffer drains, and not merely because send() was called', async () => {
     let buffered = 0;
     class Socket extends EventTarget {
       binaryType = '';

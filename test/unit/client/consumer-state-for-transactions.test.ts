@@ -22,7 +22,7 @@ test.each([
   [true, 'billing', 1, 0],
   [false, 'billing', 0, 0],
 ])(
-  'with transactions=%s, a new owner in group %s of partition %d waits for %d running handlers of that group',
+  "a partition's new owner waits for its group's running handlers only if transactions are in use (transactions: %s, group: %s, partition: %d, handlers: %d)",
   (hasTransactions, groupId, partition, count) => {
     expect(
       handlersInGroup(membersOf(hasTransactions), groupId, { topic: 't', partition }),

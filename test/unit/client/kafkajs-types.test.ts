@@ -66,7 +66,7 @@ describe('the kafkajs exports', () => {
     );
   });
 
-  it('have the same event and error names in this client', async () => {
+  it("have the same event names and methods as this client's producer, consumer and admin", async () => {
     const theirs = await import('kafkajs');
     const config = { brokers: ['localhost:1'], logLevel: 0 };
     const [one, other] = [new flotilla.Kafka(config as never), new theirs.Kafka(config)];

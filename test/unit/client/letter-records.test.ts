@@ -72,7 +72,7 @@ test('the original records of several dead letters are read with a single fetch 
 });
 
 test.each(['UNKNOWN_TOPIC_OR_PARTITION', 'TOPIC_AUTHORIZATION_FAILED'] as const)(
-  'the original record of a dead letter counts as gone if its topic is missing or may not be read (error: %s)',
+  'the original record of a dead letter is reported as gone if reading its topic fails with %s',
   async (error) => {
     expect(await source(error).find(letterOf(recordAt(6)))).toBe('gone');
   },
@@ -82,7 +82,7 @@ test.each([
   ['REQUEST_TIMED_OUT', true],
   ['TOPIC_AUTHORIZATION_FAILED', false],
 ] as const)(
-  "looking up a dead letter's original record rethrows the fetch error %s (dead letter has a copy: %s)",
+  "looking up a dead letter's original record fails if the broker returns %s (the dead letter contains a copy of the record: %s)",
   async (errorName, hasRecord) => {
     await expect(source(errorName).find(letterOf(recordAt(6), hasRecord))).rejects.toMatchObject({
       errorName,

@@ -109,7 +109,7 @@ describe('a message reader', () => {
     ['a start within a message', [answer], [start], [start]],
     ['a text within a message', [answer], [frame(TEXT, some)], [start]],
   ])(
-    'leaves any frame that is not a valid binary message to the ws library (here %s)',
+    'passes any input that is not a valid binary message on to the ws library (case: %s)',
     (_, before, bad, taken) => {
       const sent = [...before, ...taken, ...bad, later];
       const { messages, passed } = read(Buffer.concat(sent));

@@ -120,7 +120,7 @@ describe('numeric options', () => {
     },
   );
 
-  it('do not include ssl, sasl and socketFactory, which may be null or undefined', () => {
+  it('are validated without rejecting a null or undefined ssl, sasl or socketFactory', () => {
     expect(() => make.Kafka({ ssl: null, sasl: null, socketFactory: undefined })).not.toThrow();
   });
 });

@@ -26,7 +26,7 @@ function faultOf(yaml: string): string {
 }
 
 describe('a broker configuration', () => {
-  it('has every default when the file is empty or only comments', () => {
+  it('uses the default for every setting when the file is empty or contains only comments', () => {
     for (const yaml of ['', '# http.port: 1\n', '---\n']) {
       const config = parseBrokerConfig(yaml, 'broker.yaml');
       for (const name of SETTING_NAMES) {

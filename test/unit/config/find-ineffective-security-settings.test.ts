@@ -15,7 +15,7 @@ it.each([
   [{ ...TLS, ...LOGINS, listeners: 'SSL://localhost:9092' }, ['sasl.enabled.mechanisms']],
   [{ ...LOGINS, listeners: 'SASL_PLAINTEXT://localhost:9092' }, []],
 ])(
-  'reports exactly the security settings that no listener uses, given the settings %j',
+  'the security settings that no listener uses are reported (config: %j)',
   (settings, idle) => {
     const config = resolveBrokerConfig([{ origin: 'broker.yaml', settings }]);
     expect(idleProtection(config)).toEqual(idle);

@@ -30,7 +30,7 @@ describe('the advertised address', () => {
     expect(told({ 'kafka.port': 9092 })).toContain('kafka PLAINTEXT://127.0.0.1:9092');
   });
 
-  it('is advertised.host for clients and brokers, unless a listener overrides it', () => {
+  it('uses advertised.host for both the client listeners and the inter-broker listener', () => {
     expect(told({ 'advertised.host': 'b1.example.org', 'kafka.port': 9092 })).toEqual([
       'b1.example.org',
       'http HTTP://b1.example.org:8080',
@@ -38,7 +38,7 @@ describe('the advertised address', () => {
     ]);
   });
 
-  it('is the host name that the other brokers use for this broker if the listener binds to 0.0.0.0', () => {
+  it('of a listener on 0.0.0.0 is the host name by which the other brokers reach this broker', () => {
     const bound = { 'http.host': '0.0.0.0', 'kafka.host': '::', 'peer.host': '0.0.0.0' };
     const settings = { ...OPEN, ...bound, 'kafka.port': 9092 };
     expect(told(settings)).toEqual([
@@ -61,7 +61,7 @@ describe('the advertised address', () => {
     );
   });
 
-  it('differs per named listener, and can use forwarded ports', () => {
+  it('can be set per listener, with a port other than the one that is bound', () => {
     const settings = {
       ...OPEN,
       'advertised.host': 'broker-1',

@@ -57,7 +57,7 @@ describe('a fuzzing run', () => {
     ]);
   });
 
-  it('reports unexpected errors of an async target, and counts expected ones as rejections', async () => {
+  it('reports only the unexpected errors that an async function under test throws', async () => {
     const target = targetOf(async (input) => {
       if (input.length > 4) throw new RangeError('long');
       if (input.length < 4) throw new MalformedBytes('short');

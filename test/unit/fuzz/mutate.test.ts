@@ -84,7 +84,7 @@ describe('the generated inputs of a fuzz target', () => {
     expect(other).not.toEqual(first);
   });
 
-  it('are also derived from earlier inputs that the fuzzer added to its corpus', () => {
+  it('include mutations of the inputs that were added to the corpus during the run', () => {
     const source = new InputSource(targetOf([OTHER]), [OTHER], 3);
     drawn(source, 1);
     source.keep(new Uint8Array(30).fill(0x77));
@@ -102,7 +102,7 @@ describe('the generated inputs of a fuzz target', () => {
   });
 });
 
-describe('the positions marked for mutation', () => {
+describe('the byte positions that the fuzzer marks for mutation', () => {
   it('are the numeric and length fields of a Kafka message', () => {
     const writer = new MarkingWriter();
     APIS.Metadata.request.write(writer, 1, { topics: [{ name: 'ab' }] });
@@ -113,7 +113,7 @@ describe('the positions marked for mutation', () => {
     ]);
   });
 
-  it('in a protobuf message are those of its tags, values and lengths, including nested ones', () => {
+  it('in a protobuf message include every tag, value and length, even in nested messages', () => {
     // pass through the target's repair function three times out of four, except for the seeds
     const bytes = Uint8Array.of(0x08, 5, 0x12, 2, 0x18, 7);
     const marks = protobufMarks(bytes).toSorted((a, b) => a.at - b.at);

@@ -129,7 +129,7 @@ it('the fan-out pushes one fetch result to a limited number of subscribers at a 
   expect(world.log.fetched).toMatchObject([{ offset: 1 }]);
 });
 
-it('the fan-out pushes to fewer subscribers per event loop turn when pushes are large or slow', async () => {
+it('a new record is pushed to fewer subscribers per event loop turn if the pushes are large or slow', async () => {
   const world = new World();
   const all = await world.subscribe(SLICE_PUSHES);
   await world.append(50_000);
@@ -141,7 +141,7 @@ it('the fan-out pushes to fewer subscribers per event loop turn when pushes are 
   expect(served(all)).toBe(2);
 });
 
-it('subscribers receive records in order when new records are appended during a push, and then share a single fetch again', async () => {
+it('every subscriber receives records in order even if more are appended while earlier ones are still being delivered', async () => {
   const world = new World();
   const all = await world.subscribe(MANY);
   for (let record = 0; record < 5; record += 1) {
@@ -153,7 +153,7 @@ it('subscribers receive records in order when new records are appended during a 
   expect(world.log.fetched.filter(({ offset }) => offset === 5)).toHaveLength(1);
 });
 
-it('pushes to every subscriber of a partition once before it pushes to any of them a second time', async () => {
+it('the fan-out sends one push to every subscriber of a partition before any subscriber gets a second push', async () => {
   const world = new World();
   const all = await world.subscribe(MANY);
   await world.append();

@@ -275,7 +275,7 @@ describe('a connection', () => {
     expect(alive.readyState).toBe(WebSocket.OPEN);
   });
 
-  it('whose client reads no responses has its further requests paused, and is eventually closed', async () => {
+  it('is paused and eventually closed if the client never reads its responses', async () => {
     let fetches = 0;
     const gateway = await start({
       methods: {

@@ -94,7 +94,7 @@ describe('the in-flight limits', () => {
     expect(produced).toHaveLength(2);
   });
 
-  it('stop counting a produce request after it has been pending for 1.5 s, so that other requests can proceed', async () => {
+  it('no longer apply to a produce request that has been pending for 1.5 s, so that other requests can proceed', async () => {
     const { methods, letGo } = holdingBroker();
     await startGreeted(methods, { bytesInFlightMax: 2000 });
     for (const id of [10, 11]) ask(id, produce(1000));
@@ -172,7 +172,7 @@ describe('the in-flight limits', () => {
     expect(modules.budget.isExhausted).toBe(true);
   });
 
-  it("do not hold back a throttled client's responses during shutdown", async () => {
+  it("do not delay a throttled client's responses during shutdown", async () => {
     const broker = brokerWith({ produce: () => Promise.resolve(RECEIPT) });
     const modules = { ...sessionModules(broker, clock, logger), quotas: byteQuota('test', clock) };
     const session = new Session(modules, connection);

@@ -65,7 +65,7 @@ describe('a request that offers an upgrade to HTTP/2', () => {
     });
   }
 
-  it('may have a body and be followed by a pipelined request', async () => {
+  it('gets a response if it has a body, and so does the next pipelined request', async () => {
     const socket = connectTcp(port, '127.0.0.1');
     const closed = once(socket, 'close');
     const post = `POST /livez HTTP/1.1\r\nHost: localhost\r\nContent-Length: 5\r\n${OFFER}\r\nhello`;

@@ -95,7 +95,7 @@ it('a client that does not answer pings stays connected while it uploads a large
   await closed;
 });
 
-it('the broker tells a client that its large message is still being received, even right after a small message', async () => {
+it('the broker sends a progress notice while it is receiving a large message that directly follows a small one', async () => {
   const clock = new ManualClock();
   const socket = await upgraded(await openGateway(clock));
   let received = Buffer.alloc(0);

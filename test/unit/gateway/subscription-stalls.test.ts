@@ -87,7 +87,7 @@ describe('a subscription without a leader', () => {
     expect(await pass(20_000)).toEqual([]);
   });
 
-  it('measures each stall separately, so that many short stalls are never reported', async () => {
+  it('does not report repeated short stalls, even if they add up to a long time', async () => {
     await subscribe();
     for (let i = 0; i < 20; i += 1) {
       await stall();
@@ -97,14 +97,14 @@ describe('a subscription without a leader', () => {
     }
   });
 
-  it('measures the outage from when the leader was lost, not from when its long poll began', async () => {
+  it('counts the duration of the outage from the loss of the leader, not from the start of its long poll', async () => {
     await subscribe();
     await pass(4900);
     await stall();
     expect(await pass(1800)).toEqual([]);
   });
 
-  it("reports a stall when a long poll times out, excluding the poll's normal wait time from the stall duration", async () => {
+  it('reports a stall of 2 seconds when a 5-second long poll times out after 7 seconds', async () => {
     const honest = { ...log.api };
     log.api.fetch = async (request) => {
       if (request.waitMsMax === 0) return honest.fetch(request);

@@ -114,7 +114,7 @@ describe('a new subscription', () => {
     expect(offsets(frames)).toEqual([4, 5, 6, 7, 8, 9]);
   });
 
-  it('does not report deleted records if only a deposed leader has deleted them and the current leader still has them', async () => {
+  it('starts at the requested offset even if a deposed leader has already deleted that offset', async () => {
     const honest = { ...log.api };
     log.start = 4;
     // To confirm its leadership, the broker contacts the others and learns of the current leader.
@@ -144,7 +144,7 @@ describe('a new subscription', () => {
     expect(offsets(frames)).toEqual([0]);
   });
 
-  it('starts from the beginning of a recreated topic, even if the new log has the requested offset and leader epoch', async () => {
+  it('starts at offset 0 if the topic was recreated, even if the requested offset and leader epoch exist in the new topic', async () => {
     const topicId = 'CCCCCCCCCCCCCCCCCCCCCA';
     const frames = await subscribe(5, { offset: 9, lastEpoch: 1, topicId });
     expect(frames[0]).toMatchObject({
@@ -445,7 +445,7 @@ describe('many subscriptions', () => {
     expect(offsets(await take())).toHaveLength(100);
   });
 
-  it('do not get the client disconnected as a slow reader if it unsubscribed while the send buffer was full', async () => {
+  it('cause no slow-reader disconnect if the client unsubscribes while its send buffer is full', async () => {
     await open();
     connection.bufferedBytes = 2 << 20;
     ask(5, { subscribe: { ...DEMO, ...PLENTY, latest: {} } });

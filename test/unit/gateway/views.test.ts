@@ -15,7 +15,7 @@ it.each([
   ],
   ['/v1/groups?at=5', '/v1/groups'],
 ])(
-  'a path that clients watch for changes is normalized, so that equivalent paths share one view (here %s becomes %s)',
+  'the watched URL path %s is normalized to %s',
   (path, name) => {
     expect(views.nameOf(path)).toBe(name);
     expect(views.nameOf(name)).toBe(name);

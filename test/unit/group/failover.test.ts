@@ -155,7 +155,7 @@ describe('a client that disconnects', () => {
     expect(members[1].heartbeat()).toEqual({ kind: 'heartbeat' });
   });
 
-  it('during a pending JoinGroup makes the rebalance wait, and can rejoin before its session expires', () => {
+  it('while its JoinGroup is pending holds up the rebalance, and can rejoin before its session expires', () => {
     const rig = new GroupRig();
     const [first, second] = stableGroup(rig, 2) as [TestMember, TestMember];
     const changed = { protocols: [{ name: 'range', metadata: bytesOf('new') }] };
@@ -193,7 +193,7 @@ describe('a client that disconnects', () => {
     ]);
   });
 
-  it('during the initial rebalance delay is removed from the group, and the reported reason is a session timeout', () => {
+  it('during the initial rebalance delay is removed from the group as if its session had timed out', () => {
     const rig = new GroupRig({ initialRebalanceDelayMs: 3 * SECOND });
     const crashed = new TestMember(rig);
     crashed.join({ requiresKnownMemberId: true });
@@ -203,7 +203,7 @@ describe('a client that disconnects', () => {
     expect(rig.eventsOf('member-removed')).toMatchObject([{ loss: 'session' }]);
   });
 
-  it('unnoticed during its first JoinGroup holds up the rebalance for at most five minutes', () => {
+  it('during its first JoinGroup delays the rebalance by at most five minutes, even if the coordinator does not notice the disconnect', () => {
     const rig = new GroupRig();
     const [first] = stableGroup(rig, 1, { rebalanceTimeoutMs: 900 * SECOND }) as [TestMember];
     const lost = new TestMember(rig, { rebalanceTimeoutMs: 900 * SECOND }).startJoin();
@@ -219,7 +219,7 @@ describe('a client that disconnects', () => {
 const MIB = 1024 * 1024;
 
 describe('the limits of a group coordinator', () => {
-  it('a member beyond group.max.size is rejected, and during a rebalance the members that join first are admitted', () => {
+  it('a group admits only the first group.max.size members that join during a rebalance', () => {
     const rig = new GroupRig({ groupSizeMax: 2 });
     const [first, second] = stableGroup(rig, 2) as [TestMember, TestMember];
     const third = new TestMember(rig);
@@ -326,7 +326,7 @@ describe('the limits of a group coordinator', () => {
     for (const { metadata } of toLeader.members) expect(metadata).toEqual(protocols[0]!.metadata);
   });
 
-  it("after a failover, a static group leader receives all members' subscriptions even if they were too large to store", () => {
+  it('a static member that leads its group receives every subscription after a failover, even if the subscriptions were too large to store', () => {
     const protocols = [{ name: 'range', metadata: subscription('t'.repeat(200)) }];
     const options = { protocols, sessionTimeoutMs: 100 * SECOND };
     const failedOver = (isSynced: boolean): [GroupRig, TestMember[]] => {
@@ -396,7 +396,7 @@ describe('the limits of a group coordinator', () => {
     expect([0, 49].map((partition) => rig.committed('g', 't', partition))).toEqual([3, 3]);
   });
 
-  it('many groups whose timers expire at once are handled in several batches', () => {
+  it('keep each write below the maximum batch size when the timers of many groups expire at once', () => {
     const rig = new GroupRig({ batchBytesMax: 2000 });
     for (let i = 0; i < 50; i += 1) stableGroup(rig, 1, { groupId: `g${i}` });
     const before = rig.log.length;

@@ -370,7 +370,7 @@ const anyResponse = fc.oneof(
 ) as fc.Arbitrary<GroupResponse>;
 
 describe('a request and its response', () => {
-  it('survive a round trip', () => {
+  it('are unchanged after being encoded and decoded', () => {
     fc.assert(
       fc.property(anyRequest, anyResponse, (request, response) => {
         expect(decodeGroupRequest(encodeGroupRequest(request))).toEqual(request);
@@ -380,7 +380,7 @@ describe('a request and its response', () => {
     );
   });
 
-  it('never cause a crash when they are empty, truncated or have flipped bits', () => {
+  it('either decode or throw a known decoding error when their bytes are empty, truncated or corrupted', () => {
     expect(() => decodeGroupRequest(new Uint8Array())).toThrow(MalformedBytes);
     expect(() => decodeGroupResponse(new Uint8Array())).toThrow(MalformedBytes);
     fc.assert(

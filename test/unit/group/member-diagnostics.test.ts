@@ -43,7 +43,7 @@ function last(rig: GroupRig, kind: GroupEvent['kind']): GroupEvent | undefined {
 }
 
 describe('a coordinator', () => {
-  it('tracks when it last heard from a member, and reports a closed connection until the member sends another request', () => {
+  it("reports a member's connection as closed until that member sends another request", () => {
     const rig = new GroupRig();
     const { memberId, generationId } = join(rig);
     rig.advance(3 * SECOND);
@@ -92,7 +92,7 @@ describe('a coordinator', () => {
     ['sends again', 'member-returned'],
     ['loses its connection', 'connection-ended'],
   ] as const)(
-    'emits only one diagnostic event if a member whose session has expired %s and then does so a second time',
+    'emits only one diagnostic event when an expired member %s twice',
     (_what, kind) => {
       const rig = new GroupRig();
       const { memberId, generationId } = join(rig);
@@ -113,7 +113,7 @@ describe('a coordinator', () => {
     },
   );
 
-  it("reports a member's connection as closed while a rebalance is waiting for that member to rejoin", () => {
+  it('reports that the member holding up a rebalance has closed its connection', () => {
     const rig = new GroupRig();
     const first = join(rig);
     const second = { kind: 'join', groupId: 'g', memberId: '', clientId: 'd', ...TIMES };

@@ -52,7 +52,7 @@ describe('committed offsets', () => {
     ]);
   });
 
-  it('a commit does not rewrite unchanged offsets for 30 s, but always writes at least one record', () => {
+  it('are rewritten by a commit only if they have changed or are over 30 s old, although every commit writes at least one record', () => {
     const rig = new GroupRig();
     const [member] = stableGroup(rig, 1) as [TestMember];
     const commit = (offsets: readonly number[]): number => {
@@ -89,7 +89,7 @@ describe('committed offsets', () => {
     expect(rig.committed()).toBe(6);
   });
 
-  it('remember in memory when an unchanged offset was last committed again', () => {
+  it('keep the time of the latest repeated commit in memory when that commit writes no record', () => {
     const rig = new GroupRig();
     const offsets = [{ partition: 0 }, { partition: 1 }];
     const again = (): (number | undefined)[] =>
@@ -317,7 +317,7 @@ describe('deletion', () => {
     expect(rig.ask({ kind: 'delete-offsets', groupId: 'c', partitions })).toBe('NON_EMPTY_GROUP');
   });
 
-  it('of a topic removes the committed offsets for that topic from every group, in several batches', () => {
+  it('of a topic removes its committed offsets from every group, even if the tombstones do not fit in one batch', () => {
     const rig = new GroupRig({ batchBytesMax: 1000 });
     for (const groupId of ['a', 'b']) {
       for (let partition = 0; partition < 20; partition += 1) {
@@ -407,7 +407,7 @@ describe('offset expiration', () => {
     expect(rig.image.sizeBytes).toBe(0);
   });
 
-  it('is measured from the commit time if the offset was committed after the last member left', () => {
+  it('is measured from the commit time for an offset that was committed to an empty group', () => {
     const rig = new GroupRig();
     const [member] = stableGroup(rig, 1) as [TestMember];
     member.leave();
@@ -419,7 +419,7 @@ describe('offset expiration', () => {
     expect(rig.committed()).toBe(6);
   });
 
-  it('logs a warning halfway through a short retention period, and again after a coordinator failover, before the offsets are deleted', () => {
+  it('warns again after a coordinator failover before it deletes the offsets', () => {
     const rig = new GroupRig({ offsetsRetentionMs: 3600 * SECOND });
     rig.ask(simpleCommit([{}]));
     rig.advance(1800 * SECOND);
@@ -433,7 +433,7 @@ describe('offset expiration', () => {
     expect(rig.committed()).toBeUndefined();
   });
 
-  it("keeps offsets for the full retention period after a failover, even if the previous coordinator's machine had once been suspended for days", () => {
+  it('keeps offsets for the full retention period after failing over from a coordinator whose machine had been suspended for days', () => {
     const rig = new GroupRig();
     rig.clockAheadMs = 8 * DAY;
     const [member] = stableGroup(rig, 1) as [TestMember];
@@ -515,7 +515,7 @@ describe('offset expiration', () => {
   });
 });
 
-describe('an offset commit with the onlyForward flag', () => {
+describe('an offset commit that is not allowed to rewind the group (onlyForward)', () => {
   const commit = (rig: GroupRig, offset: number, more: Partial<OffsetToCommit> = {}) =>
     rig.ask(simpleCommit([{ offset, onlyForward: true, ...more }]));
 
@@ -541,7 +541,7 @@ describe('an offset commit with the onlyForward flag', () => {
     expect(rig.fetch('g')).toMatchObject([{ offset: 10, metadata: 'new' }]);
   });
 
-  it('does not overwrite a higher offset whose commit is still being replicated', () => {
+  it('does not overwrite a higher offset, even one that is not replicated yet', () => {
     const rig = new GroupRig();
     rig.holdsCommits = true;
     commit(rig, 10);

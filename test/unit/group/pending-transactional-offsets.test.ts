@@ -15,7 +15,7 @@ const ANY_STEP = fc.record({
   partition: fc.nat(1),
 });
 
-test('the offset commit that is last in the log wins, whichever transaction marker is written first', () => {
+test('offset commits take effect in log order, regardless of the order in which their transactions commit', () => {
   fc.assert(
     fc.property(fc.array(ANY_STEP, { maxLength: 25, size: 'max' }), (steps) => {
       let image = new GroupImage();

@@ -55,7 +55,7 @@ class Reader {
 }
 
 describe('a partition that a group is assigned for the first time', () => {
-  it('gets no start offset from the coordinator if the partition existed before the group was created', () => {
+  it('gets no initial committed offset if the partition is older than the group', () => {
     const reader = new Reader();
     reader.add('a/0', 'b/0');
     reader.pass(SECOND);
@@ -77,7 +77,7 @@ describe('a partition that a group is assigned for the first time', () => {
     ]);
   });
 
-  it('begins at offset 0 even if the group rebalanced between the creation of the partition and its first assignment', () => {
+  it('is read from offset 0 even if an earlier rebalance left the newly created partition unassigned', () => {
     const reader = new Reader();
     reader.assign({ a: [0] });
     reader.pass(DAY);
@@ -123,7 +123,7 @@ describe('a partition that a group is assigned for the first time', () => {
     expect(reader.committed).toEqual([]);
   });
 
-  it('gets no initial offset commit if its topic existed long before the group subscribed to it', () => {
+  it('is not given a committed offset automatically if its topic existed long before the group subscribed', () => {
     const reader = new Reader();
     reader.assign({ a: [0] });
     reader.pass(DAY);
@@ -133,7 +133,7 @@ describe('a partition that a group is assigned for the first time', () => {
     expect(reader.committed).toEqual([]);
   });
 
-  it('does not have its committed offset overwritten if it already has one', () => {
+  it('keeps its committed offset if the group has already committed one', () => {
     const reader = new Reader();
     reader.assign({ a: [0] });
     reader.leave();
@@ -149,7 +149,7 @@ describe('a partition that a group is assigned for the first time', () => {
 
 describe('a group that had no members for a while', () => {
   it.each(['the same', 'another'])(
-    'starts at offset 0 only in the partitions that were created during that time (with %s coordinator)',
+    'starts at offset 0 only in partitions that were created while it was empty (on %s coordinator)',
     (coordinator) => {
       const reader = new Reader();
       reader.add('a/0', 'b/0');
@@ -166,7 +166,7 @@ describe('a group that had no members for a while', () => {
     },
   );
 
-  it('starts at offset 0 in a partition added after its first commit, even if that commit came from a non-member', () => {
+  it("starts a partition at offset 0 if it was added after the group's first commit, even a commit by a non-member", () => {
     const reader = new Reader();
     const offsets = [{ topic: 'a', partition: 0, offset: 7, metadata: '' }];
     const anybody = { groupId: 'g', generationId: -1, memberId: '' };

@@ -118,7 +118,7 @@ describe('a static member', () => {
     expect(rig.describe().members).toHaveLength(1);
   });
 
-  it('delays a rebalance until its session expires if no member rejoins', () => {
+  it('that does not rejoin keeps the rebalance open until its session expires, if no other member has rejoined either', () => {
     const rig = new GroupRig();
     const members = stableGroup(rig, 3, (i) => (i === 2 ? {} : options(i)));
     members[2]!.leave();

@@ -40,7 +40,7 @@ function successor(id: number, generation: number): ReplicaId {
   return { nodeId: nodeId(id), directoryId: replicaOfGeneration(generation) };
 }
 
-test('a Raft response is ignored if it comes from an earlier or later incarnation (generation) of the replica on that broker', () => {
+test("a Raft response is ignored if the sending replica's generation differs from the one in the Raft configuration", () => {
   const first: Configuration = { voters: [1, 2, 3].map(replicaIdOf), learners: [] };
   const second: Configuration = { voters: [replicaIdOf(1)], learners: [successor(2, 5)] };
   const leaving: Configuration = {
@@ -60,7 +60,7 @@ test('a Raft response is ignored if it comes from an earlier or later incarnatio
   expect(taken(first, REQUEST, 5)).toBe(true);
 });
 
-test('the generation number of a recreated replica can be read back from its replica id, and is 0 for an ordinary directory id', () => {
+test("generationOf returns the generation encoded in a recreated replica's directory id, and 0 for any other directory id", () => {
   for (const generation of [0, 1, 255, 65_536, 2 ** 32 - 1, 2 ** 32, 2 ** 48 - 1]) {
     expect(generationOf(replicaOfGeneration(generation))).toBe(generation);
   }

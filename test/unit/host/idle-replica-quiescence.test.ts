@@ -110,7 +110,7 @@ test('an idle replica receives no Raft clock ticks, and its timers are up to dat
   });
 });
 
-test("a broker delays its acknowledgment of a peer's idle heartbeats until the next heartbeat of either broker", async () => {
+test("a broker acknowledges a peer's idle heartbeat only when it sends its own heartbeat or receives the peer's next one", async () => {
   const sent: (readonly [number, PeerItem])[] = [];
   const heartbeats = new Heartbeats(
     { heartbeatTicks: HEARTBEAT_TICKS, electionTicksMin: 30 },

@@ -34,7 +34,7 @@ describe('the table of known partition leaders', () => {
     expect(table.get(KEY)?.inSync).toEqual([1, 2]);
   });
 
-  test('clears the known leader when an announcement for a later term names no leader, but ignores such an announcement for the same term', () => {
+  test('forgets a leader only if a later term is announced without a leader', () => {
     const table = new LeadershipTable();
     table.learn(row(3, 1, [1]));
     expect(table.learn(row(3))).toBe(false);

@@ -94,7 +94,7 @@ test('the offset up to which all replicas are compacted does not advance while a
   });
 });
 
-test('the offset up to which all replicas are compacted reflects a replica that loses compaction progress while the leader is polling', async () => {
+test('the minimum compacted offset of all replicas drops if one replica loses compaction progress while the leader is collecting their offsets', async () => {
   await play(async ({ clock, hosts, at, clean, everywhere }) => {
     clean(40, 40, 40);
     const [third] = hosts[2]!.allReplicas();
@@ -111,7 +111,7 @@ test('the offset up to which all replicas are compacted reflects a replica that 
   });
 });
 
-test('the offset up to which all replicas are compacted does not advance until a new learner has compacted its log too', async () => {
+test("a new learner holds back the replicas' minimum compacted offset until it has compacted its own log", async () => {
   await play(
     async ({ clock, hosts, clean, everywhere }) => {
       clean(40, 40);
@@ -131,7 +131,7 @@ test('the offset up to which all replicas are compacted does not advance until a
   );
 });
 
-test("compaction does not count as complete on all replicas until a newly assigned replica is compacted, even if the leader's metadata is stale", async () => {
+test("the minimum compacted offset takes a newly assigned replica into account, even if the leader's metadata is stale", async () => {
   await play(
     async ({ clock, hosts, clean, everywhere }) => {
       let hasRecentContact = false;
@@ -162,7 +162,7 @@ test('the offset up to which all replicas are compacted does not advance while t
   });
 });
 
-test('a new leader keeps the offset up to which all replicas are compacted, and cannot advance it while the old leader is down', async () => {
+test('after a leader change, the minimum compacted offset of all replicas stays the same while the old leader is down', async () => {
   await play(async ({ clock, hosts, at, clean, everywhere }) => {
     clean(40, 40, 40);
     await sleep(clock, SOON_MS);
@@ -176,7 +176,7 @@ test('a new leader keeps the offset up to which all replicas are compacted, and 
   });
 });
 
-test('replicas tell each other which transactions span their log start, once all of them are compacted past it', async () => {
+test("every replica learns which transactions are open at any replica's log start, once all replicas have compacted beyond that offset", async () => {
   await play(async ({ clock, hosts, at, clean }) => {
     const open = (producerId: number, tableEnd: number) => ({ producerId, tableEnd });
     const bases = [[open(7, 10)], [open(7, 10), open(8, 40)], [open(7, 39)]];

@@ -41,7 +41,7 @@ test('the Raft tick timer fires on every tick while replicas are busy, and only 
   });
 });
 
-test('the Raft tick count keeps advancing while the replicas are idle, although the timer does not fire on every tick', async () => {
+test('the Raft tick count keeps up with the clock while the timer fires less often for idle replicas', async () => {
   await play(async ({ clock, ticker, state, told }) => {
     state.isBusy = false;
     await sleep(clock, 110);

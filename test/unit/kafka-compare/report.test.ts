@@ -29,7 +29,7 @@ it("the comparison of Flotilla's and Kafka's responses ignores ids, ports, times
   expect(found.map(({ where }) => where)).toEqual(['Metadata 1, a topic: topics.b']);
 });
 
-it('if Flotilla and Kafka return different error codes, the report lists only the error code and omits the other fields that differ as a result', () => {
+it('the report lists only the error code as a difference if Flotilla and Kafka return different error codes', () => {
   const found = compare(
     answers({ errorCode: 3, leaderId: -1 }),
     answers({ errorCode: 0, leaderId: 1 }),
@@ -37,7 +37,7 @@ it('if Flotilla and Kafka return different error codes, the report lists only th
   expect(found).toMatchObject([{ where: 'Metadata 1, a topic: errorCode', kafka: 3, flotilla: 0 }]);
 });
 
-it('a known difference from Kafka can be limited to responses that have a specific value or an error code', () => {
+it('a rule that allows a difference from Kafka can be restricted to a specific value, or to error responses', () => {
   const found = compare(answers({ errorCode: 3, end: 1 }), answers({ errorCode: 3, end: 2 }));
   const unknown = (known: object) =>
     judge(found, [{ sentence: '', where: /end$/, ...known }]).unknown.length;
@@ -47,7 +47,7 @@ it('a known difference from Kafka can be limited to responses that have a specif
   expect(judge(fine, [{ sentence: '', where: /end$/, isBesideError: true }]).unknown).toEqual(fine);
 });
 
-it('every known difference from Kafka is documented in the manual, and the report flags a known difference that no longer occurs', () => {
+it('the report of a full comparison with Kafka flags untested APIs and known differences that no longer occur', () => {
   const same = answers({ errorCode: 0 });
   const findings = { kafka: same, flotilla: same, manual };
   expect(reportOf({ ...findings, isWhole: false })).toEqual({

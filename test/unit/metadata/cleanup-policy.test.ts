@@ -25,7 +25,7 @@ describe('cleanup.policy', () => {
     },
   );
 
-  it('accepts "delete" and "delete,delete" even before the cluster upgrade is finalized', () => {
+  it('accepts a policy without compaction ("delete" or "delete,delete") before the cluster upgrade is finalized', () => {
     const older = new Metadata(3);
     for (const policy of ['delete', 'delete,delete']) {
       older.create(`kept-${policy.length}`, 1, 3, { 'cleanup.policy': policy });

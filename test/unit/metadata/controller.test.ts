@@ -30,7 +30,7 @@ describe('registering a broker', () => {
     expect(metadata.image.broker(nodeId(1))).toEqual(brokerOf(1));
   });
 
-  it('a second time with a different address updates its address', () => {
+  it('again with a different address replaces the stored address', () => {
     const metadata = new Metadata(1);
     const moved = { ...brokerOf(1), host: 'elsewhere', kafkaPort: 9092 };
     metadata.handle({ kind: 'register-broker', broker: moved });
@@ -51,7 +51,7 @@ describe('registering a broker', () => {
     expect(metadata.image.brokers).toEqual([changed]);
   });
 
-  it('again with a different data directory is rejected with a one-sentence error', () => {
+  it('is rejected if its id is already registered with a different data directory', () => {
     const metadata = new Metadata(3);
     const broker = { ...brokerOf(2), directoryId: idOf(77) };
     const { error, message } = metadata.refusal({ kind: 'register-broker', broker });
@@ -451,7 +451,7 @@ describe('a topic that is recreated under the same name', () => {
     expect(resumed.topic('a')).toEqual(metadata.image.topic('a'));
   });
 
-  it('counts as a new topic once 1,000 later deletions have evicted its name from the list of deleted topics', () => {
+  it('is treated as having a name that was never used if 1,000 other topics were deleted in between', () => {
     const metadata = new Metadata(1);
     for (let n = 0; n <= 1000; n += 1) {
       metadata.create(`t${n}`, 1, 1);
@@ -479,7 +479,7 @@ describe('producer ids', () => {
     expect(resumed.nextProducerId).toBe(3000);
   });
 
-  it('cannot be allocated twice by replaying the same allocation record', () => {
+  it('are never allocated twice: replaying an allocation record a second time throws an error', () => {
     const ids = { brokerId: nodeId(1), first: 0, count: 1000 };
     const record = encodeRecord({ kind: 'producer-ids-allocated', ids });
     const { image } = new Metadata(1);

@@ -137,7 +137,7 @@ describe('a topic config', () => {
     expect(() => imageWith({ [name]: value })).toThrow(`${name} is "${value}"; it must be`);
   });
 
-  it('that Kafka 4 has removed is not listed by default, so that the listed configs can be copied to a Kafka 4 cluster', () => {
+  it('is not listed by default if Kafka 4 has removed it', () => {
     const names = describeTopicConfig(imageWith({}), 'demo', BROKER).map(({ name }) => name);
     expect(names).not.toContain('message.format.version');
   });

@@ -94,7 +94,7 @@ describe('the metadata level (feature version)', () => {
     expect(metadata.image.level).toBe(METADATA_LEVEL);
   });
 
-  it('does not rise automatically when a broker that supports a higher level joins later, but rises when an operator finalizes the upgrade', () => {
+  it('stays the same when a newer broker joins an existing cluster, until an operator finalizes the upgrade', () => {
     const metadata = new Metadata(1);
     for (const id of [1, 2, 3]) metadata.handle(register(id));
     metadata.handle(automatic(3, 1));
@@ -114,7 +114,7 @@ describe('the metadata level (feature version)', () => {
     expect(metadata.refusal({ kind: 'register-broker', broker: brokerOf(1) }).error).toBe(error);
   });
 
-  it('supported by a broker is updated when the broker registers again with a different level', () => {
+  it('that a broker supports is updated when the broker registers again with a different level', () => {
     const metadata = new Metadata(1);
     metadata.handle(register(1));
     metadata.handle(register(1));
@@ -193,7 +193,7 @@ describe('moving a partition', () => {
     expect(metadata.image.topic('demo')!.moved).toBeUndefined();
   });
 
-  it('gives a replica a new directory id if it lost its log, or if it moves back to a former broker', () => {
+  it('assigns a new directory id to a replica that lost its log or returns to a broker that hosted it before', () => {
     const metadata = withDemo();
     const idOn = (id: number) =>
       metadata.image.topic('demo')!.partitions[0]!.find((one) => one.nodeId === id)!.directoryId;
@@ -221,7 +221,7 @@ describe('moving a partition', () => {
     expect(metadata.refusal(request).message).toMatch(/broker 1 is the only one/);
   });
 
-  it('writes no metadata record if the target is the current replica set or the target of the move in progress', () => {
+  it('writes no metadata record if the partition is already on the requested brokers or is already moving to them', () => {
     const metadata = withDemo();
     const written = metadata.log.length;
     metadata.handle(move(to(0, 1, 2, 3)));
@@ -231,7 +231,7 @@ describe('moving a partition', () => {
     expect(metadata.log).toHaveLength(written + 1);
   });
 
-  it('retains its throttle rate until a request sets a different one, and clears the rate when the move completes', () => {
+  it('keeps the same throttle rate until a request changes the rate or the move completes', () => {
     const metadata = withDemo();
     const request = (rate: number | undefined, ...replicas: number[]): MetadataRequest => {
       const moves = [to(0, ...replicas)];
@@ -260,7 +260,7 @@ describe('moving a partition', () => {
     expect(rate()).toBeUndefined();
   });
 
-  it('keeps the replicas of every earlier target until the move completes, if the move is redirected and then reverted', () => {
+  it('keeps the replicas of all earlier reassignments until the latest reassignment completes', () => {
     const metadata = withDemo();
     metadata.handle(move(to(0, 4)));
     metadata.handle(move(to(0, 3)));
@@ -325,7 +325,7 @@ describe('moving a partition', () => {
     },
   );
 
-  it('writes nothing with validateOnly, and is rejected if the reason is too long or the target has too many partitions', () => {
+  it('writes nothing if validateOnly is set, and fails if it exceeds the reason length limit or broker.partitions.max', () => {
     const metadata = withDemo();
     const request = { kind: 'move-partitions', moves: [to(0, 4)], reason: 'r' } as const;
     const written = metadata.log.length;
@@ -407,7 +407,7 @@ describe('a broker', () => {
     expect(metadata.refusal(() => metadata.create('a', 1, 4)).message).toMatch(/are 3 brokers/);
   });
 
-  it('that was removed leaves too few brokers for the default replication factor, so a new topic gets fewer replicas', () => {
+  it('removal lowers the replication factor of new topics if too few brokers remain for the default', () => {
     const metadata = Metadata.upgraded(3);
     metadata.handle(set(3, 'removed'));
     expect(metadata.create('a')).toMatchObject({
@@ -422,7 +422,7 @@ describe('a broker', () => {
 });
 
 describe('the metadata records of feature version 1', () => {
-  it('keep their original encoding', () => {
+  it('are encoded to the same bytes as the stored snapshot', () => {
     const metadata = withDemo();
     const before = metadata.log.length;
     metadata.handle(move(to(0, 4, 2), to(2, 3)));

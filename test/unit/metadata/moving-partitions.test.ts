@@ -166,7 +166,7 @@ class World {
 }
 
 describe('moving partitions', () => {
-  it('between brokers in random steps keeps every current Raft voter in the replica list, and always targets the most recently requested brokers', () => {
+  it('in random steps never drops a current Raft voter from the replica list, and always follows the latest reassignment request', () => {
     fc.assert(
       fc.property(fc.array(anyStep, { minLength: 20, maxLength: 80 }), (steps) => {
         const world = new World();

@@ -46,7 +46,7 @@ it('automatic moves can be distinguished from manual moves by their reason text'
 });
 
 describe('an unreachable broker that is the target of a partition move', () => {
-  it('is dropped from an automatic move, but only for partitions that it does not host yet', () => {
+  it('is removed from the target replicas of an automatic move, unless it already hosts that partition', () => {
     const metadata = placedOn([1, 2, 3], [4, 2, 3]);
     move(metadata, leaveReason(nodeId(1)), [4, 2, 3], [4, 2, 5]);
     const request = planWithout(metadata.image, nodeId(4), ids(4))!;
@@ -60,7 +60,7 @@ describe('an unreachable broker that is the target of a partition move', () => {
     expect(last.moves).toEqual([{ topic: 'demo', partition: 1, replicas: [4, 2, 3] }]);
   });
 
-  it('is not replaced by a broker on a machine that already has a replica', () => {
+  it('is never replaced by a broker whose host already has a replica of the partition', () => {
     const metadata = placedOn([1, 2, 3]);
     for (const [at, rack] of ['a', 'b', 'c', 'a', 'b'].entries()) {
       const broker = { ...brokerOf(at + 1), level: METADATA_LEVEL, host: rack, rack };

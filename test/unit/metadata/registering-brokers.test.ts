@@ -23,7 +23,7 @@ describe('a topic in a cluster whose brokers are still registering', () => {
     expect(metadata.create('orders', 1, 3)).toMatchObject({ topic: { replicationFactor: 3 } });
   });
 
-  it('is rejected with a non-retriable error if its replication factor exceeds the number of brokers, including those that have yet to register', () => {
+  it('is rejected with INVALID_REPLICATION_FACTOR if it needs more brokers than the complete cluster will have', () => {
     const metadata = clusterOf(2, [1, 2, 3]);
     expect(metadata.refusal(() => metadata.create('orders', 1, 4))).toMatchObject({
       error: 'INVALID_REPLICATION_FACTOR',

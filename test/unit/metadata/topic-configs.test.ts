@@ -78,7 +78,7 @@ describe('the config of a topic', () => {
     expect(entries.every(({ documentation }) => /^[A-Z].*\.$/s.test(documentation))).toBe(true);
   });
 
-  it('can be set from the output of describing a topic, which tools that copy configs rely on', () => {
+  it('has the same effective values when it is copied from the output of describing another topic', () => {
     const copied = Object.fromEntries(
       describeTopicConfig(topicWith({}).image, 'demo', BROKER).map((e) => [e.name, e.value]),
     );

@@ -51,7 +51,7 @@ describe('log positions', () => {
     expect(isBefore(position(3, 0), position(3, 1))).toBe(true);
   });
 
-  it('always increase after a record batch or a Raft control entry', () => {
+  it('increase with every record batch and every Raft control entry', () => {
     fc.assert(
       fc.property(positions, fc.integer({ min: 1, max: 9 }), (start, count) => {
         expect(isBefore(start, afterBatch(start, count))).toBe(true);
@@ -132,7 +132,7 @@ describe('errors', () => {
 
   // If an error with an unknown outcome is missing here, clients may write duplicates. An extra one
   // makes them give up needlessly.
-  it('are flagged as having an unknown write outcome only if the write may have been applied', () => {
+  it('are marked as "maybe written" only if the write might have succeeded despite the error', () => {
     const names = (written: Written): string[] =>
       Object.entries(ERRORS).flatMap(([name, row]) => (row.written === written ? name : []));
     expect(names('maybe')).toEqual([

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { timeOf } from '../../../src/model/parse-time.ts';
 
-it('a date without a time zone is local time, with or without a time of day', () => {
+it('a date or timestamp without a time zone is parsed as local time', () => {
   const local = new Date(2026, 11, 23).getTime();
   expect(timeOf('2026-12-23')).toBe(local);
   expect(timeOf('2026-12-23T00:00')).toBe(local);

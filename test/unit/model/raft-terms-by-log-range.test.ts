@@ -109,7 +109,7 @@ describe('TermRuns', () => {
     );
   });
 
-  it('finds the last term range at or before a given position, ignoring terms above a given maximum', () => {
+  it('finds the last range of entries that is at or before a given position and does not exceed a given term', () => {
     fc.assert(
       fc.property(
         operations,
@@ -134,7 +134,7 @@ describe('TermRuns', () => {
     );
   });
 
-  it('uses memory per term, not per entry', () => {
+  it('stores one item per Raft term, no matter how many log entries the term has', () => {
     const runs = new TermRuns(ROOT, []);
     for (let i = 1; i <= 10_000; i += 1)
       runs.append(position(i, 0), term(1 + Math.floor(i / 2500)));

@@ -38,7 +38,7 @@ it.each<[Grant[] | undefined, AclOperation, Parameters<typeof isGranted>[2], boo
   [[{ operations: ['all'], topic: 'orders', key: 'a' }], 'write', orders, true],
   [[{ operations: ['all'], topic: 'orders', key: '' }], 'delete', orders, false],
 ])(
-  'with the token grants %o, the operation %s on %o is allowed: %s',
+  'checks permissions against token grants (grants: %o, operation: %s, resource: %o, allowed: %s)',
   (grants, operation, resource, isAllowed) => {
     expect(isGranted(grants, operation, resource)).toBe(isAllowed);
   },

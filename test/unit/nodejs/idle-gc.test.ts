@@ -26,7 +26,7 @@ test('collects garbage once after a burst of load ends', () => {
   expect(checksThatCollect([5, 80, 140, 120, 120, 120, 120, 8, 8, 8, 8, 8])).toEqual([6]);
 });
 
-test('collects garbage again after the next burst of load', () => {
+test('a broker forces a garbage collection after each burst of load, not just after the first one', () => {
   const load = [100, 130, 130, 130, 130];
   expect(checksThatCollect([2, ...load, 10, 10, 10, 10, ...load, 10, 10])).toEqual([5, 14]);
 });

@@ -42,7 +42,7 @@ test('checks memory use often while it is growing quickly, and rarely once it ha
 });
 
 /** No real timer or V8 thread is involved, so the result does not depend on the machine's speed. */
-test('600 batches of 1 MiB cause about one minor collection per 16 batches, and almost no full ones', async () => {
+test('allocating 600 buffers of 1 MiB triggers a minor GC about every 16 buffers, and almost no full GCs', async () => {
   const program = `
     import { constants, PerformanceObserver } from 'node:perf_hooks';
     import { setImmediate as turn } from 'node:timers/promises';

@@ -35,7 +35,7 @@ it.each([
   ['process.exit(1)', 'SIGKILL'],
   ['throw new Error()', 'SIGKILL'],
 ])(
-  'a process that cannot flush its log output at exit is terminated by a signal (after %s, the signal is %s)',
+  'a process that runs %s while its log output is blocked is terminated by %s',
   async (end, expected) => {
     const script = `
     import { LogOutput } from '${MODULE}';

@@ -120,7 +120,7 @@ describe('log entries that must be read from disk for a follower', () => {
     expect(sent).toEqual(['2 0+3', '2 3+2']);
   });
 
-  test('are dropped if the term ended during the read, along with the messages queued behind them', async () => {
+  test('are not sent if the term ends during the read, and neither are the messages queued behind them', async () => {
     const { log, sent, state, sendEntries } = rig();
     log.isCold = true;
     sendEntries(0, 3);
@@ -147,7 +147,7 @@ describe('log entries that must be read from disk for a follower', () => {
     expect(sent).toEqual(['2 3+2']);
   });
 
-  test('are skipped without a corruption report if the read fails because the process is out of file descriptors', async () => {
+  test('are not sent, and no corruption is reported, if the process runs out of file descriptors', async () => {
     const { log, sent, damages, sendEntries } = rig();
     log.isCold = true;
     sendEntries(0, 3);
@@ -159,7 +159,7 @@ describe('log entries that must be read from disk for a follower', () => {
     expect(sent).toEqual(['2 3+2']);
   });
 
-  test('are reported as corrupt after a checksum error, while an I/O error fails the replica', async () => {
+  test('are reported as corrupt if their checksum is wrong, and make the replica fail if the read has an I/O error', async () => {
     const { log, sent, damages, sendEntries } = rig();
     log.isCold = true;
     sendEntries(0, 3);
@@ -172,7 +172,7 @@ describe('log entries that must be read from disk for a follower', () => {
     expect(sent).toEqual([]);
   });
 
-  test('delay later messages to that follower, and at most 1,024 messages are queued', async () => {
+  test('cause up to 1,024 later messages to that follower to be queued until the read finishes', async () => {
     const { log, sent, sender, sendEntries } = rig();
     log.isCold = true;
     sendEntries(0, 3);

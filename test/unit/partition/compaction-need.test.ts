@@ -20,7 +20,7 @@ function segment(from: number, to: number, maxTimestampMs: number): SegmentView 
   return { ...place, bytes: 1000, createdMs: maxTimestampMs, maxTimestampMs };
 }
 
-it('expired tombstones trigger compaction only if the segment with the last tombstone is older than min.compaction.lag.ms', () => {
+it('expired tombstones do not trigger compaction until their segments are older than min.compaction.lag.ms', () => {
   const closed = [segment(0, 10, NOW_MS - 5000), segment(10, 20, NOW_MS - 2000)];
   const passed = { passedTo: offset(20), cleanEnd: offset(20), lastPassMs: NOW_MS - 1000 };
   const compacted = { ...passed, lastDeletion: 15, horizonMs: NOW_MS };
@@ -53,7 +53,7 @@ it('a compaction pass that is needed only to remove tombstones skips the segment
 });
 
 it.each([{ minCleanableDirtyRatio: 0.3 }, { maxCompactionLagMs: 4999 }])(
-  'a compaction pass that removes expired tombstones also compacts any new segments that are due (settings: %j)',
+  'a compaction pass for expired tombstones includes the uncompacted segments if they are also due (settings: %j)',
   (changes) => {
     const closed = [0, 10, 20].map((from) => segment(from, from + 10, NOW_MS - 5000));
     const passed = { passedTo: offset(20), cleanEnd: offset(20), lastPassMs: NOW_MS - 1000 };

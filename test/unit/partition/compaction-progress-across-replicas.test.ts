@@ -14,7 +14,7 @@ const COMPACTED = {
   horizonMs: 0,
 };
 
-it('lowering the compacted offset fails if the disk is full, and succeeds durably on a retry', async () => {
+it("moving a log's compaction progress back fails while the disk is full, and is persisted when it is retried", async () => {
   const rig = await new LogRig(new SimDisk({ seed: 3 })).open();
   rig.append(rig.maker.batches(20, { records: 1 }));
   await rig.recorder.synced();
@@ -29,7 +29,7 @@ it('lowering the compacted offset fails if the disk is full, and succeeds durabl
   expect(rig.log.rewriter.compacted).toMatchObject({ passedTo: 5, cleanEnd: 5 });
 });
 
-it('the compacted offset does not advance if it cannot be written to disk', async () => {
+it("a log's compaction progress does not advance if the new value cannot be written to disk", async () => {
   const rig = await new LogRig(new SimDisk({ seed: 3 })).open();
   rig.disk.failNext('write', `${DIRECTORY}/compacted`, 'no-space');
   await expect(rig.log.rewriter.setCompacted(COMPACTED)).rejects.toThrow();

@@ -54,7 +54,7 @@ it.each([
   ['for as long as its bytes require', Infinity, 2000],
   ['only briefly once the pass is cancelled', 250, 300],
 ])(
-  'compaction that has copied 2,000 bytes at a limit of 1,000 bytes per second pauses %s',
+  'compaction that has exceeded its I/O rate limit pauses %s',
   async (_what, cancelledAtMs, expectedMs) => {
     let nowMs = 0;
     const rate = new CopyRate(1000, {

@@ -25,7 +25,7 @@ test('when the high watermark advances, the waiting fetches that now have record
   expect(woken).toEqual(Array.from({ length: COUNT / 2 }, (_, at) => 2 * at));
 });
 
-test('each delayed fetch is woken exactly once if the high watermark advances again before all of them have been woken', async () => {
+test('each delayed fetch is woken exactly once when the high watermark advances twice in quick succession', async () => {
   const { waiters, woken, settle } = waitingReaders();
   waiters.advanced(offset(1));
   waiters.advanced(offset(2));

@@ -131,7 +131,7 @@ describe('a reader that started at the log end reported by a new leader', () => 
     expect(await readOn()).toEqual([3]);
   });
 
-  test('can fetch from that offset after the next election, even if that leader wrote no records', async () => {
+  test("keeps a valid fetch offset if that leader's term ends without any records", async () => {
     const rig = await singleReplica();
     const service = new PartitionService(rig.clock, LIMITS, { fetched: () => undefined }, () =>
       expect.unreachable(),

@@ -123,7 +123,7 @@ describe('a batch of an idempotent producer', () => {
     expect(rig.judge({ sequence: 0, epoch: 2 })).toBe(1);
   });
 
-  test('is accepted as new when it is resent after a log truncation removed both it and a later batch with a higher producer epoch', () => {
+  test('is accepted as new when it is resent after a log truncation undid both the batch and an epoch bump', () => {
     const rig = new Rig().appendEach(0, 2).commit().append({ sequence: 2 });
     rig.append({ sequence: 0, epoch: 1 });
     rig.table.truncate(offset(2));
@@ -136,7 +136,7 @@ describe('a batch of an idempotent producer', () => {
     expect(rig.table.uncommittedCount).toBe(0);
   });
 
-  test('may either restart at sequence 0 or continue the old sequence once its producer has expired', () => {
+  test("is accepted with either sequence 0 or the next sequence number after the producer's state has expired", () => {
     const rig = new Rig().appendEach(0, 3).commit();
     rig.nowMs = EXPIRATION_MS - 1;
     expect(rig.judge({ sequence: 0 })).toBe(0);

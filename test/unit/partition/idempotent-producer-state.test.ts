@@ -134,7 +134,7 @@ describe('if the producer state checkpoint cannot be stored', () => {
     return { rig, entry: entries[0]! };
   }
 
-  test('restoring a transactional batch during a log repair fails until the checkpoint can be stored again', async () => {
+  test('a log repair cannot restore a transactional batch until writing the checkpoint succeeds', async () => {
     const { rig, entry } = await withTransaction();
     const restore = (committed: number): Promise<void> =>
       rig.producers.restoring([entry], position(committed, 0));
@@ -169,7 +169,7 @@ describe('loading the producer state at startup', () => {
     expect(rig.warnings).toEqual([]);
   });
 
-  test('without a checkpoint, or with a damaged one, reads the log', async () => {
+  test('falls back to reading the log if the checkpoint is missing or damaged', async () => {
     const rig = await new Rig().open();
     fill(rig).commit();
     await rig.log.close();
@@ -183,7 +183,7 @@ describe('loading the producer state at startup', () => {
     expectFilled(rig);
   });
 
-  test('after a power failure uses the previous checkpoint and the log after it', async () => {
+  test('restores the state from a checkpoint and the later batches after a power failure', async () => {
     const rig = new Rig();
     rig.checkpointEveryBytes = 1000;
     await rig.open();
@@ -224,7 +224,7 @@ describe('loading the producer state at startup', () => {
     expect([rig.judge(0), rig.judge(1)]).toEqual([0, 'new']);
   });
 
-  test('without a checkpoint assumes that old batches are committed, and refuses to truncate them', async () => {
+  test('assumes that old batches are committed if there is no checkpoint, so truncating them throws', async () => {
     const rig = await new Rig().open();
     fill(rig).commit();
     await rig.log.close();
@@ -261,7 +261,7 @@ describe('retention on a partition with idempotent producers', () => {
     expect(rig.log.checkpoint).toBeUndefined();
   });
 
-  test('deletes no segments until this replica knows how far its log is committed', async () => {
+  test('deletes no segments after a restart until the replica has learned the commit index', async () => {
     const rig = await new Rig().open(0);
     fill(rig).commit();
     await rig.stop();
@@ -305,7 +305,7 @@ describe("a follower that resets its log to the leader's snapshot", () => {
   });
 });
 
-test('retention stops at the limit that its caller passes, even if later records are committed', async () => {
+test('retention does not delete committed records beyond the log position that the caller passes as a limit', async () => {
   const rig = await new Rig().open(0);
   await fill(rig).commit().recorder.synced();
   const limit = position(36, 0);

@@ -23,7 +23,7 @@ test.each([
     [20, 30, 50],
   ],
 ])(
-  'compaction keeps the transaction markers that some replica still needs (replicas with log start offsets %j need the markers at %j)',
+  "compaction keeps the markers that end transactions still open in a replica's snapshot (snapshots at offsets %j, markers kept at %j)",
   (ends, kept) => {
     const isNeeded = neededMarkers(
       CURRENT,
@@ -35,7 +35,7 @@ test.each([
   },
 );
 
-test("compaction keeps the marker that ends a transaction open at the log start, but not another producer's old marker", () => {
+test('compaction keeps an old transaction marker only if its transaction is still open at the log start', () => {
   const isNeeded = neededMarkers(CURRENT, [{ producerId: 7, tableEnd: 0 }]);
   expect([isNeeded(8, 5), isNeeded(7, 10)]).toEqual([false, true]);
 });

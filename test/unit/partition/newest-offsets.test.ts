@@ -27,7 +27,7 @@ it('the compaction offset map keeps the newest offset of each key until the map 
   }
 });
 
-it('the offset map works with a capacity of one key', () => {
+it('a compaction offset map with room for one key stores the first key and rejects the second', () => {
   const map = new NewestOffsets(keysIn(1), hash);
   const key = Uint8Array.of(1, 2, 3);
   expect([map.get(key, 0, 3), map.set(key, 0, 3, 0), map.set(key, 0, 2, 1)]).toEqual([

@@ -53,7 +53,7 @@ describe('a membership change', () => {
     ]);
   });
 
-  test('replaces a lost replica even while it is waiting to add a replica on a broker that is down', () => {
+  test('replaces a lost replica without waiting for another new replica whose broker is down', () => {
     const fresh = { nodeId: nodeId(2), directoryId: replicaOfGeneration(1) };
     const target = [replicaIdOf(1), fresh, replicaIdOf(4)];
     expect(shown(steps([1, 2, 3].map(replicaIdOf), target, [4]))).toEqual([

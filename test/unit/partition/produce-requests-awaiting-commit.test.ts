@@ -81,7 +81,7 @@ describe('a produce request that waits for its batch to be committed', () => {
     expect(outcomes).toEqual(['NOT_LEADER_OR_FOLLOWER']);
   });
 
-  test("fails with NOT_LEADER_OR_FOLLOWER once a later leader commits an entry that precedes the batch's position", () => {
+  test('fails with NOT_LEADER_OR_FOLLOWER once an entry from a newer term is committed earlier in the log', () => {
     const { acks, outcomes } = waiting(END);
     const termStart = position(9, 1);
     acks.settle(logOf({ commitIndex: position(9, 0), ends: [[position(9, 0), term(2)]] }));
@@ -106,7 +106,7 @@ describe('a produce request that waits for its batch to be committed', () => {
   });
 
   test.each([true, false])(
-    'fails with an unknown outcome after two election timeouts without a commit, but only if the request is safe to retry (safe to retry: %s)',
+    'fails with an unknown outcome after two election timeouts without a commit, but only if it is retriable (retriable: %s)',
     (mayRepeat) => {
       const { acks, outcomes } = waiting(END, { mayRepeat });
       const before = position(9, 0);

@@ -31,7 +31,7 @@ describe('a caller of a replica', () => {
     expect(outcome).toBe('done');
   });
 
-  test('that waits for a commit or for the state machine is notified when the replica fails', async () => {
+  test('gets an error if the replica fails while it is waiting for a record to be committed or applied', async () => {
     const rig = await singleReplica({ stateMachine: JOURNAL });
     const deadlineMs = rig.clock.monotonic() + 1000;
     const acknowledged = nameOf(rig.append(1, { deadlineMs, replicasMin: 1 }));

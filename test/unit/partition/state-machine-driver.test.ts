@@ -176,7 +176,7 @@ describe('snapshots', () => {
     expect(compacted).toEqual([position(10, 0), position(30, 0)]);
   });
 
-  test("from the leader replace the state machine's state and its applied position", async () => {
+  test("that are received from the leader overwrite the state machine's state and applied position", async () => {
     const log = logWith(...new EntryMaker().batches(3));
     const { applier, journal, positions } = applierOn(log);
     applier.committed(position(2, 0));

@@ -21,7 +21,7 @@ function measured() {
 
 const at = (nextOffset: number) => position(offset(nextOffset), 0);
 
-test('the queue, sync and replication times of a batch add up to its commit latency when the leader syncs before the followers', () => {
+test("a batch's commit latency is the sum of its queue, sync and replication times if the leader syncs first", () => {
   const { clock, batches, seen } = measured();
   batches.add(at(1), 10);
   clock.nowMs = 5000;

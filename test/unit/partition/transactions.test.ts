@@ -137,7 +137,7 @@ test('when the in-memory list of aborted transactions is full, those that span t
   expect([list.all, list.forgotten.before]).toEqual([[], 0]);
 });
 
-test('when a long log is committed after a restart, the producer state does not call Array.shift for each batch, which would take quadratic time', () => {
+test('the producer state avoids a slow Array.shift call per batch when many batches are committed at once', () => {
   const count = 2000;
   const steps = Array.from(
     { length: count },
@@ -158,7 +158,7 @@ test.each([
   [{ before: 5, spanMax: 20 }, { before: 10, spanMax: 20 }, true],
   [{ before: 10, spanMax: 10 }, { before: 10, spanMax: 10 }, false],
 ])(
-  'distrustBefore(10) marks the list of aborted transactions as incomplete below offset 10 (from %j to %j)',
+  'distrustBefore(10) records that aborted transactions below offset 10 might be missing (state before: %j, state after: %j)',
   (forgotten, expected, isNew) => {
     const aborted = new AbortedTransactions(100, forgotten);
     expect(aborted.distrustBefore(10)).toBe(isNew);

@@ -64,7 +64,7 @@ describe("the envelope reader, which reads only a frame's request type and corre
     },
   );
 
-  it('throws only MalformedBytes when it is given random bytes, and so does the full decoder', () => {
+  it('throws no error other than MalformedBytes when it is given random bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         for (const read of [readEnvelope, decodeClientFrame, decodeServerFrame]) {

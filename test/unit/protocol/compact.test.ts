@@ -159,7 +159,7 @@ describe('when the table-driven decoder gets invalid or unusual input', () => {
     ['adds to the first', [0x08, 1, 0x92, 1, 2, 0x08, 1, 0x92, 1, 2, 0x10, 2]],
     ['of a oneof is the one', [0x08, 1, 0x3a, 2, 0x08, 1, 0x22, 0]],
   ])(
-    'it decodes a message field that occurs twice exactly as the generated protobuf code does (%s)',
+    'it matches the generated protobuf decoder on a field that occurs twice (%s)',
     (_, bytes) => {
       const source = Uint8Array.from(bytes);
       const theirs = generatedFlotilla.v1.ClientFrame.decode(source);

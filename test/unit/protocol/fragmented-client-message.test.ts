@@ -36,7 +36,7 @@ describe('a fragmented message', () => {
     expect(reading(message)).toEqual(reading(wholeMessage(FRAME)));
   });
 
-  it('decodes the same wherever it was split in two', () => {
+  it('that arrives in two fragments decodes to the same result regardless of where it was split', () => {
     const whole = reading(wholeMessage(FRAME));
     for (let at = 0; at <= FRAME.length; at += 1) {
       expect(reading(messageInPieces([FRAME.subarray(0, at), FRAME.subarray(at)]))).toEqual(whole);

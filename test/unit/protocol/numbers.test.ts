@@ -53,7 +53,7 @@ describe('64-bit fields', () => {
     );
   });
 
-  it('an absent field is the number 0', () => {
+  it('a field that is missing from the message is decoded as the number 0', () => {
     expect(Position.decode(new Uint8Array()).nextOffset).toBe(0);
   });
 

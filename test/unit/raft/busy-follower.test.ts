@@ -36,13 +36,13 @@ test.each([
   ['commits are sent to followers eagerly', 2, { sendsCommitsEagerly: true }],
   ['the election timeout is short', 2, { electionTicksMin: 19 }],
 ])(
-  'if %s, the leader does not skip the heartbeat to a follower that is already receiving entries',
+  'if %s, the leader still sends a heartbeat to a follower that is already receiving entries',
   (_, batches, options) => {
     expect(heartbeatsOf(worldAfter(batches, options))).toBe(2);
   },
 );
 
-test('the leader sends a heartbeat only to the follower that has not acknowledged the latest entries', () => {
+test('if one follower has acknowledged the latest entries and the other has not, the leader sends a heartbeat only to the one that has not', () => {
   const world = worldAfter(2);
   for (let count = 0; count < 4; count += 1) world.step(1, { kind: 'tick', isHeartbeatDue: false });
   world.propose(1);
@@ -52,7 +52,7 @@ test('the leader sends a heartbeat only to the follower that has not acknowledge
   expect(world.pool.map(({ to }) => to)).toEqual([3]);
 });
 
-test('the leader sends its heartbeat to every follower while a read is waiting for them to confirm its leadership', () => {
+test('the leader skips no heartbeats while a ReadIndex request is pending', () => {
   const world = worldAfter(2);
   world.step(1, { kind: 'read-requested', id: 1 });
   world.take();

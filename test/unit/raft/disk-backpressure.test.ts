@@ -86,7 +86,7 @@ describe('a follower whose disk is full', () => {
     expect(showPosition(world.raft(2).commitIndex)).toBe(showPosition(world.raft(1).commitIndex));
   });
 
-  test('rejects one idle heartbeat when its disk fills up, and one more when it has space again', () => {
+  test('rejects a single idle heartbeat after each change between a full disk and a disk with free space', () => {
     const world = servingWorld({ usesIdleHeartbeats: true });
     const beat = (): boolean => {
       const { currentTerm, commitIndex } = world.raft(1);
@@ -171,7 +171,7 @@ describe('a leader whose disk is full', () => {
     expect(world.leader).not.toBe(1);
   });
 
-  test('rejects leadership transfers and stays leader if a majority of the disks are full', () => {
+  test('does not transfer leadership, even on request, if a majority of the servers have full disks', () => {
     const world = servingWorld();
     world.fill(1);
     world.fill(2);

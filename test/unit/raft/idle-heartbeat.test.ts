@@ -101,7 +101,7 @@ describe('an idle heartbeat, which replaces an empty AppendEntries while a Raft 
     expect(carry(world, beatsOf(world))).toEqual([true, true]);
   });
 
-  test('does not keep the leader from stepping down if its acknowledgments are from an earlier term', () => {
+  test('does not count toward CheckQuorum if it is acknowledged with an earlier term', () => {
     const world = quietWorld();
     for (let tick = 0; tick < 59; tick += 1) world.tick(1);
     for (const id of [2, 3]) world.raft(1).idleHeartbeatAcked(nodeId(id), term(0), true);

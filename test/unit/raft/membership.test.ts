@@ -219,7 +219,7 @@ describe('while the membership changes', () => {
 });
 
 describe('a leader that is removed by its own change', () => {
-  it('commits the entries it has accepted, accepts no more, and then asks a voter to campaign', () => {
+  it('commits its pending entries before it hands over leadership', () => {
     const world = ledBy1('1,2,3+4');
     change(world, '2,3,4');
     world.stabilize(() => world.raft(1).configuration.oldVoters !== undefined);

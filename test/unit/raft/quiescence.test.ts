@@ -39,7 +39,7 @@ function timersOf(world: RaftWorld) {
 }
 
 test.each([0, 1, 4, 14])(
-  'a server that skips its ticks while idle ends up with the same timers as a server that gets every tick (ticks since the last heartbeat: %s)',
+  "an idle server's timers are correct after it catches up on skipped ticks (ticks since the last heartbeat: %s)",
   (silence) => {
     const ticked = quietWorld();
     const catchUpTimers = quietWorld();

@@ -31,7 +31,7 @@ describe('majorities', () => {
     expect(isQuorum(voters(), () => true)).toBe(false);
   });
 
-  it('become impossible once too many voters reject a candidate, so the election is reported as lost', () => {
+  it('decide an election: it is won once a majority grants its votes, and lost once that is impossible', () => {
     const ballot = (answers: Record<number, boolean>): string =>
       countVotes(voters(1, 2, 3, 4), ({ nodeId }) => answers[nodeId]);
     expect(ballot({ 1: true, 2: true })).toBe('open');
@@ -48,7 +48,7 @@ describe('majorities', () => {
     { configuration: '1,2,3>3,4,5', matches: [9, 8, 1, 7, 6], quorum: 6 },
     { configuration: '1,2,3+4', matches: [7, 3, 5, 99], quorum: 5 },
   ])(
-    'determine the highest offset that a quorum has reached (voters $configuration at match offsets $matches give offset $quorum)',
+    'determine the commit offset: voters $configuration with match offsets $matches commit up to $quorum',
     ({ configuration, matches, quorum }) => {
       const reached = quorumPosition(configurationFrom(configuration), ({ nodeId }) =>
         position(matches[nodeId - 1]!, 0),

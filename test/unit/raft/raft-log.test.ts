@@ -26,7 +26,7 @@ describe('RaftLog', () => {
     { at: '(2,0)^3', found: '(0,0)^0' },
     { at: '(9,0)^0', found: '(0,0)^0' },
   ])(
-    'given the position and term $at, finds $found as the last entry boundary that exceeds neither',
+    'returns $found as the last entry boundary whose position and term are at most $at',
     ({ at, found }) => {
       const { log } = logOf('1*3 s4 4*2 4*3');
       const { position, term } = log.greatestBoundary(pointFrom(at))!;
@@ -34,14 +34,14 @@ describe('RaftLog', () => {
     },
   );
 
-  it('greatestBoundary returns undefined for a position or a term that precedes the start of the log', () => {
+  it('greatestBoundary returns undefined if the given position or term is earlier than the start of the log', () => {
     const { log } = logOf('2', '(3,0)^2');
     expect(log.greatestBoundary(pointFrom('(3,0)^1'))).toBe(undefined);
     expect(log.greatestBoundary(pointFrom('(2,0)^2'))).toBe(undefined);
     expect(log.greatestBoundary(pointFrom('(3,0)^2'))).toEqual(pointFrom('(3,0)^2'));
   });
 
-  it('answers position lookups from appended entries that have not been handed to the storage layer yet', () => {
+  it('includes newly appended entries in position lookups before they are passed to the storage layer', () => {
     const { log } = logOf('1*3');
     append(log, '1*2', 's2', '2*4');
     expect(log.boundaryAfter(positionFrom('(0,0)'), 1000).end).toEqual(positionFrom('(9,0)'));

@@ -49,7 +49,7 @@ describe('backtracking', () => {
     },
   );
 
-  it('a follower with no conflicting entries catches up in a constant number of round trips, however many entries it lacks', () => {
+  it('a follower that is behind but has no conflicting entries catches up within three round trips', () => {
     const world = new RaftWorld({ servers: 3 });
     const { base } = world.server(1).disk.stored;
     const leaderLog = logFrom(base, `1*50 1*50 ${terms(40, 1)}`);

@@ -26,7 +26,7 @@ const EXPECTED = {
 };
 
 describe('a batch header', () => {
-  it('is read at any offset of a buffer', () => {
+  it('can be read from any byte position in a buffer', () => {
     const shifted = new Uint8Array(STAMPED.length + AT).fill(0xee);
     shifted.set(STAMPED, AT);
     expect(header.readBatchHeader(STAMPED)).toEqual(EXPECTED);

@@ -57,7 +57,7 @@ describe.each([
   { name: 'snappy', write: compressSnappy, own: decompressSnappy, other: uncompressSync },
   { name: 'lz4', write: compressLz4, own: decompressLz4, other: decompressFrameSync },
 ])("the broker's $name output", ({ write, own, other }) => {
-  it('is readable by the broker and by the library that clients use', () => {
+  it('can be decompressed by both the broker and the compression library that clients use', () => {
     const check = (plain: Uint8Array): number => {
       const written = write(plain);
       expect(Buffer.compare(own(written, plain.length), plain)).toBe(0);
@@ -100,7 +100,7 @@ describe.each(CODECS)('the $name codec', ({ name, compress, decompress }) => {
     expect(() => decompress(bomb, 7 * MIB)).toThrow('more than');
   });
 
-  it('throws or stays within the limit for any corrupt input', () => {
+  it('either throws or respects the decompressed size limit when its input is corrupt', () => {
     const sound = compress(LONG_TEXT.subarray(0, 3000));
     const run = (bytes: Uint8Array): void => {
       try {

@@ -100,7 +100,7 @@ it('compaction retains only the newest record of each key, and leaves all fields
   );
 });
 
-it('compaction returns the same bytes if it removes no record, and leaves records beyond the compacted offset range alone', async () => {
+it('compaction removes only superseded records below its end offset, and returns the original batch if there are none', async () => {
   const bytes = batch(record('a', '1'), record('b', '2'));
   expect((await compactBatch(bytes, rules({ a: BASE }))).bytes).toBe(bytes);
   expect((await compactBatch(bytes, rules({ a: 5000, b: 5000 }, { before: BASE }))).bytes).toBe(
@@ -150,7 +150,7 @@ it('compaction keeps a tombstone until it has expired and no replica has an olde
   expect(last.horizonMs).toBeUndefined();
 });
 
-it('compaction sets no delete horizon on a tombstone that is retained forever or has a timestamp near Number.MAX_SAFE_INTEGER', async () => {
+it("compaction sets no delete horizon if tombstones are retained forever or the tombstone's timestamp is near Number.MAX_SAFE_INTEGER", async () => {
   const bytes = batch(record('a', null), record('b', '2'));
   const forEver = { newHorizonMs: T + Number.MAX_SAFE_INTEGER };
   expect(await compactBatch(bytes, rules({}, forEver))).toEqual({ bytes });

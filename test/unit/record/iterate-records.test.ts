@@ -161,7 +161,7 @@ describe('a corrupt batch', () => {
   });
 });
 
-it('a header key that is not UTF-8 does not block consumers, since the broker accepts it as Kafka does', () => {
+it('a header key that is not valid UTF-8 is accepted by the broker and decoded with replacement characters', () => {
   const builder = new BatchBuilder();
   const headers = [{ key: 'a?b', value: null }];
   builder.append({ key: null, value: null, headers, timestampMs: T });

@@ -35,7 +35,7 @@ test('a partition set on the record takes precedence over its key', () => {
   expect([0, 1, 2].map((named) => chooser.choose(encode('21'), named))).toEqual([0, 1, 2]);
 });
 
-test('closing a batch does not change the partition that a key maps to', () => {
+test('a key still maps to the same partition after the producer starts a new batch', () => {
   const chooser = new PartitionChooser(3, { first: 0 });
   const chosen = chooser.choose(encode('abc'));
   chooser.batchClosed(chosen);

@@ -89,7 +89,7 @@ describe('a batch for a compacted topic', () => {
     expect(errorOf(large, KEYED)).toBeUndefined();
   });
 
-  it('is accepted eventually, even if several producers with large batches compete for the decompression budget', () => {
+  it("is eventually accepted from each producer when several producers compete for the broker's limited decompression capacity", () => {
     let nowMs = 0;
     const allowance = new DecompressionBudget({ monotonic: () => nowMs } as Clock);
     const large = batchOf([record('a', 8 * 1024 * 1024)], { compression: 1 });

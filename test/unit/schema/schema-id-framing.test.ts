@@ -31,7 +31,7 @@ it.each([
   ['a header with another magic byte', record('ff', `02${'ab'.repeat(16)}`), false],
   ['a tombstone with a header', record(null, '0000000001'), false],
 ])(
-  'schema detection requires a non-null value and a well-formed schema id in its prefix or a header (case: %s)',
+  'a record counts as having a schema only if it has a value and a well-formed schema id (case: %s)',
   (_what, one, expected) => {
     expect(mayHaveSchema(one, 'value')).toBe(expected);
   },

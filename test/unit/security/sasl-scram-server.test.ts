@@ -101,7 +101,7 @@ describe('a login', () => {
     ['that names its user twice', 'ada', 'n,a=ada,'],
     ['of a user with a comma', 'a=2Cb=3Dc', 'n,,'],
   ])(
-    'succeeds with any valid form of the first message (here a login %s)',
+    'succeeds with each valid form of the SCRAM client-first message (a login %s)',
     async (_, name, header) => {
       expect((await logIn(users, name, 'pencil', header)).identity).toBeDefined();
     },

@@ -5,7 +5,7 @@ import type { BrokerApi } from '../../../src/api/broker-api.ts';
 import { ShareCalls } from '../../../src/gateway/ws/share-group-requests.ts';
 import type { ShareRequest } from '../../../src/api/share/requests.ts';
 
-test('a connection shared by two share group members reports mayHoldRecords until both members have released their records', async () => {
+test('a connection used by two share group members counts as holding records until both members have released theirs', async () => {
   const acquired = [{ firstOffset: 0, lastOffset: 0, attempt: 1 }];
   const partitions = [{ topic: 'jobs', partition: 0, batches: [], acquired }];
   const share = async ({ kind }: ShareRequest) => ({ kind, lockMs: 1, partitions });

@@ -67,7 +67,7 @@ const bytesIn = (targets: readonly DamageTarget[]): number =>
   targets.reduce((sum, { end }) => sum + end, 0);
 
 describe('in a log', () => {
-  test('a bit flip is detected wherever the simulator is allowed to inject one, even after a power failure', async () => {
+  test('a bit flip at any position that the simulator may corrupt is detected after a power failure', async () => {
     const disk = await diskWithLog();
     const targets = segmentsOf(disk, position(GROUPS_WRITTEN, 0));
     expect(targets.length).toBeGreaterThan(1);
@@ -96,7 +96,7 @@ describe('in a log', () => {
     expect(disk.fileAt('/data/log-3/00000000000000000008.log')!.durableSize).toBe(GROUP_BYTES);
   });
 
-  test('the simulator corrupts only writes that are followed by a committed write', async () => {
+  test('the simulator corrupts a write only if a later write has been committed', async () => {
     const disk = await diskWithLog();
     const whole = bytesIn(segmentsOf(disk, position(GROUPS_WRITTEN, 0)));
     const half = bytesIn(segmentsOf(disk, position(5, 0)));

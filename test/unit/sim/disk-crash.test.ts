@@ -266,7 +266,7 @@ describe('injected faults', () => {
     expect((await bytesOf(disk.clone('power')))[3]).toBe(0x80);
   });
 
-  it('corrupted bytes are hidden by an unsynced overwrite, and reappear when a power failure discards that write', async () => {
+  it('corrupted bytes reappear when a power failure discards the unsynced write that overwrote them', async () => {
     const { disk, file } = await makeDisk();
     await file.write(0, [filled(10, 1)]);
     await file.sync();
@@ -277,7 +277,7 @@ describe('injected faults', () => {
     expect(await bytesOf(cut)).toEqual(Uint8Array.of(1, 1, 1, 9, 9, 9, 9, 9, 9, 9));
   });
 
-  it('with the keepsStaleSectors option, the simulated disk remembers what each sector contained before it was last overwritten and synced', async () => {
+  it('a disk with keepsStaleSectors remembers the previous contents of each overwritten sector', async () => {
     const { disk, file } = await makeDisk({ keepsStaleSectors: true });
     await file.write(0, [filled(700, 1)]);
     await file.sync();

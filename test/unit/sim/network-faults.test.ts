@@ -107,7 +107,7 @@ describe('a stalled link', () => {
     expect(far.texts).toEqual(['a', 'b', 'c']);
   });
 
-  it('with a custom latency of 50 ms delivers a frame only after 50 ms', async () => {
+  it('delays a frame by the configured latency of 50 ms', async () => {
     const { simulation, near, far } = await connected();
     simulation.network.link('client', 'server').latencyUs = [50_000, 50_000];
     near.connection.send([text('a')]);
@@ -132,7 +132,7 @@ describe('a killed node', () => {
     expect([...received].sort()).toEqual(['', 'a', 'ab', 'abc']);
   });
 
-  it('that lost power stays silent, and resets its old connections only after it has restarted', async () => {
+  it('sends nothing after a power failure, and resets its old connections only when it restarts', async () => {
     const { simulation, near, far } = await connected();
     simulation.killNode('server', 'power');
     await simulation.runFor(60_000);

@@ -39,7 +39,7 @@ describe('a suspended node', () => {
     expect(fired).toEqual([]);
   });
 
-  it('does not delay its disk writes, only their completion callbacks', async () => {
+  it('finishes a disk write that is in progress, but runs the completion callback only after it resumes', async () => {
     const simulation = new Simulation({ seed: 1, settle });
     const disk = simulation.disk('a');
     const file = await simulation.run(disk.open('/log', 'write'));

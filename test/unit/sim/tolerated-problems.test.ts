@@ -5,7 +5,7 @@ import { toleratedProblemsOf } from '../../../src/sim/randomized-runs/expected-e
 import { StorageRefused } from '../../../src/storage/unusable-directory-error.ts';
 
 test.each([[[0]], [[0, 1]]])(
-  'the simulator tolerates under-replicated partitions (%j) only if the missing replica is on the disk that it corrupted',
+  'the simulator tolerates under-replicated partitions (%j) only if the missing replica is on a deliberately corrupted disk',
   async (partitions) => {
     const refusal: unknown = Object.create(StorageRefused.prototype);
     const tolerated = toleratedProblemsOf({

@@ -52,7 +52,7 @@ describe('a log that flushes its entries from the shared journal to its segment 
     return disk.clone('power', { data: 'synced' });
   }
 
-  it('detects a corrupt byte in that write at startup, unless the byte is in the last entry', async () => {
+  it('reports a corrupt byte in that write when it is reopened, except in the last entry', async () => {
     const after = await quietLog();
     const path = `/data/log-0/${FIRST}`;
     const size = await sizeOf(after, path);
@@ -87,7 +87,7 @@ describe('a log that flushes its entries from the shared journal to its segment 
     }
   });
 
-  it('loses no entries if the sync of the segment file fails and the power then fails', async () => {
+  it('loses no entries if a failed fsync of the segment file is followed by a power failure', async () => {
     const running = await new Process(disk).start();
     const makers = Array.from({ length: LOGS }, () => new EntryMaker());
     for (let round = 0; round < 5; round += 1) await running.appendToEach(makers);
@@ -147,7 +147,7 @@ describe('a missing segment', () => {
     for (const image of images) await openLog(image);
   });
 
-  it('cannot be detected with a `newest-` marker file while a downgrade is possible, as no such file is written', async () => {
+  it('is not tracked with a `newest-` marker file while the broker can still be downgraded', async () => {
     const { rig } = await severalSegments({ mayBeOlder: true });
     expect((await namesIn(rig.disk)).filter((name) => name.startsWith('newest-'))).toEqual([]);
   });

@@ -205,7 +205,7 @@ describe(
       });
     });
 
-    it('while the log is being reset to an earlier position, and recovery does not bring back the old segments', async () => {
+    it('during a reset to an earlier position, without bringing back the old segments', async () => {
       await checkAll(async (rig) => {
         rig.append(rig.maker.batches(12, { valueBytes: 400 }));
         await rig.recorder.synced();
@@ -217,7 +217,7 @@ describe(
       });
     });
 
-    it('after a segment is truncated and refilled, which leaves an outdated index file on disk', async () => {
+    it('when a segment has an outdated index file because it was truncated and then written again', async () => {
       const rig = await new LogRig(new SimDisk()).open();
       const appendOneByOne = async (): Promise<void> => {
         for (let i = 0; i < 5; i += 1) {

@@ -253,7 +253,7 @@ describe('missing or unexpected files in a log directory', () => {
     }
   });
 
-  it('a log fails to open if its directory has a misnamed segment, has a subdirectory, or lacks the log-start checkpoint', async () => {
+  it('a log fails to open if its directory has a misnamed segment, a subdirectory, or no log-start checkpoint', async () => {
     const { rig } = await smallLog();
     const misnamed = rig.disk.clone('process');
     await misnamed.rename(FIRST, `${DIRECTORY}/7.log`);

@@ -64,7 +64,7 @@ test('a truncated or damaged line is skipped, and the other lines are still read
   expect(lines.slice(1).map(({ text }) => text)).toEqual([skipped, 'two', skipped, 'four']);
 });
 
-test('rotating the two history files drops old events, but keeps the latest event about each subject, such as who leads a partition', async () => {
+test('rotating the history files drops old events, but keeps the latest event for each key', async () => {
   const disk = await newDisk();
   const bytesMax = 1000;
   const files = open(disk, bytesMax);

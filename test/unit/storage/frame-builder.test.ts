@@ -38,7 +38,7 @@ const item = fc.record({
   sizes: fc.array(fc.constantFrom(0, 1, 900, 4000, 4100, 9000), { minLength: 1, maxLength: 4 }),
 });
 
-test('FrameBuilder produces the same journal frame as encoding the frame header, log entries and truncation records separately', () => {
+test('FrameBuilder produces the same bytes as encoding each part of a journal frame separately', () => {
   const writes = fc.array(fc.array(item, { maxLength: 5 }), { maxLength: 3 });
   fc.assert(
     fc.property(writes, (all) => {

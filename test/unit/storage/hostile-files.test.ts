@@ -101,7 +101,7 @@ describe('a segment file outside the offset range of the log', () => {
     expect(names).not.toContain('00000000000000000000.log');
   });
 
-  it('counts as damage if it is below the log start and contains data', async () => {
+  it('makes opening the log fail if the file is below the log start offset and is not empty', async () => {
     const { disk } = await retainedLog();
     await put(disk, '00000000000000000000.log', new Uint8Array(300));
     await expect(openLog(disk)).rejects.toThrow(LogDamage);

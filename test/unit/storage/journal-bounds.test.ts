@@ -45,7 +45,7 @@ describe('a journal that records the range of its files in a bounds file', () =>
     ['all its files', () => true],
     ['its newest file', (_name: string, i: number) => i === 1],
     ['its oldest file', (_name: string, i: number) => i === 0],
-  ])('refuses to start if it has lost %s', async (_what, isLost) => {
+  ])('refuses to start after losing %s', async (_what, isLost) => {
     const running = await new Process(disk).start(BOUNDED);
     // Both journal files are needed while no log can write to its own files.
     holdWrites(disk, '.log');
@@ -53,7 +53,7 @@ describe('a journal that records the range of its files in a bounds file', () =>
     await expect(startWithout(isLost)).rejects.toThrow(StorageRefused);
   });
 
-  it('starts again after a clean shutdown, although the shutdown removed all journal files', async () => {
+  it('can be reopened after a clean shutdown has removed all journal files', async () => {
     const running = await new Process(disk).start(BOUNDED);
     await appendTo(running, 12);
     await running.stop();
@@ -85,7 +85,7 @@ describe('a journal that records the range of its files in a bounds file', () =>
     }
   });
 
-  it('replaces an outdated bounds file that a downgrade left behind, and then recovers all records after a power cut', async () => {
+  it('overwrites an outdated bounds file after a downgrade, so that no records are lost in a later power cut', async () => {
     // Simulate an older version having run in between.
     await replaceFile(disk, '/data', JOURNAL_FILES, encodeBounds({ from: 70, to: 80 }));
     const running = await new Process(disk).start({ fileBytes: 2000 });
@@ -98,7 +98,7 @@ describe('a journal that records the range of its files in a bounds file', () =>
     expect(last.logs.map((log) => log.lastPosition.nextOffset)).toEqual([20, 20, 20, 20, 20]);
   });
 
-  it('recovers from a power failure right after it creates the bounds file while removing an old journal file', async () => {
+  it('recovers after a power failure if the bounds file was created during the removal of an old journal file', async () => {
     const running = await new Process(disk).start({ fileBytes: 2000 });
     const kept = new Promise<SimDisk>((resolve) => {
       disk.onOperation(({ operation, path }) => {

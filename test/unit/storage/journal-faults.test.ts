@@ -105,7 +105,7 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
       expect(next.logs.map((log) => log.lastPosition.nextOffset)).toEqual([10, 10, 10, 10, 10]);
     });
 
-    it('still opens if a later journal write shows that the damaged entries are no longer needed', async () => {
+    it('still opens if the damage is in entries that a later write marks as no longer needed', async () => {
       const running = await new Process(disk).start();
       for (let round = 0; round < 5; round += 1) await running.appendToEach(makers);
       running.later(10_000);
@@ -159,7 +159,7 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
     expect(next.logs[0]!.lastPosition).toEqual(running.logs[0]!.lastPosition);
   });
 
-  it("flushes a partition's entries to its segment files even if the journal rolled to a new file while that partition's log was opening", async () => {
+  it("flushes a partition's entries to its segments even if a new journal file was started while the partition was opening", async () => {
     const running = await new Process(disk).start({ count: 1 });
     const list = disk.list.bind(disk);
     let release = (): void => {};
@@ -195,7 +195,7 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
     expect(next.logs.map((log) => log.lastPosition.nextOffset)).toEqual([3, 0, 2, 2, 2]);
   });
 
-  it("does not replay a deleted replica's entries into a new replica of the same partition, even if the journal record of the deletion is corrupt", async () => {
+  it("does not replay a deleted replica's entries into its replacement, even if the deletion record is corrupt", async () => {
     const running = await new Process(disk).start({ count: 1 });
     await running.appendToEach(makers);
     await running.logs[0]!.close({ willBeDeleted: true });
@@ -258,7 +258,7 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
     expect(warnings).toEqual([]);
   });
 
-  it("keeps retention from changing a log's start offset while a reset of that log is pending", async () => {
+  it("prevents retention from moving a log's start offset while that log is waiting to be reset", async () => {
     const running = await new Process(disk).start({ fileBytes: 2000, count: 1 });
     const log = running.logs[0]!;
     const recorder = running.recorders[0]!;
@@ -320,7 +320,7 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
       expect(next.logs.map((log) => log.lastPosition.nextOffset)).toEqual([282, 82, 82, 82, 2]);
     });
 
-    it('accepts new writes again after it discards the entries of logs that will never be opened', async () => {
+    it('accepts writes again once the entries of unneeded partitions are discarded', async () => {
       const { running, writes } = await startWithMuch();
       await running.journal.forgetAllBut(({ partition }) => partition === 0);
       const count = writes();
@@ -331,7 +331,7 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
       expect(next.logs[0]!.lastPosition).toEqual(position(284, 0));
     });
 
-    it('accepts new writes again once those logs have opened and copied their entries to their own files', async () => {
+    it("accepts new writes again once the backlog has been copied to the logs' segment files", async () => {
       const { running, writes } = await startWithMuch();
       while (running.logs.length < LOGS - 1) await running.openNext();
       running.later(10_000);

@@ -71,7 +71,7 @@ describe('a log that is waiting for the next write to the shared journal', () =>
     expect((await afterPowerCut()).lastPosition).toEqual(position(3, 0));
   });
 
-  it('bypasses the journal for a large batch that arrives in the meantime, and writes it to its own segment files', async () => {
+  it('writes a large batch directly to its own segment files, bypassing the journal', async () => {
     log.append(maker.batches(1));
     log.append(maker.batches(1, { valueBytes: 40_000 }));
     await goOn();
@@ -154,7 +154,7 @@ describe('a log that is waiting for the next write to the shared journal', () =>
       expect(log.syncedPosition).toEqual(position(1, 0));
     });
 
-    it('writes only the entries that fit into the reserved disk space, and keeps the rest queued', async () => {
+    it('writes the entries that fit in the reserved space and keeps the rest queued', async () => {
       const borrowed = maker.batch();
       Object.assign(room, { isFull: true, spareBytes: entryBytesOf(borrowed) });
       log.append([borrowed]);
@@ -165,7 +165,7 @@ describe('a log that is waiting for the next write to the shared journal', () =>
       expect([log.syncedPosition, log.isWaiting]).toEqual([borrowed.end, true]);
     });
 
-    it("still persists a new leader's no-op entry, while the record batch after it waits for disk space", async () => {
+    it("persists a new leader's no-op entry, while the next record batch waits for disk space", async () => {
       room.isFull = true;
       const start = maker.termStart();
       log.append([start]);

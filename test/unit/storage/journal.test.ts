@@ -78,7 +78,7 @@ describe('the journal (the write-ahead log that all partitions share)', () => {
     expect(await sizeOf(disk, '/data/log-0/00000000000000000000.log')).toBeGreaterThan(100);
   });
 
-  it('preallocates space for later writes, which a restart does not treat as damage', async () => {
+  it('preallocates file space, and does not mistake the unused space for damage after a restart', async () => {
     const running = await new Process(disk).start();
     await running.appendToEach(makers);
     const [name] = await filesIn(disk, JOURNAL);
@@ -133,7 +133,7 @@ describe('the journal (the write-ahead log that all partitions share)', () => {
       return { running, writes, go };
     }
 
-    it('new entries are accepted, and are stored in the segment files later', async () => {
+    it('the log keeps accepting new entries, and they survive a restart', async () => {
       const { running, writes, go } = await writeBeside();
       go();
       await settle();
@@ -146,7 +146,7 @@ describe('the journal (the write-ahead log that all partitions share)', () => {
       expect(next.logs[0]!.lastPosition).toEqual(position(20, 0));
     });
 
-    it('a failure of that write is reported, and no entries are lost', async () => {
+    it('a disk write error is reported, and no entries are lost', async () => {
       disk.failNext('write', '.log', 'io');
       const { running, go } = await writeBeside();
       const [recorder] = running.recorders;
@@ -192,7 +192,7 @@ describe('the journal (the write-ahead log that all partitions share)', () => {
     for (const log of next.logs) expect(log.lastPosition).toEqual(position(18, 0));
   });
 
-  it('is reported as damaged by `log dump` if a byte is corrupted, but not if it has unused space', async () => {
+  it('is reported as damaged by `log dump` only after one of its bytes is corrupted', async () => {
     const running = await new Process(disk).start({ fileBytes: 20_000 });
     for (let round = 0; round < 30; round += 1) await running.appendToEach(makers);
     const lines: string[] = [];

@@ -134,7 +134,7 @@ describe('recovering a compacted log after a crash', () => {
     }
   });
 
-  it('detects damage to the very last entry of the log if compaction has finished up to the log end', async () => {
+  it('reports a corrupt last entry as damage, rather than as a torn write, if the whole log was already compacted', async () => {
     const { log, openDamaged, size } = await compacted();
     const end = log.lastPosition.nextOffset;
     await log.rewriter.setCompacted({ ...NOT_COMPACTED, passedTo: end, cleanEnd: end });
@@ -162,7 +162,7 @@ describe('a rewritten segment', () => {
     ]);
   });
 
-  it('is deleted, and the log is unchanged, if the compaction pass is canceled', async () => {
+  it('is discarded without changing the log if compaction is canceled', async () => {
     const { disk, log } = await filled(1 << 21, 100, 10_000);
     await log.rewriter.closeOpen();
     await turnsOfTimers(1);

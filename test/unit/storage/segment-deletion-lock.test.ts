@@ -31,7 +31,7 @@ it("once an operation fails while holding the lock on a log's files, all queued 
   expect(change).not.toHaveBeenCalled();
 });
 
-it("the lock on a log's files still accepts changes after one has failed because the disk was full", async () => {
+it("after an operation fails with a full disk, the lock on a log's files still runs the next operation", async () => {
   const lock = new LayoutLock();
   const full = new DiskFault('no-space', '/data', 'The disk is full.');
   await expect(lock.run(() => Promise.reject(full))).rejects.toBe(full);

@@ -86,7 +86,7 @@ describe('when a log is written', () => {
     expect(seen.map((line) => line.split(' ')[0])).toEqual(['write', 'sync', 'write', 'sync']);
   });
 
-  it('a full segment rolls only after it holds at least one record batch, however large that batch is', async () => {
+  it('a segment does not roll until it contains a record batch, even if it exceeds the segment size', async () => {
     const disk = new SimDisk();
     const { log, recorder, maker } = await open(disk, {
       settings: { ...SETTINGS, segmentBytes: 600 },
@@ -221,7 +221,7 @@ describe('a disk that fails', () => {
     });
   }
 
-  it('during a sync loses no entries if the broker restarts while they are still in the page cache', async () => {
+  it('during a sync causes no data loss if the broker restarts while the unsynced entries are still in the page cache', async () => {
     const rig = await new LogRig(new SimDisk({ seed: 3 })).open();
     rig.append(rig.maker.batches(3));
     await rig.recorder.synced();
@@ -237,7 +237,7 @@ describe('a disk that fails', () => {
     await checkRecovered(await openLog(after), rig.expectation());
   });
 
-  it('during a truncation, a rename or a file removal puts the log into the failed state', async () => {
+  it('puts the log into the failed state if the error occurs in a truncate, rename or remove operation', async () => {
     for (const operation of ['truncate', 'rename', 'remove', 'syncDirectory'] as const) {
       const rig = await new LogRig(new SimDisk()).open();
       rig.append(rig.maker.batches(8, { valueBytes: 400 }));
@@ -300,7 +300,7 @@ describe('a full disk', () => {
     expect(isBefore(rig.log.lastPosition, position(4, 0))).toBe(false);
   });
 
-  it('does not block retention, which uses the reserved disk space to delete old segments so that a pending write can complete', async () => {
+  it('does not prevent retention from deleting old segments, which lets a blocked write complete', async () => {
     const disk = new SimDisk();
     await disk.makeDirectory('/data');
     const shared = { disk, clock: FAKE_CLOCK, logger: SILENT };
@@ -320,7 +320,7 @@ describe('a full disk', () => {
     expect([log.obstacle, recorder.failures]).toEqual([undefined, []]);
   });
 
-  it('leaves the log start unchanged when old records should be deleted, and the log accepts writes once space is freed', async () => {
+  it('prevents retention from advancing the log start, but does not fail the log', async () => {
     const rig = await new LogRig(new SimDisk()).open();
     rig.append(rig.maker.batches(8, { valueBytes: 300 }));
     await rig.recorder.synced();
@@ -498,7 +498,7 @@ describe('a read in progress', () => {
     }
   });
 
-  it('during a log reset leaves no stale file handle, so later reads of a new segment with the same name are correct', async () => {
+  it('does not leave a stale file handle behind if the log is reset during the read', async () => {
     for (let turn = 1, isOver = false; !isOver; turn += 1) {
       const disk = new SimDisk();
       const slow = new SlowReads(disk);

@@ -31,7 +31,7 @@ describe('crashing a broker in a test cluster', () => {
     },
   );
 
-  it('an acknowledged record survives the crash of a leader whose slow disk had not synced it, because both followers stored it', async () => {
+  it('loses no acknowledged record, even if the broker was the leader and its slow disk had not synced the record', async () => {
     await using cluster = await startCluster({ topics: { orders: 1 } });
     const leader = await cluster.leaderOf('orders');
     cluster.slowDisk(leader, HOUR_MS);
@@ -61,7 +61,7 @@ describe('crashing a broker in a test cluster', () => {
     expect(await read(cluster)).toEqual([]);
   });
 
-  it('slowDisk() on all brokers delays the acknowledgement of a write', async () => {
+  it('a write is acknowledged late if slowDisk() has slowed down the disk of every broker', async () => {
     for (const storage of ['memory', 'disk'] as const) {
       await using cluster = await startCluster({ storage, topics: { orders: 1 } });
       await write(cluster, 'fast');

@@ -72,7 +72,7 @@ describe('simulate', () => {
     });
   });
 
-  it('a slow disk on the leader does not delay a write, but slow disks on all brokers do', async () => {
+  it('delays a write if all brokers have slow disks, but not if only the leader does', async () => {
     await simulate({ ...ONE_TOPIC, seed: 3 }, async (cluster) => {
       const msOf = async (value: string): Promise<number> => {
         const startMs = cluster.now;
@@ -107,7 +107,7 @@ describe('simulate', () => {
     });
   });
 
-  it('a stopped broker can be restarted, but killing a stopped broker or restarting a running one is rejected', async () => {
+  it("rejects an action that does not fit the broker's state, such as killing a stopped broker", async () => {
     await simulate({ ...ONE_TOPIC, seed: 2 }, async (cluster) => {
       await cluster.stop(2);
       expect(cluster.brokers.map(({ isRunning }) => isRunning)).toEqual([true, false, true]);
@@ -170,10 +170,7 @@ describe('a failing test', () => {
     [{ seed: -1 }, /seed cannot be -1/],
     [{ runs: 0 }, /cannot be 0 runs/],
     [{ brokers: 99 }, /cannot have 99 brokers/],
-  ])(
-    'names the invalid option if it was started with the simulation options %j',
-    async (options, text) => {
-      await expect(simulate(options, async () => {})).rejects.toThrow(text);
-    },
-  );
+  ])('reports which option is invalid when the simulation options are %j', async (options, text) => {
+    await expect(simulate(options, async () => {})).rejects.toThrow(text);
+  });
 });

@@ -163,7 +163,7 @@ describe('the options of startCluster', () => {
     expect(configs.find(({ name }) => name === 'retention.ms')?.value).toBe('1234');
   });
 
-  it('topics that a client creates have as many replicas as there are brokers, and never more than three', async () => {
+  it('by default, a topic that a client creates has one replica per broker, up to a maximum of three', async () => {
     for (const [brokers, replicas] of [
       [1, 1],
       [2, 2],
@@ -262,7 +262,7 @@ describe('a test cluster throws a one-sentence error that says how to fix the mi
     await expect(startCluster({ topics: { 'no spaces': 1 } })).rejects.toThrow(/no spaces/);
   });
 
-  it('when a call is invalid or the cluster has already been shut down', async () => {
+  it('when a method is called with an invalid argument or in the wrong state', async () => {
     const cluster = await startCluster({ brokers: 2, topics: { orders: 2 } });
     await expect(cluster.kill(3)).rejects.toThrow('There is no broker 3; this cluster has 1, 2.');
     await expect(cluster.restart(1)).rejects.toThrow(

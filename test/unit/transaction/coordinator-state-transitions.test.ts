@@ -141,7 +141,7 @@ describe('EndTxn when no transaction is open', () => {
     ['abort', ['1/1', '1/2', 'INVALID_TXN_STATE', 'INVALID_TXN_STATE']],
     ['commit', ['INVALID_TXN_STATE', '1/2', '1/1', 'INVALID_TXN_STATE']],
   ] as const)(
-    'accepts only an abort at the current epoch or a retried request, under KIP-890 (previous operation: %s)',
+    'under KIP-890 is rejected unless it is a retry or an abort at the current epoch (previous operation: %s)',
     (last, answers) => {
       const asked = (['abort', 'commit'] as const).flatMap((outcome) =>
         [at(0), at(1)].map((producer) => shown(() => after(last).end(producer, outcome))),
@@ -155,7 +155,7 @@ describe('EndTxn when no transaction is open', () => {
     ['abort', ['1/1', 'INVALID_TXN_STATE']],
     ['commit', ['INVALID_TXN_STATE', '1/1']],
   ] as const)(
-    'without epoch bumps, accepts a commit if the previous operation was a commit, and otherwise accepts only an abort (previous operation: %s)',
+    'from a pre-KIP-890 producer is accepted only if it repeats the last outcome, which defaults to abort (previous operation: %s)',
     (last, answers) => {
       const outcomes = ['abort', 'commit'] as const;
       expect(
@@ -191,7 +191,7 @@ const ACTIONS = [
   'markers',
 ] as const;
 
-test('in any sequence of requests, only the newest producer instance makes progress, and every confirmed commit gets commit markers', () => {
+test('in any sequence of requests, replaced producers are fenced, and every acknowledged commit gets its commit markers', () => {
   const step = fc.record({
     action: fc.constantFrom(...ACTIONS),
     who: fc.nat(1),
@@ -242,7 +242,7 @@ test('in any sequence of requests, only the newest producer instance makes progr
 });
 
 test.each(['commit', 'abort'] as const)(
-  'a delayed %s request for one transaction does not end the next transaction',
+  'a delayed EndTxn (%s) from the previous transaction does not end the current one',
   (outcome) => {
     const coordinator = new Coordinator();
     const producer = coordinator.init();

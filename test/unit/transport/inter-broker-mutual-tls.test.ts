@@ -153,7 +153,7 @@ describe('the certificate of a broker', () => {
     await expect(peerWith({ names })).rejects.toThrow(/names no host of peer.ssl.names/);
   });
 
-  it('can be checked against host names after the connection is accepted, if peer.ssl.names is not set', async () => {
+  it('tells the accepting broker which host names the caller is allowed to use, if peer.ssl.names is not set', async () => {
     const [caller, called] = [await peerWith(), await peerWith()];
     const accepted = new Promise<Connection>((resolve, reject) => {
       called.network

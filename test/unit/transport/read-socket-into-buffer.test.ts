@@ -22,8 +22,8 @@ async function pair(): Promise<{ readonly client: Socket; readonly accepted: Soc
   return { client, accepted };
 }
 
-describe("readingTo(), which replaces an accepted socket with one that reads into the caller's buffer,", () => {
-  it('uses that buffer when it has space, and otherwise delivers the bytes as ordinary chunks', async () => {
+describe("readingTo(), which makes a socket read into the caller's buffer,", () => {
+  it("reads into the caller's buffer when it has space, and otherwise delivers ordinary chunks", async () => {
     const { client, accepted } = await pair();
     const target = new ReadTarget();
     const socket = readingTo(target, accepted)!;
@@ -45,7 +45,7 @@ describe("readingTo(), which replaces an accepted socket with one that reads int
     expect(Buffer.concat(pieces).toString()).toBe('firstond');
   });
 
-  it('closes the original socket and the connection when the new socket is destroyed', async () => {
+  it('returns a new socket whose destroy() also closes the original socket', async () => {
     const { client, accepted } = await pair();
     const socket = readingTo(new ReadTarget(), accepted)!;
     client.on('error', () => undefined);

@@ -93,7 +93,7 @@ describe('TcpNetwork', () => {
     },
   );
 
-  it('treats a partial frame as a sign that the peer is alive, because a whole frame may take a long time to arrive', async () => {
+  it('reports that the peer is alive when only part of a frame has arrived', async () => {
     const { ears, connect } = await listening();
     const socket = await connect();
     await until(clock, () => ears.length === 1);
@@ -294,7 +294,7 @@ describe('TcpNetwork', () => {
     await expect(connecting).rejects.toThrow('no answer within 200 ms');
   });
 
-  it('fails to connect to an invalid host name with "unreachable", and includes the address in the error when listening fails', async () => {
+  it('reports "unreachable" for an invalid host name, and includes the address in a listen error', async () => {
     const network = new TcpNetwork();
     await expect(network.connect({ host: 'no..host', port: 1 })).rejects.toMatchObject({
       kind: 'unreachable',

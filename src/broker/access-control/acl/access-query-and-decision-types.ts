@@ -1,6 +1,9 @@
 import type { Acl, AclOperation, AclResource } from '../../../model/acl.ts';
 
-/** A query for whether a principal may perform an operation, and why. */
+/**
+ * Asks whether a principal is allowed to perform an operation on a resource. The response also
+ * gives the reason for the decision.
+ */
 export interface AccessQuery {
   readonly principal: string;
   /** The client's address. If undefined, only the rules that apply to all hosts are considered. */

@@ -12,8 +12,8 @@ import {
 } from '../../../model/acl.ts';
 
 /**
- * The cache is cleared at this size, because a client can name any number of resources that do not
- * exist.
+ * The cache is cleared when it reaches this many entries. Without a limit, a client could grow it
+ * indefinitely by asking about made-up resource names.
  */
 const REMEMBERED_MAX = 20_000;
 
@@ -68,7 +68,10 @@ export class ClientRules {
     return allowed & ~denied;
   }
 
-  /** True if the operation is allowed on at least one possible resource of this type. */
+  /**
+   * True if there is at least one resource name of this type for which the ACLs allow the
+   * operation. The resource does not have to exist.
+   */
   allowsSomewhere(operation: AclOperation, resource: AclResource): boolean {
     const { literal, prefixed } = this.of(resource);
     if (this.deniesAll(operation, resource)) return false;

@@ -91,9 +91,9 @@ export class ClientQuotas {
   }
 
   /**
-   * Returns the most that a client may use in a single request without escaping its quota. For
-   * example, with a quota of 1 MB/s and a maximum throttle time of 10 s, the result is 10 MB. A
-   * larger request would need a longer throttle time than the maximum.
+   * Returns the largest request for which the client's quota can still be enforced. For example,
+   * with a quota of 1 MB/s and a maximum throttle time of 10 s, the result is 10 MB. A larger
+   * request would need to be throttled for more than 10 s.
    */
   atOnce(client: QuotaClient, limit: QuotaLimit): number {
     this.refresh();
@@ -121,8 +121,9 @@ export class ClientQuotas {
   }
 
   private find({ user, clientId: whole }: QuotaClient, limit: QuotaLimit): Found | undefined {
-    // Truncate the client id. No quota can match an id longer than NAME_LENGTH_MAX, and caching all
-    // of it would waste memory.
+    // Truncate a long client id to save memory in the cache. Keep one character more than
+    // NAME_LENGTH_MAX, so that the truncated id is still too long to match the client id of any
+    // quota.
     const clientId = whole.slice(0, NAME_LENGTH_MAX + 1);
     const key = `${user.length} ${user} ${clientId}`;
     let known = this.found.get(key);

@@ -44,7 +44,10 @@ export function changeOfQuotas(source: Source, changes: readonly QuotaChange[]):
   return { set: changed.filter((one) => !isEmpty(one)), removed: changed.filter(isEmpty) };
 }
 
-/** Ignores unknown limits, which a newer version may have written. */
+/**
+ * Parses the stored limits of a quota. Unknown limits are ignored, because a newer broker version
+ * might have written them.
+ */
 function limitsOf(value: Uint8Array): Partial<Record<QuotaLimit, number>> {
   const limits = JSON.parse(new TextDecoder().decode(value)) as Record<string, number>;
   return Object.fromEntries(Object.entries(limits).filter(([name]) => isQuotaLimit(name)));

@@ -1,4 +1,4 @@
-/** Provides the users in the metadata to the authentication code. */
+/** Looks up users' SCRAM credentials in the cluster metadata, for authentication. */
 import type { MetadataImage } from '../../../metadata/image.ts';
 import {
   SCRAM_MECHANISMS,
@@ -41,9 +41,9 @@ export class MetadataUsers implements Users {
   }
 
   /**
-   * The secret from which fake salts for unknown users are derived. It is stored in the metadata
-   * when the first user is created. Until then a random one is enough, because there are no real
-   * users to tell apart from unknown ones.
+   * The secret used to derive fake salts, which hide from a client that a user does not exist. The
+   * secret is stored in the metadata when the first user is created. Until then every user name is
+   * unknown, so a temporary random secret is enough.
    */
   get secret(): Uint8Array {
     return secretOf(this.modules.image()) ?? this.noSecretYet;

@@ -1,8 +1,9 @@
 /**
- * Collects the state of one consumer group through the broker API: its members and, for each
- * partition, the committed offset, the log end and the lag trend. For a partition without a
- * committed offset, all records count as lag. The position of a share group is its first
- * unfinished record.
+ * Collects the state of one consumer group through the broker API. That includes its members and,
+ * for each partition, the committed offset, the log end offset and the lag trend.
+ *
+ * If a partition has no committed offset, all of its records count as lag. For a share group, the
+ * share-partition start offset is reported as the committed offset.
  */
 import { trendOf, type LagSample, type LagTrend } from '../../../api/group/lag-trend.ts';
 import type {
@@ -61,8 +62,8 @@ export interface PartitionView extends CommittedOffset {
   /** Why the partition leader did not respond. */
   readonly fault: ErrorName | undefined;
   /**
-   * Set only for share groups. Shows the next offset of this partition, and the records that were
-   * delivered but are not finished yet.
+   * Set only for share groups. Describes how far delivery has progressed in this partition, and
+   * which delivered records are still unfinished.
    */
   readonly delivery?: DeliveryView;
 }
@@ -80,9 +81,8 @@ const ENDS_MAX = 2000;
  */
 const AGES_MAX = 64;
 /**
- * If a partition's lag is at most this value, its first unread record is always looked up,
- * regardless of `AGES_MAX`. Such a small lag might be nothing but transaction markers and aborted
- * records.
+ * A lag this small might consist only of transaction markers and aborted records. To find out, the
+ * first unread record of such a partition is always looked up, even beyond the `AGES_MAX` limit.
  */
 const SMALL_LAG = 100;
 /**
@@ -293,9 +293,9 @@ async function withUnread(
     const first = await offsetAt(broker, one, { kind: 'record', from: stable });
     return { ...one, heldAt: stable, unreadSinceMs: first.timestampMs };
   }
-  // There is nothing left to read, so the code below reports a lag of 0. But if the committed
-  // offset is below the log start offset, retention has deleted records that the group never read.
-  // Keep the lag in that case.
+  // The group has nothing left to read, so its lag is set to 0 below. The exception is a committed
+  // offset below the log start offset. In that case, retention has deleted records that the group
+  // never read, and the lag is left unchanged.
   if (from > (offset ?? from)) return one;
   const samples = one.samples.map((sample) =>
     sample.lag === one.lag ? { ...sample, lag: 0 } : sample,

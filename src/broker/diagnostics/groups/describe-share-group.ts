@@ -23,8 +23,8 @@ export interface DeliveryView extends Pick<
 }
 
 /**
- * Returns the broker's share group API. Every gateway and connection implements `share`, but the
- * types that most tools use do not declare it.
+ * Casts `broker` to the share group API, after checking that it has a `share` method. The cast is
+ * needed because most callers use a type that does not declare that method.
  */
 export function sharesOf(broker: Partial<ShareApi> & object): ShareApi {
   if (broker.share !== undefined) return broker as ShareApi;

@@ -103,9 +103,10 @@ function explainAbsence(
 ): Finding | undefined {
   const { who, heardAtMs, sessionTimeoutMs } = member;
   const silentMs = nowMs - heardAtMs;
-  // Report a member only if it has been silent for more than half of its session timeout, but not
-  // for more than all of it. A member that is still in the group after its session timeout is not
-  // dead: it is waiting for the response to a request that other members are holding up.
+  // Report a member once it has been silent for more than half of its session timeout. Stop
+  // reporting it after the full timeout, because a dead member would have been removed by then. A
+  // member that remains in the group is only waiting for a response that other members are
+  // delaying.
   if (silentMs <= Math.max(SILENT_MS_MIN, sessionTimeoutMs / 2) || silentMs > sessionTimeoutMs) {
     return undefined;
   }

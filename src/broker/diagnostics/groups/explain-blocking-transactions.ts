@@ -18,8 +18,8 @@ const NAMED_MAX = 5;
 
 export interface TransactionFacts {
   /**
-   * The transactions that the client is allowed to see. Only requested if the group is waiting for
-   * one.
+   * The transactions that the client is allowed to see. They are looked up only if a transaction is
+   * blocking the group.
    */
   readonly transactions?: readonly TransactionView[];
   /** The group's partition of `__consumer_offsets`. */
@@ -39,8 +39,9 @@ export function explainTransactions(
   const pending = partitions.filter(({ isUnstable }) => isUnstable).map(showTopicPartition);
   const unexplained = new Map(held.map((one) => [showTopicPartition(one), one]));
   const findings = transactions.flatMap((view): Finding[] => {
-    // The transaction may start before the offset at which the group is blocked (`heldAt`), because
-    // retention may have removed its first records. So compare with `<=`.
+    // A blocking transaction normally starts exactly at `heldAt`, the offset at which the group is
+    // blocked. It can start earlier if retention has deleted its first records, so compare with
+    // `<=`.
     const names = view.holds
       .filter((one) => one.firstOffset <= (unexplained.get(showTopicPartition(one))?.heldAt ?? -1))
       .map(showTopicPartition);

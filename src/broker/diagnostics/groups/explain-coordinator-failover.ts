@@ -7,15 +7,16 @@ import { leadershipAt } from '../history/leadership-history.ts';
 import { clockTime, type Finding } from '../../../api/views/group-diagnostic-finding.ts';
 
 /**
- * The time that a new coordinator is assumed to need to load its log. After loading, it sets every
- * member's last heartbeat time to the current time. So if a member's last heartbeat time falls
- * within this period after a failover, the member might never have contacted the new coordinator.
+ * How long a new coordinator is assumed to take to load its log. When it finishes loading, it
+ * resets every member's last heartbeat time. So a heartbeat time that is this close to a failover
+ * might come from that reset, and does not prove that the member has contacted the new coordinator.
  */
 const TAKING_OVER_MS = 3000;
 
 /**
- * Returns a finding if a coordinator failover explains why a member went missing. `coordinators`
- * lists the group's coordinators, oldest first. `atMs` is when the member was found to be missing.
+ * Returns a diagnosis if a member appears to be missing only because the coordinator failed over.
+ * `coordinators` lists the brokers that have coordinated the group, oldest first. `atMs` is when
+ * the member was found to be missing.
  */
 export function explainTakeover(
   who: string,

@@ -9,8 +9,8 @@ import { explainTakeover } from './explain-coordinator-failover.ts';
 import { clockTime, memberAt, type Finding } from '../../../api/views/group-diagnostic-finding.ts';
 
 /**
- * Member removals older than this are ignored. However, if the group is empty, its latest removal
- * is reported at any age unless that client has rejoined.
+ * Member removals older than this are not reported, with one exception. If the group is empty and
+ * the last removed client has not rejoined, that removal is reported however old it is.
  */
 const RECENT_MS = 3_600_000;
 const LOSSES_MAX = 5;

@@ -102,8 +102,9 @@ function otherBlocker({ partitions: all }: GroupView): Finding[] {
 }
 
 /**
- * Reports partitions whose record locks are all in use. This is not always a problem: busy members
- * may take all locks and release them right away, which only limits their throughput.
+ * Reports partitions that have reached their limit on record locks. This is not always a problem.
+ * If busy members keep acquiring records and finishing them quickly, the limit only caps their
+ * throughput.
  */
 function locksTaken(view: GroupView): Finding[] {
   const full = heldUpBy(view, LOCKS_TAKEN);

@@ -78,8 +78,8 @@ const IN_FLIGHT_MS = 10_000;
 function wasAllReadAt({ partitions }: GroupView, ms: number): boolean {
   if (partitions.length === 0) return false;
   return partitions.every(({ lag, heldAt, unreadSinceMs, committedAtMs = 0 }) => {
-    // A commit after `ms` means that other members have consumed the partition since then, so the
-    // current lag does not show whether the group had caught up at `ms`.
+    // If there was a commit after `ms`, other members have consumed the partition since then. The
+    // current lag then says nothing about the lag at `ms`.
     if (committedAtMs > ms) return false;
     if (lag === 0 || heldAt !== undefined) return true;
     return unreadSinceMs !== undefined && unreadSinceMs > ms + IN_FLIGHT_MS;

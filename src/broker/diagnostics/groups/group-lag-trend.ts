@@ -13,9 +13,9 @@ interface PartitionTrend {
 export function withGroupTrend<Partition extends PartitionTrend>(
   partitions: readonly Partition[],
 ): readonly Partition[] {
-  // Add up the lag of only those partitions that seem to be fine. A partition that is already
-  // falling behind would make the total grow, and all the others would then wrongly be reported as
-  // growing.
+  // Leave partitions that are already marked `growing` or `unread` out of the total. Otherwise, a
+  // single such partition would make the total grow, and the healthy partitions would be marked
+  // `growing` too.
   const others = partitions.filter(({ trend }) => trend !== 'growing' && trend !== 'unread');
   const measured = others.filter(({ samples }) => samples.length > 1);
   if (trendOf(totalOf(measured.map(({ samples }) => samples))) !== 'growing') return partitions;

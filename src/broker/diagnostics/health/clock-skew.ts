@@ -20,8 +20,9 @@ export function clockAheadMs(
 }
 
 /**
- * Reports brokers whose clocks are far from the median. `ahead` holds each broker's skew relative
- * to the requesting broker, whose own clock may be the wrong one.
+ * Reports brokers whose clocks differ too much from the median clock. `ahead` says how many ms each
+ * broker's clock is ahead of the local one. The median is the reference because the local clock
+ * might itself be wrong.
  */
 export function clockReasons(ahead: ReadonlyMap<NodeId, number>): Reason[] {
   const ordered = [...ahead].toSorted(([, a], [, b]) => a - b);

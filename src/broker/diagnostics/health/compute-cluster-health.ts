@@ -58,7 +58,10 @@ export interface HealthQueries extends ReplicaQueries {
 }
 
 export interface BrokerState {
-  /** Why a partition that the broker leads rejects writes. */
+  /**
+   * Set if this broker is the leader of a partition but rejects writes to it. Names the partition
+   * and the reason.
+   */
   readonly obstacle?: LeaderBlocker | undefined;
   /** Why a partition on the broker cannot be compacted. */
   readonly uncompacted?: UncompactedPartition | undefined;
@@ -83,8 +86,9 @@ export async function clusterHealthOf(
   reasons.push(...absenceReasons(away, host.peers, questions));
   const outOfSync = new OutOfSync(away.map(({ nodeId }) => nodeId));
   if (host.leadership.get(partitionKey(METADATA_PARTITION))?.leader === undefined) {
-    // The metadata partition has no leader. If this broker has not received any metadata yet,
-    // report why it is not ready, instead of the general NO_METADATA message.
+    // The metadata partition has no leader. Normally, this is reported with the NO_METADATA
+    // message. But if this broker has not received any metadata yet, report the reason why the
+    // broker is not ready.
     const [text = NO_METADATA] = brokers.length === 0 ? questions.notReady() : [];
     const isCause = text === NO_METADATA && !isExplained;
     reasons.push({ text, ...(isCause && { command: SHOW_METADATA }) });

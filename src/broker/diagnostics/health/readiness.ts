@@ -37,9 +37,9 @@ export function readinessOf({
   const fault = host.failures.of(partitionKey(METADATA_PARTITION));
   if (fault !== undefined)
     reasons.push(`The metadata partition has failed on this broker: ${fault}.`);
-  // Check the store for Raft terms and votes here, instead of relying on the replicas to report its
-  // failure. A replica notices the failure only when it has to vote, and stops reporting it when
-  // the replica is deleted.
+  // Report a failure of the store that holds Raft terms and votes. The replicas cannot be relied on
+  // to report it: a replica notices the failure only when it has to vote, and its report disappears
+  // if the replica is deleted.
   const { votesFault, votesBlocker, filesBlocker, diskBlocker } = host;
   if (votesFault !== undefined)
     reasons.push(`This broker cannot store its votes: ${votesFault}; restart it.`);

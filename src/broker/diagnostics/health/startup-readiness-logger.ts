@@ -10,8 +10,8 @@ export interface ReadinessLogModules {
   /** Why the broker is not ready. Empty if it is ready. */
   readonly readiness: () => readonly string[];
   /**
-   * The human-readable message that is logged when the broker is ready. Users may also wait for the
-   * broker by matching this message against a pattern.
+   * The message that is logged when the broker is ready. Users' scripts might wait for this text to
+   * appear in the log.
    */
   readonly sentence: string;
 }

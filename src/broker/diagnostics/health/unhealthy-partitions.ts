@@ -23,9 +23,8 @@ export interface ReplicaQueries {
 }
 
 /**
- * Reports leaderless partitions, which users notice first: they accept no writes and serve no new
- * records. `isExplained` is true if the health report names the cause separately, such as a broker
- * that is down.
+ * Reports the partitions that have no leader. Pass `isExplained` if the health report already names
+ * the cause, such as a broker that is down. No diagnostic command is then suggested.
  */
 export function withoutLeader(
   unhealthy: readonly UnhealthyPartition[],

@@ -50,8 +50,8 @@ export class LeaderTerms {
       return;
     }
     this.leaderTerms.delete(key);
-    // `reasons` records why the previous leader was lost, in case this broker wins the election. If
-    // another broker has won, that reason is no longer needed.
+    // `reasons` holds the reason why the previous leader lost leadership, which is needed only if
+    // this broker becomes the next leader. So delete the reason once another broker is the leader.
     if (leader !== undefined) this.reasons.delete(key);
     const reason = reasonOf(self, change);
     if (reason !== undefined) this.reasons.set(key, reason);

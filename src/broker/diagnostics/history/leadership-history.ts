@@ -97,9 +97,9 @@ function ownReason({ kind, nodeId, reason }: BrokerEvent): string | undefined {
 }
 
 /**
- * True if the leader's connections were closed, as opposed to going silent. When a follower starts
- * an election, it records the state of its connection to the old leader. This checks the most
- * recent such event.
+ * True if the old leader's connection was closed, rather than just unresponsive. A follower records
+ * the state of that connection when it starts an election, and this function uses the latest such
+ * event.
  */
 function hasHungUp({ nodeId, term }: LeadershipStart, events: readonly BrokerEvent[]): boolean {
   const missed = events.findLast(

@@ -1,7 +1,9 @@
 /**
- * `ceil` (short for ceiling) is the baseline pipeline: replication without broker logic, against
- * which all of Flotilla's throughput figures are compared. This process is the client. The leader
- * and its followers are separate processes (replica.ts).
+ * Starts the benchmark's baseline pipeline, which replicates data without any broker logic.
+ * Flotilla's throughput is compared with this upper bound, which the code calls `ceil` (for
+ * ceiling).
+ *
+ * This process is the client. The leader and its followers run as separate processes (replica.ts).
  */
 import { remove } from 'fs-extra/esm';
 import { mkdtemp } from 'node:fs/promises';
@@ -28,8 +30,8 @@ export interface CeilShape {
 }
 
 /**
- * The client cycles through this many different frames. The produce benchmark cycles through the
- * same number of payloads, so caching helps both benchmarks equally.
+ * The number of distinct payloads that the client sends in rotation. The produce benchmark uses the
+ * same number, so that caching does not favor either benchmark.
  */
 const FRAMES = 8;
 const OVER = 'the baseline pipeline exited before it responded';

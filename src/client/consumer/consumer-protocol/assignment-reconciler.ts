@@ -194,9 +194,9 @@ export class IncrementalOwnership extends GroupOwnership<Session> {
   /**
    * Prevents open transactions from committing offsets for the revoked partitions.
    *
-   * Suppose that a revoked partition has records that were processed but not committed. Its new
-   * owner will process them again, and any open transaction could already contain their results. In
-   * that case, open transactions are prevented from committing offsets for every partition.
+   * If a revoked partition has a running handler or uncommitted progress, the restriction extends
+   * to all partitions. The new owner will process those records again, and any open transaction
+   * could already contain their results.
    */
   private fenceTransactions(session: Session, revoked: readonly Grant[], isIdle: boolean): void {
     const isPartialRevocation =

@@ -1,14 +1,14 @@
 /**
- * The state machine of a group member with the new consumer protocol (KIP-848). It takes events and
- * returns effects. It does no I/O and has no clock; send-heartbeats.ts executes the effects.
+ * The state machine of a group member that uses the new consumer protocol (KIP-848). It takes
+ * events and returns effects, which send-heartbeats.ts executes. It does no I/O and has no clock.
  *
  *   outside -> joining -> member -> dropping (fenced: all partitions are lost) -> joining ...
  *
  * Any state can go to `ended` (the member left, failed, or must use the classic protocol).
  *
- * Each assignment lists all partitions that the member may read. The member releases the others,
- * reports that in its next heartbeat, and starts on the new ones. One heartbeat is always parked at
- * the coordinator, so that changes arrive immediately.
+ * When a new assignment arrives, the member revokes the partitions that are not in it, and reports
+ * this in its next heartbeat. Then it starts reading the added partitions. Heartbeats are long
+ * polls, so a new assignment arrives immediately.
  */
 import type {
   AssignedTopic,

@@ -1,6 +1,6 @@
 /**
- * Executes the heartbeats and the timer of the state machine in membership-state-machine.ts. Effects on
- * partitions are passed to assignment-reconciler.ts.
+ * Drives the state machine in membership-state-machine.ts: sends the heartbeats that it asks for,
+ * and runs its timer. Changes to the partition assignment are handled by assignment-reconciler.ts.
  */
 import type { ConsumerHeartbeatRequest, MemberIdentity } from '../../../api/group/requests.ts';
 import { BrokerError } from '../../../model/errors.ts';
@@ -78,8 +78,8 @@ export class IncrementalMember {
   }
 
   /**
-   * Makes a single attempt; if it fails, the coordinator removes the member after the session
-   * timeout. Never rejects.
+   * Leaves the group. The leave request is sent only once, and a failure is only logged. If the
+   * request fails, the coordinator removes the member after the session timeout.
    */
   async leave(): Promise<void> {
     const { cluster, logger, platform } = this.context;

@@ -1,5 +1,6 @@
 /**
- * The headers of a record that is waiting for a retry, or is parked because it has no retries left.
+ * The headers that a consumer adds to a failed record when it writes the record to a retry topic,
+ * or to the dead-letter (`.parked`) topic after the last retry.
  */
 import { topicNameFault } from '../../../model/topic-partition.ts';
 import type { BytesLike } from '../../types/bytes.ts';
@@ -17,8 +18,8 @@ export interface RetryFacts {
   /** The earliest time of the retry, in ms since the Unix epoch. */
   readonly dueMs?: number;
   /**
-   * Set only on a record that has no retries left. If an operator retries the record manually, it
-   * is written to this retry topic.
+   * The retry topic to which the record is written if an operator retries it manually. Set only on
+   * a record that has no automatic retries left.
    */
   readonly retryIn?: string;
 }
@@ -35,8 +36,8 @@ const NAMES: { readonly [field in keyof Required<RetryFacts>]: string } = {
   retryIn: `${PREFIX}retry-in`,
 };
 /**
- * Holds the original key of a parked record (one that has no retries left). Parking replaces the
- * record's key with its original topic, partition and offset.
+ * The header that holds the original key of a parked record (one that has no retries left). It is
+ * needed because a parked record is keyed by its original topic, partition and offset.
  */
 export const KEY_HEADER = `${PREFIX}key`;
 /**

@@ -131,8 +131,8 @@ export class Retries {
     const { clock } = this.context.platform;
     let dueMs = this.dueMs.get(message);
     if (dueMs === undefined) {
-      // Wait at most the topic's delay, because the clock of the process that wrote the record may
-      // be ahead of the local clock.
+      // Cap the wait at the retry topic's configured delay. The due time was set by the process
+      // that wrote the record, and that process's clock might be ahead of ours.
       const leftMs = Math.min((facts.dueMs ?? 0) - clock.now(), delayMs);
       dueMs = clock.monotonic() + leftMs;
       this.dueMs.set(message, dueMs);

@@ -36,8 +36,9 @@ export interface WantedTopics {
 }
 
 /**
- * Creates missing topics. Returns all retry topics of the group, including those of delays that it
- * used earlier.
+ * Creates any of the group's retry topics and its dead letter topic that do not exist yet. Returns
+ * the names of all of the group's retry topics, including those for delays that are no longer
+ * configured.
  */
 export async function openRetryTopics(
   cluster: Cluster,

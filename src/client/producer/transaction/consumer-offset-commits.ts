@@ -1,9 +1,11 @@
 /**
- * Commits consumer offsets as part of one transaction. If a consumer created from the same `Kafka`
- * object reads the topic in the given group, the offsets are sent with that consumer's member
- * identity. The group then rejects them once the partition belongs to another member (KIP-447).
- * That consumer commits nothing for these partitions until the transaction ends, because a plain
- * commit would replace the transaction's offset.
+ * Commits consumer offsets as part of one transaction.
+ *
+ * Suppose that the offsets belong to a consumer that was created from the same `Kafka` object as
+ * the producer. They are then sent with that consumer's member identity, so the coordinator rejects
+ * them if the partition has moved to another member (KIP-447). The consumer also stops committing
+ * these partitions until the transaction ends, because its own commit would overwrite the
+ * transaction's offset.
  */
 import type { MemberIdentity, OffsetToCommit } from '../../../api/group/requests.ts';
 import { showTopicPartition, type TopicPartition } from '../../../model/topic-partition.ts';
@@ -25,9 +27,10 @@ export class SentOffsets {
   private readonly link: CoordinatorLink;
   private readonly transaction: TransactionClaim & ProducerIdentity;
   /**
-   * Every group generation that a local consumer has been in since this transaction began, with
-   * that consumer. It is used to detect that a rebalance has revoked a partition during the
-   * transaction.
+   * Used to detect that a rebalance revoked a partition during this transaction.
+   *
+   * The keys are all the group sessions that this client's consumers have had since the transaction
+   * began. Each value is the consumer that the session belongs to.
    */
   private readonly history = new Map<MemberSession, LocalMember>();
   private readonly members: LocalMembers;
@@ -78,8 +81,8 @@ export class SentOffsets {
   }
 
   /**
-   * Called when the transaction's outcome is known. The consumers then resume committing their own
-   * offsets.
+   * Called when the transaction's outcome is known. Consumers whose offsets were part of the
+   * transaction can then commit offsets for those partitions again.
    */
   ended(hasCommitted: boolean): void {
     this.hasEnded = true;
@@ -149,8 +152,9 @@ export class SentOffsets {
         const rejected = partitions.find(({ error }) => error !== undefined);
         if (rejected === undefined) return;
         const reason = `The group rejected the offset of ${showTopicPartition(rejected)}: ${rejected.error}.`;
-        // Do not retry if the group rejects an offset. This matters for an unknown topic error,
-        // which is normally retriable but would keep recurring if the topic was deleted.
+        // Never retry an offset that the group has rejected, even if the error is normally
+        // retriable. For example, if the topic was deleted, every retry would get the same unknown
+        // topic error.
         throw Object.assign(protocolError(rejected.error!, reason), { retriable: false });
       });
     } catch (error) {

@@ -83,9 +83,11 @@ export class CoordinatorLink {
     } catch (cause) {
       const error = cause as Error;
       if (tries === 0 || (tries === 1 && !wasTried && isRejection(error))) throw error;
-      // The coordinator may have rejected this attempt even though an earlier attempt committed the
-      // transaction. To find out, try to abort. If the abort succeeds, the transaction was not
-      // committed, so throw the rejection. Otherwise the outcome is still unknown.
+      // The commit was sent more than once. An earlier attempt might have succeeded, even if the
+      // coordinator rejected this one.
+      //
+      // To find out, try to abort the transaction. A successful abort proves that it was not
+      // committed, so throw the original error. If the abort fails, the outcome is still unknown.
       if (isRejection(error) && (await this.abortsNow())) throw error;
       throw new FlotillaOutcomeUnknown(
         `The transaction may or may not have committed; call commit() again to find out, or resume from the committed offsets. ${error.message}`,
@@ -150,9 +152,11 @@ export class CoordinatorLink {
   }
 
   /**
-   * Aborts the transaction and returns whether that succeeded. The producer deliberately keeps its
-   * old epoch. If the application later calls `abort`, that call sends the same request again, and
-   * the coordinator treats it as a retry.
+   * Aborts the transaction, and returns true on success.
+   *
+   * The response contains a new producer epoch, which this method deliberately ignores. If the
+   * application calls `abort` later, the producer then sends an identical request, and the
+   * coordinator accepts it as a retry.
    */
   private abortsNow(): Promise<boolean> {
     return this.end('abort').then(
@@ -167,9 +171,10 @@ export class CoordinatorLink {
   }
 
   /**
-   * Rethrows the error. If it is PRODUCER_FENCED, the producer is also marked as fenced. Do not use
-   * this for a commit, because a commit also gets PRODUCER_FENCED when its transaction has only
-   * timed out.
+   * Rethrows the error, and marks the producer as fenced if the error is PRODUCER_FENCED.
+   *
+   * Do not use this for a failed commit. A commit also gets PRODUCER_FENCED if the transaction
+   * timed out, and in that case the producer is not really fenced.
    */
   private rejected(error: Error): never {
     if (typeOf(error) === 'PRODUCER_FENCED') this.fenced = error;

@@ -24,9 +24,10 @@ const WORD = /\S+/y;
 const NAME = /[^\s:=<>!"'.]+/y;
 const OPERATOR = /!=|<=|>=|[:=<>]/y;
 /**
- * Matches a comparison operator, so that a term such as `customer.id = 42` is reported as an
- * unknown field instead of being searched for as text. The pattern does not match `:`, which is
- * common in plain text, or the `<` of a tag such as `<b>`.
+ * Recognizes a comparison with an unknown field, such as `customer.id = 42`. The parser reports
+ * such a term as an error instead of searching for it as text.
+ *
+ * The pattern does not match `:` or the `<` in `<b>`, because those are common in plain text.
  */
 const COMPARISON = /(?:!=|<=|>=|[=<>])(?=[\s\d]|$)/y;
 
@@ -188,8 +189,8 @@ class FilterReader {
       if (isEscape) this.at += 1;
       content += isEscape ? next : character;
     }
-    // Report the unclosed quote as an error. It is unlikely to be a literal apostrophe: an
-    // apostrophe inside a word does not open a quote, and few words start with an apostrophe.
+    // The quote was never closed, so report an error. The user probably did not mean a literal
+    // apostrophe, because this quote is at the start of a word.
     return this.fail(
       `The opening ${quote} is not closed. Add another ${quote} after the text.`,
       from,

@@ -15,7 +15,7 @@ export interface TailOptions {
   readonly matches: Matches | undefined;
   /** The start offset for each partition. */
   readonly from: readonly { readonly partition: number; readonly at: number }[];
-  /** The most rows kept between two calls of `take`. */
+  /** The maximum number of rows that are buffered between two calls to `take`. */
   readonly rowsMax: number;
 }
 

@@ -1,7 +1,10 @@
 /**
- * Merges a topic's partitions into one sequence ordered by timestamp, in either direction. Within a
- * partition, offset order always wins over timestamps. The partitions advance together, so even
- * when a filter finds nothing for a long time, everything up to some timestamp has been searched.
+ * Merges a topic's partitions into one sequence ordered by timestamp, either ascending or
+ * descending. The records of each partition stay in offset order, even if their timestamps are out
+ * of order.
+ *
+ * All partitions are scanned at the same pace. So a search can report the timestamp that it has
+ * reached, even if it has found no match yet.
  */
 import type { PartitionPosition } from './resolve-start-offsets.ts';
 import type { Direction, Kept, PartitionCursor } from './partition-cursor.ts';
@@ -128,7 +131,10 @@ export class MergedReader<Item extends Kept> {
     return first;
   }
 
-  /** True if everything that `cursor` can still return comes after the next item of `first`. */
+  /**
+   * True if `cursor` has already scanned past the timestamp of the next item in `first`. That item
+   * can then be returned without reading more from `cursor`.
+   */
   private isAfter(
     cursor: PartitionCursor<Item>,
     first: PartitionCursor<Item> | undefined,

@@ -50,9 +50,9 @@ export class MessageWindow {
   }
 
   /**
-   * Returns a new window for the same query that starts out with `rows`, the rows that were on
-   * screen when live tailing stopped. `reached` has the next offset that the tail would have read
-   * in each partition.
+   * Creates a window for the same query when live tailing stops, so that the user can page on from
+   * there. `rows` are the rows on screen, and become the window's initial contents. `reached` maps
+   * each partition to the first offset that tailing had not read yet.
    */
   around(rows: readonly Row[], reached: ReadonlyMap<number, number>): MessageWindow {
     const oldest = new Map<number, number>();

@@ -169,9 +169,9 @@ export class PartitionCursor<Item extends Kept> {
     while (high - low > STEP_MAX) {
       const middle = low + Math.floor((high - low) / 2);
       const [batch] = (await this.fetch(middle, end, 1)).batches;
-      // Treat the range from `middle` to `high` as empty only if the empty batch covers all of it.
-      // Inside a large aborted transaction, the broker can return an empty batch that ends before
-      // `high`, and records might follow that batch.
+      // Inside a large aborted transaction, the broker can return an empty batch that is followed
+      // by more records. So an empty batch proves that there are no records from `middle` to `high`
+      // only if the batch extends to `high`.
       const isEmpty = recordsCountAt(batch!) === 0 && endOf(batch!) >= high;
       if (baseOffsetAt(batch!) >= high || isEmpty) high = middle;
       else low = endOf(batch!);

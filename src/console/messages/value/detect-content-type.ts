@@ -25,15 +25,18 @@ export function textOf(bytes: Uint8Array): string | undefined {
 }
 
 export interface Content {
-  /** The available views, best first. */
+  /**
+   * The formats in which the bytes can be displayed (JSON, text or hex), with the most suitable
+   * format first.
+   */
   readonly views: readonly View[];
   /** `columns` is the number of characters that fit in a line. */
   lines(view: View, columns: number): ShownLines;
 }
 
 /**
- * The width, in characters, of the offset and the spacing in one line of a hex dump. Each byte on
- * the line adds four characters to that.
+ * A line of a hex dump has a fixed width of this many characters (the offset and the spacing), plus
+ * four characters per byte.
  */
 const HEX_OFFSET_COLUMNS = 14;
 
@@ -56,7 +59,8 @@ export function contentOf(bytes: Uint8Array): Content {
 
 /** A one-line preview for tables. `bytes` may be only a prefix, and `length` is the full length. */
 export function previewOf(bytes: Uint8Array, length = bytes.length): string {
-  // A character split by truncation must not make the value look binary.
+  // A truncated value might end in the middle of a UTF-8 character. Drop that partial character, so
+  // that the text is not mistaken for binary data.
   const text = length > bytes.length ? textOfPart(bytes) : textOf(bytes);
   if (text !== undefined && !BINARY.test(text)) return text.replaceAll(/\s+/g, ' ');
   const some = [...bytes.subarray(0, 64)].map((byte) => byte.toString(16).padStart(2, '0'));

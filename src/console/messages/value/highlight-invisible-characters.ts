@@ -2,8 +2,8 @@ import { visibleParts } from '../../format-values.ts';
 import type { Span, SpanKind } from './lazy-text-lines.ts';
 
 /**
- * Splits `text` into spans of this kind, with a separate span for each invisible character. Tabs
- * are kept as they are.
+ * Splits `text` into spans so that each invisible character, except a tab, can be highlighted in
+ * its own span. All other text gets the style `kind`.
  */
 export function withInvisibleCharacters(text: string, kind: SpanKind = 'plain'): Span[] {
   return visibleParts(text).map(({ text: shown, mark: title }): Span => {

@@ -1,6 +1,7 @@
 /**
- * One authenticated request to a data API. It gives the handler the client's permissions and quota,
- * the request body, and a streamed response with backpressure.
+ * One authenticated HTTP request to the topics API or the streams API. The request handler uses
+ * this object to check permissions and quotas, to read the body, and to stream a response with
+ * backpressure.
  */
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import type { BrokerApi } from '../../../api/broker-api.ts';
@@ -130,10 +131,13 @@ export class DataCall {
     for (const cleanup of this.cleanups) cleanup();
   }
 
-  /** Passes the request body to `write`, and charges it to the in-flight limit and the quota. */
+  /**
+   * Reads the request body and passes it to `write`. The body's size counts against the limit on
+   * in-flight bytes and against the client's produce quota.
+   */
   async withBody<T>(bytesMax: number, write: (body: Buffer) => Promise<T>): Promise<T> {
-    // Throttle before reading the body too. If only responses were delayed, a client could exceed
-    // its quota by sending requests without waiting for them.
+    // Throttle before reading the body, as well as before responding. Otherwise a client could
+    // exceed its quota by sending more requests while the earlier responses are being delayed.
     await this.throttle('producer_byte_rate', 1);
     const { request, response } = this.exchange;
     try {

@@ -1,8 +1,9 @@
 /**
- * Protects the data APIs against requests from other web sites, and protects the console against
- * malicious stored data. Clients choose the content type of a stream, and streams are served from
- * the same origin as the console, so a browser must never run a data response as a page or as a
- * script.
+ * Protects the HTTP APIs for topics and streams against requests from other web sites.
+ *
+ * Also protects the console against malicious stored data. A client could store HTML or JavaScript
+ * in a stream, which is then served from the console's origin. So a browser must never run a
+ * response from these APIs as a page or as a script.
  */
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { mayConnect, type HostPolicy } from '../../allowed-origins.ts';
@@ -26,7 +27,10 @@ const REQUEST_HEADERS =
 const RESPONSE_HEADERS =
   'ETag, Location, Producer-Epoch, Producer-Expected-Seq, Producer-Received-Seq, Producer-Seq, Retry-After, Stream-Closed, Stream-Cursor, Stream-Expires-At, Stream-Next-Offset, Stream-SSE-Data-Encoding, Stream-TTL, Stream-Up-To-Date';
 
-/** The values of Sec-Fetch-Dest for which a browser runs or applies the response. */
+/**
+ * Matches the Sec-Fetch-Dest values that mean that the browser would use the response as a script
+ * or a stylesheet.
+ */
 const ACTIVE_DESTINATION = /^(?:script|style|xslt|\w*worker|\w*worklet)$/;
 
 /**

@@ -23,7 +23,10 @@ export interface BodyLimits {
  */
 const CHUNKS_MAX = 1024;
 
-/** The error of a request whose client no longer waits for a response. It is never sent. */
+/**
+ * Thrown to stop handling a request when its client has disconnected. This error is never sent as a
+ * response.
+ */
 export const ENDED = new HttpError(499, 'CONNECTION_CLOSED', 'The connection is closed.');
 
 export class RequestBodies {

@@ -6,8 +6,11 @@ export const EVENT_STREAM = 'text/event-stream';
 export const KEEP_ALIVE_COMMENT = ':\n\n';
 
 /**
- * Encodes a named event. Each line of `data` gets its own field, so the data cannot inject events.
- * Clients strip one space after the colon, so a line that starts with a space gets a second one.
+ * Encodes a named event. Each line of `data` is sent as a separate `data:` field, so a newline in
+ * the data cannot start a new event.
+ *
+ * Clients strip one space after `data:`. If a line starts with a space, an extra space is added so
+ * that the original one is preserved.
  */
 export function namedEvent(name: string, data: string): string {
   const lines = data.split(/\r\n|\r|\n/).map((line) => (line.startsWith(' ') ? ` ${line}` : line));

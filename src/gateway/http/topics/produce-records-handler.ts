@@ -49,7 +49,8 @@ export async function writeRecords(
   return call.withBody(bytesMax, (body) => {
     const records = parseRecords(body, options, clock.now());
     const { requests, placements } = buildBatches(topic, partitionCount, records);
-    // Check all batches first, so that a forbidden key rejects the whole request.
+    // Authorize every batch before writing any. If the client is not allowed to write one of the
+    // record keys, the whole request then fails and nothing is written.
     for (const request of requests) checkWrite(access, request);
     return produce(call, topic, requests, placements);
   });

@@ -262,8 +262,8 @@ class TopicReader {
     );
     cursor.position.answered();
     if (result.batches.length === 0) return false;
-    // If another partition is being written to the HTTP response, discard these records and fetch
-    // them again later.
+    // If another partition is using the HTTP response (`queued > 0`), discard these records.
+    // Returning true makes the caller fetch them again in this partition's turn.
     return this.queued > 0 || this.exclusively(async () => this.write(cursor, result));
   }
 

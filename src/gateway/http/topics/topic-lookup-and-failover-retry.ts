@@ -25,8 +25,8 @@ export async function describeTopic(
 }
 
 /**
- * Like `describeTopic`, but refreshes the metadata before it reports a topic as missing. Unlike Kafka
- * clients, HTTP clients do not retry that error.
+ * Like `describeTopic`, but if the topic is unknown, this catches up with the latest metadata and
+ * tries again. A Kafka client would retry an unknown topic itself, but an HTTP client does not.
  */
 export async function findTopic(
   call: DataCall,

@@ -3,9 +3,9 @@
  * even if the coordinator changes. From v4, the response includes group instance ids. An unknown
  * group is reported as Dead, and from v6 also with an error.
  *
- * In v0-5, groups of every type are described as if they were classic groups. Kafka differs here:
- * it reports a running non-classic group as Dead. In v6, a non-classic group gets an error, because
- * those clients have other requests for describing it.
+ * In v0-5, a non-classic group is described as if it were a classic group, whereas Kafka reports it
+ * as Dead. In v6, it gets an error, because a v6 client can use ConsumerGroupDescribe or
+ * ShareGroupDescribe.
  */
 import type { GroupDescription, GroupState } from '../../../api/group/requests.ts';
 import { ERRORS } from '../../../model/errors.ts';

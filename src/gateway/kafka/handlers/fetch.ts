@@ -93,9 +93,9 @@ function isolationOf(request: Request, at: CallContext): Isolation {
 }
 
 /**
- * True if this fetch must be forwarded. That is the case if the client may have been told that this
- * broker leads every partition (kafkajs-leader-change-workaround.ts), and this broker does not
- * actually lead one of the requested partitions.
+ * True if this fetch must be forwarded to other brokers. As a workaround, some clients are told
+ * that one broker leads every partition (kafkajs-leader-change-workaround.ts). A fetch from such a
+ * client is forwarded if another broker leads any of the requested partitions.
  */
 async function needsOtherLeaders(
   { clientId }: Request,

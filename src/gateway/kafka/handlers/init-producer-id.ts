@@ -30,8 +30,8 @@ function identityFor(
   // up on COORDINATOR_LOAD_IN_PROGRESS, and the Java producer fails internally on
   // COORDINATOR_NOT_AVAILABLE.
   if (transactionalId === null) return at.retried.ask(() => at.broker.initProducerId());
-  // Treat producer id 0 as absent, because some clients send 0 for "no producer id". This is safe
-  // because no transactional id is ever assigned producer id 0.
+  // Some clients send 0 to mean that they have no producer id, so treat 0 that way. This is safe
+  // because a transactional producer never gets producer id 0.
   const named =
     producerId > 0 && producerEpoch >= 0 ? { current: { producerId, producerEpoch } } : {};
   return atCoordinator(at, (coordinator) =>

@@ -21,8 +21,9 @@ const EPOCHS_FROM = 9;
 
 export const offsetCommit: Handler<'OffsetCommit'> = async ({ version, body }, at) => {
   const { broker, workarounds } = at;
-  // Resolve the topic ids to names only once. Otherwise a topic that becomes known during the
-  // commit could be reported as committed although its offsets were skipped.
+  // Look up the topic names once, for both the commit and the response. Suppose that a topic id is
+  // unknown at first, so its offsets are skipped. A second lookup might find the topic, and the
+  // response would then wrongly report those offsets as committed.
   const names = body.topics.map((topic) =>
     version >= 10 ? broker.own.topicName(topic.topicId) : topic.name,
   );
@@ -58,9 +59,9 @@ export const offsetCommit: Handler<'OffsetCommit'> = async ({ version, body }, a
 };
 
 /**
- * Replaces the special offset EARLIEST with the log start offset. An error is returned as this
- * partition's result, because a deleted partition must not prevent the other offsets from being
- * committed.
+ * Replaces the special offset EARLIEST with the log start offset. If the lookup fails, for example
+ * because the partition was deleted, the error is returned and not thrown, so that the request's
+ * other offsets can still be committed.
  */
 async function withEarliest(
   one: OffsetToCommit,

@@ -133,10 +133,10 @@ function allTopics(offsets: readonly CommittedOffset[], requireStable: boolean):
 }
 
 /**
- * Adds the topic id to each topic, and omits deleted topics because they no longer have one. If
- * this broker cannot tell yet whether a topic exists, this throws a retriable error instead.
- * Omitting that topic would hide its committed offsets, and a consumer would start at the wrong
- * position.
+ * Adds the topic id to each topic. Deleted topics have no id, so they are omitted.
+ *
+ * Throws a retriable error if this broker cannot tell yet whether a topic exists. Omitting such a
+ * topic would hide its committed offsets, and a consumer would start at the wrong position.
  */
 async function withIds(
   topics: readonly TopicDraft[],

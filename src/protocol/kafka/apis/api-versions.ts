@@ -2,8 +2,9 @@ import { defineApi } from '../api-definition.ts';
 import { bool, int16, int32, int64, string, structs } from '../message-schema-dsl.ts';
 
 /**
- * The response always uses header version 0, and a request in an unknown version gets a version 0
- * response (KIP-511), so that any client can find out what it may send.
+ * ApiVersions must work for a client of any version (KIP-511). So the response always uses header
+ * version 0. If the broker does not support the request's version, it also uses version 0 for the
+ * response body.
  */
 export const apiVersions = defineApi({
   key: 18,

@@ -2,9 +2,9 @@ import { defineApi } from '../api-definition.ts';
 import { int16, int32, int64, string, structs, uuid } from '../message-schema-dsl.ts';
 
 /**
- * Versions 2 to 4 have a retention time. Version 6 adds the leader epoch of the last record, and 7
- * static members. Version 9 supports KIP-848 groups, where the generation is the member epoch.
- * Version 10 replaces topic names with ids.
+ * Versions 2 to 4 have a retention time. Version 6 adds the leader epoch of the last record.
+ * Version 7 adds static membership. Version 9 supports KIP-848 groups, which send the member epoch
+ * in place of the generation. Version 10 replaces topic names with ids.
  */
 export const offsetCommit = defineApi({
   key: 8,

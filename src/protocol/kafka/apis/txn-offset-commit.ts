@@ -2,8 +2,8 @@ import { defineApi } from '../api-definition.ts';
 import { int16, int32, int64, string, structs } from '../message-schema-dsl.ts';
 
 /**
- * Version 2 adds the leader epoch, and 3 the member's identity (KIP-447). Version 5 needs no
- * preceding AddOffsetsToTxn (KIP-890).
+ * Version 2 adds the leader epoch. Version 3 adds the member's identity (KIP-447). With version 5,
+ * the producer does not have to send AddOffsetsToTxn first (KIP-890).
  */
 export const txnOffsetCommit = defineApi({
   key: 28,

@@ -1,11 +1,12 @@
 /**
- * Checks the response to every offset commit against two rules.
+ * Checks that the coordinator accepts offset commits from a partition's owner, and rejects them
+ * from a previous owner.
  *
- * A member may commit offsets for a partition that it has not revoked, even if it has not received
- * its new member epoch yet (KIP-1251).
+ * A member that still owns a partition is allowed to commit for it, even if the member has not
+ * received its new member epoch yet (KIP-1251).
  *
- * The coordinator gives an unrevoked partition to another member only after it has removed the
- * previous owner from the group. From then on, it must reject the previous owner's commits.
+ * If the coordinator removes that member from the group and assigns the partition to another
+ * member, it must reject the removed member's commits.
  */
 import { Checker } from '../checker-base-class.ts';
 

@@ -31,8 +31,9 @@ export interface Delivered {
 export class JobHistory {
   value: string | undefined;
   /**
-   * The minimum attempt numbers that later deliveries of this record must have. For example, once a
-   * member has received attempt 2, any later fetch must return attempt 2 or higher.
+   * Lower bounds for this record's delivery attempt number, each with the time from which it
+   * applies. For example, once a member has received attempt 2, any later fetch must return attempt
+   * 2 or higher.
    */
   readonly floors: { readonly since: TimeAndTerm; readonly attempt: number }[] = [];
   /**

@@ -1,7 +1,7 @@
 /**
- * Checks that in a compacted topic, the last value of each key comes from the last committed
- * transaction: an aborted record displaces nothing, and a deleted key stays deleted. Checks each
- * replica once all transactions have ended.
+ * Checks that each key of a compacted topic ends up with its last committed value. Compaction must
+ * not remove that value because of a later aborted record, and a deleted key must stay deleted. The
+ * check runs on each replica after all transactions have ended.
  */
 import { Checker, type Tally } from '../checker-base-class.ts';
 import type { KeyedRecord } from '../compaction-keeps-last-values.ts';
@@ -33,8 +33,8 @@ export class CommittedLastValues extends Checker {
   }
 
   /**
-   * For each key, the last value that is known to be committed, plus later values whose outcome is
-   * unknown.
+   * Returns the values that each key is allowed to end up with: its last committed value, and any
+   * later value from a transaction whose outcome is unknown.
    */
   private allowedValues(partition: string): Map<string, (string | null)[]> {
     const allowed = new Map<string, (string | null)[]>();

@@ -15,7 +15,10 @@ export interface LedgerEntry {
    * commit'.
    */
   told: 'open' | 'asked to commit' | 'committed' | 'aborted';
-  /** Describes where a reader first received a record of this transaction. */
+  /**
+   * The first record or committed offset of this transaction that a reader saw, as text for error
+   * messages.
+   */
   shown?: string;
   /** Describes where a reader first skipped a record of this transaction. */
   hidden?: string;

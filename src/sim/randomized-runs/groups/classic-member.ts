@@ -67,10 +67,11 @@ export class ClassicMember extends SwarmMember {
     if (joined.isMemberIdRequired) return;
     const { generationId } = joined;
     this.epoch = generationId;
-    // The group leader remembers the topics' partition counts, and rejoins if they change. A
-    // returning static leader is told to skip the assignment, so it does not know which counts were
-    // used. It stores an empty string, which looks like a change and makes it rejoin after its next
-    // heartbeat.
+    // The group leader remembers the partition counts that it assigned, and rejoins if they change.
+    //
+    // A static leader that returns is told to skip the assignment, so it does not know those
+    // counts. It stores an empty string, which never matches the real counts and therefore forces a
+    // rejoin.
     this.assignedBy =
       joined.leader === this.memberId ? (joined.skipAssignment ? '' : this.counts) : undefined;
     const synced = await this.ask({

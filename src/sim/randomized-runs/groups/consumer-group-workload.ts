@@ -53,7 +53,10 @@ interface Stage {
   isOver: boolean;
 }
 
-/** Ends when the group has converged, which may be after the other clients have stopped. */
+/**
+ * Runs the consumer group workload. Resolves once the group's assignment has converged, which might
+ * be after the other clients have stopped.
+ */
 export async function runConsumerGroup(world: SwarmWorld): Promise<void> {
   const topics = new Map([
     [TOPIC, world.plan.partitions],

@@ -19,14 +19,14 @@ export const REBALANCE_MS = 2000;
 export const HEARTBEAT_MS = 300;
 
 /**
- * How long a member waits for a response. This is longer than a coordinator may hold a JoinGroup
- * request.
+ * How long a member waits for a response. This exceeds the longest time that a JoinGroup request
+ * can wait at the coordinator.
  */
 const ANSWER_MS_MAX = 3500;
 const MAY_COME_LATE: readonly ErrorName[] = ['NETWORK_EXCEPTION', 'REQUEST_TIMED_OUT'];
 /**
- * Errors that a member can get at any time, if it was too slow or another member has taken its
- * instance id.
+ * The errors that are expected in response to any request of a member. They occur when the member
+ * was too slow, or when another member has taken its instance id.
  */
 const OF_MEMBERS: readonly ErrorName[] = [
   'UNKNOWN_MEMBER_ID',

@@ -1,6 +1,7 @@
 /**
- * One broker's disk destroys whole blocks in the closed segments of a compacted log. The other replicas have compacted their
- * copies differently, so the repair cannot simply write the same bytes again.
+ * Corrupts whole disk blocks in the closed segments of a compacted log on one broker. Each replica
+ * compacts its log independently, so their segments differ. The broker therefore cannot repair a
+ * block by simply copying the same bytes from another replica.
  */
 import { partitionDirectory } from '../../../host/files/partition-directory.ts';
 import { LOG_SUFFIX } from '../../../storage/recovery/finish-log-reset-or-segment-rewrite.ts';

@@ -1,4 +1,7 @@
-/** A Kafka producer runs transactions while the network delays its requests and their coordinator moves. */
+/**
+ * A Kafka producer runs transactions while the network delays its requests and the transaction
+ * coordinator moves between brokers.
+ */
 import { readForEver } from '../transactions/read-committed-consumer-workload.ts';
 import { moveLeaders } from '../transactions/workload.ts';
 import { OUTPUT_PARTITIONS } from '../transactions/topic-and-broker-setup.ts';

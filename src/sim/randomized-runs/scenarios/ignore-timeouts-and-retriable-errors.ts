@@ -1,4 +1,7 @@
-/** Sends the requests of a scenario to brokers that may fail at any moment. */
+/**
+ * Sends a scenario's requests and ignores timeouts and retriable errors, because the brokers can
+ * fail at any moment.
+ */
 import type { Broker } from '../../../broker/broker.ts';
 import { nodeId } from '../../../model/branded-id-and-offset-types.ts';
 import type { TopicPartition } from '../../../model/topic-partition.ts';

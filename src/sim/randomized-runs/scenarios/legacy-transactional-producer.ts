@@ -76,9 +76,11 @@ export class KafkaProducer {
    */
   private readonly addedOn = new Set<RawKafkaClient>();
   /**
-   * True if an EndTxn may still be in flight on a connection that added no partition to the
-   * transaction. No broker can tell which transaction that request belongs to, so only a new
-   * producer epoch protects the next transaction (docs/reference/transactions.md).
+   * True if an EndTxn request got no response and could still end the next transaction by mistake.
+   *
+   * A broker recognizes a stale EndTxn by the AddPartitionsToTxn that was sent on the same
+   * connection. If that connection sent none, only a new producer epoch is sure to fence the
+   * request (docs/reference/transactions.md).
    */
   private needsNewEpoch = false;
 

@@ -52,11 +52,10 @@ export class Terms {
   }
 
   /**
-   * Returns the current time and the leader's term for each partition. If several replicas consider
-   * themselves the leader, the lowest of their terms is used.
+   * Call this when sending a request. For each partition, it returns the current time and the
+   * leader's term. The leader that handles the request will have at least this term.
    *
-   * Call this when sending a request. The leader that handles the request will have at least this
-   * term.
+   * If several replicas claim to be the leader, the lowest of their terms is returned.
    */
   asking(): TimeAndTerm[] {
     return this.keys.map((_, partition) => {

@@ -1,9 +1,12 @@
 /**
- * One simulated transactional producer, from its start until it is fenced or dies. With transaction
- * protocol version 2 (KIP-890), any request may be duplicated at any time. Version 1 keeps the same
- * producer epoch across transactions, so a delayed EndTxn, offset commit or aborted batch would be
- * applied to the next transaction. With version 1, the producer therefore gets a new epoch whenever
- * such a request may be in flight.
+ * One simulated transactional producer, from its start until it is fenced or dies. It uses either
+ * version of the transaction protocol.
+ *
+ * With version 2 (KIP-890), it is safe to duplicate any request at any time.
+ *
+ * With version 1, the producer epoch stays the same across transactions. A delayed EndTxn, offset
+ * commit or aborted batch would then be applied to the next transaction. So if such a request might
+ * still be in flight, the producer gets a new epoch before it continues.
  */
 import { BrokerError } from '../../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../../model/topic-partition.ts';
@@ -87,9 +90,9 @@ export class SwarmProducer {
   }
 
   /**
-   * Picks the partitions to write to, always including one that is not compacted. In such a
-   * partition, a missing record proves that the transaction was aborted. In a compacted partition,
-   * compaction may have removed the record.
+   * Picks the partitions to write to. At least one of them is not compacted, so that a checker can
+   * treat a missing record as proof that the transaction was aborted. A compacted partition gives
+   * no such proof, because compaction might have removed the record.
    */
   private drawPartitions(): TopicPartition[] {
     const { world, random } = this;

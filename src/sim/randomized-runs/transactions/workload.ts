@@ -1,6 +1,7 @@
 /**
- * The clients of a run with transactions: producers that take over from each other, readers, and a
- * task that moves leaders.
+ * The clients of a simulation run with transactions. Producers fence each other by reusing the same
+ * transactional ids, consumers read the records, and one task keeps transferring partition
+ * leadership.
  */
 import { nodeId } from '../../../model/branded-id-and-offset-types.ts';
 import { GROUPS_TOPIC, TRANSACTIONS_TOPIC } from '../../../model/topic-partition.ts';

@@ -31,7 +31,7 @@ it.each([
   },
 );
 
-it('the lag trend is computed from the previous sample, however old it is, if there is no recent sample', () => {
+it('the lag trend falls back to an old sample when there is no recent one', () => {
   expect(
     trendOf([
       { atMs: 0, lag: 0 },

@@ -44,7 +44,7 @@ test.each<TransactionRequest>([
     partition: ORDERS,
     marker: { ...MARKER, outcome: 'commit', transactionNumber: 9 },
   },
-])('request %#, $kind, survives a round trip', (request) => {
+])('transaction request %# ($kind) is unchanged after encoding and decoding', (request) => {
   expect(decodeTransactionRequest(encodeTransactionRequest(request))).toEqual(request);
 });
 
@@ -62,6 +62,6 @@ test.each<TransactionResponse>([
   { kind: 'abort-hanging' },
   { kind: 'admit', transactionNumber: 9 },
   { kind: 'mark' },
-])('response %#, $kind, survives a round trip', (response) => {
+])('response number %# ($kind) is unchanged after encoding and decoding', (response) => {
   expect(decodeTransactionResponse(encodeTransactionResponse(response))).toEqual(response);
 });

@@ -140,7 +140,7 @@ describe('an authorization failure', () => {
     expect(told).toEqual([['access-refused', alice, details]]);
   });
 
-  it('is left out of the audit log if a user who can write to a topic is denied describe-configs on it', () => {
+  it('is not written to the audit log when a user with write access to a topic tries to read its configs', () => {
     const told: unknown[] = [];
     const audit = { tell: (_: unknown, { name }: { name?: string }) => void told.push(name) };
     const source = entriesOf([acl('allow User:alice write topic orders')]);
@@ -263,7 +263,7 @@ describe('random ACLs', () => {
     );
   });
 
-  it('pass the "any-topic" write check exactly when Kafka would allow a write to at least one topic', () => {
+  it('allow an "any-topic" write if and only if Kafka would allow writing to at least one topic', () => {
     fc.assert(
       fc.property(fc.array(anAcl, { maxLength: 6 }), (acls) => {
         const source = entriesOf(acls);

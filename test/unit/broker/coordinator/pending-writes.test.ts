@@ -65,7 +65,7 @@ it('a coordinator write fails if the replica rejects the append', () => {
   expect([writes.last, failures]).toEqual([undefined, ['The disk is full.']]);
 });
 
-it('a coordinator write is never reported as committed if the queue of pending writes was closed during the append', () => {
+it('a coordinator write is not reported as committed if the write queue closes while the write is being appended', () => {
   const { writes, committed } = setUp(() => writes.close());
   writes.append([batchAt(0)], 'abandoned');
   writes.applied(batchAt(0));

@@ -130,7 +130,7 @@ it('with 8,000 groups, one list request computes the lag of only 2,500, and late
   expect(known()).toBe(8000);
 });
 
-it('the history keeps only the total lag of each group when there are too many partitions to track individually', () => {
+it("the lag history stores only each group's total lag when there are too many partitions", () => {
   const world = new World();
   world.assigned = 100;
   const groupIds = Array.from({ length: 600 }, (_, at) => `g${at}`);

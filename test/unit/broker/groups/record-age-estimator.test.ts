@@ -28,7 +28,7 @@ test('after a day of steady writes, the estimated age of a record is accurate to
   }
 });
 
-test("the estimated age of a stuck group's next record keeps growing when no new records are written", () => {
+test('the estimated age of a record that a stuck group has not read keeps growing, even without new writes', () => {
   const times = new EndTimes(10);
   times.record('orders/0', 7, 0);
   for (let n = 1; n <= 1000; n += 1) times.record('orders/0', 8, n * SCRAPE_MS);

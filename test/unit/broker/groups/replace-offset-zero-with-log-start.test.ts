@@ -29,7 +29,7 @@ class Rig {
 }
 
 describe('fetching a committed offset of 0', () => {
-  it('returns the log start offset instead, while a committed offset above 0 is returned unchanged', async () => {
+  it('returns the log start offset, but other committed offsets are returned unchanged', async () => {
     const rig = new Rig();
     rig.answer = 5;
     expect(await rig.offset(0)).toBe(5);
@@ -45,7 +45,7 @@ describe('fetching a committed offset of 0', () => {
     expect(await rig.offset(0)).toBe(5);
   });
 
-  it('stops waiting for the log start offset and returns 0 once the partition has been leaderless for a minute', async () => {
+  it('returns 0 instead of a retriable error once the partition has had no leader for a minute', async () => {
     const rig = new Rig();
     rig.answer = 'LEADER_NOT_AVAILABLE';
     const answers = [];
@@ -54,7 +54,7 @@ describe('fetching a committed offset of 0', () => {
     expect(answers.slice(6)).toEqual([0, 0]);
   });
 
-  it('does not treat two leaderless moments an hour apart as one long outage', async () => {
+  it('starts a new one-minute wait for the partition leader if the previous failed attempt was an hour ago', async () => {
     const rig = new Rig();
     rig.answer = 'LEADER_NOT_AVAILABLE';
     await rig.offset(0);

@@ -48,7 +48,7 @@ describe('a client', () => {
     expect(quotas.use(alice, RATE, 1e12)).toBe(0);
   });
 
-  it('with a byte rate quota stays within that quota if each response has the maximum size allowed for it', () => {
+  it('stays within its byte rate quota even if every response is as large as the broker allows', () => {
     expect(quotas.atOnce(alice, RATE)).toBe(Infinity);
     set({ user: 'alice', limits: { [RATE]: 1000 } });
     const amount = quotas.atOnce(alice, RATE);
@@ -100,7 +100,7 @@ describe('a client', () => {
     expect(quotas.use(alice, RATE, 1e9)).toBe(10_000);
   });
 
-  it("shares a quota with the clients of the same user, or of the same client id, depending on the quota's type", () => {
+  it('shares a user quota with other clients of that user, and a client id quota with other clients that use that id', () => {
     set({ user: 'alice', limits: { [RATE]: 1000 } }, { clientId: null, limits: { [RATE]: 1000 } });
     quotas.use(alice, RATE, 1000);
     expect(quotas.use({ ...alice, clientId: 'other' }, RATE, 1000)).toBe(1000);

@@ -63,7 +63,7 @@ it('brokers that join concurrently are each assigned a distinct, permanent node 
   expect(brokers.map((one) => one.nodeId)).toEqual([1, 2, 3, 4]);
 });
 
-it("joining reformats an unused data directory with the next free node id if another broker has registered the directory's node id", async () => {
+it('a joining broker that has never run is reformatted with the next free node id if its id is already taken', async () => {
   const taken = await joined('first');
   await formatFor('late', taken);
   expect(await joined('late')).toBe(taken + 1);

@@ -93,7 +93,7 @@ describe('connecting', () => {
     await world.sim.run(producer.disconnect());
   });
 
-  it('increases the timeout with each round of attempts on a slow link, and reuses the longer timeout when it reconnects', async () => {
+  it('over a slow link raises the connection timeout until an attempt succeeds, and keeps that timeout for reconnects', async () => {
     const { clock, createSocket: direct } = world.platform();
     const createSocket: CreateSocket = async (url, signal) => {
       await sleep(clock, 1500, signal);
@@ -170,7 +170,7 @@ describe('connecting', () => {
     await expect(world.sim.run(producer.connect())).rejects.toThrow('9092 is for Kafka clients');
   });
 
-  it('to port 9092 fails without the wrong-port hint if the underlying error already mentions http.port', async () => {
+  it('to port 9092 fails with an error that suggests http.port only once', async () => {
     const createSocket = (): Promise<never> => Promise.reject(new Error('Use http.port.'));
     const config = { brokers: ['b1:9092'], createSocket, retry: { retries: 0 } };
     const connecting = world.sim.run(world.kafka(config).producer().connect());
@@ -191,7 +191,7 @@ describe('connecting', () => {
 });
 
 describe('a lost connection', () => {
-  it('is reopened even if a connection attempt from before disconnect() and connect() is still pending', async () => {
+  it('is reopened even if the producer was restarted while an earlier reconnect attempt was still pending', async () => {
     const { clock, createSocket: direct } = world.platform();
     let isSlow = false;
     const createSocket: CreateSocket = async (url, signal) => {
@@ -252,7 +252,7 @@ describe('a lost connection', () => {
     expect(world.connectedTo.at(-1)).toBe('b2');
   });
 
-  it('is retried with a growing backoff if each new connection drops quickly, but without a backoff if the connection had been stable', async () => {
+  it('is reopened immediately if it had been stable, but with a growing backoff if new connections keep dropping', async () => {
     const producer = await world.producer();
     const cutter = setCutter();
     await world.sim.run(world.pause(60_000), 90_000);
@@ -294,7 +294,7 @@ describe('a lost connection', () => {
 });
 
 describe('a broker that is shutting down gracefully', () => {
-  it('makes the client switch to another broker, and requests in flight complete without errors', async () => {
+  it('completes the requests in flight while the client switches to another broker', async () => {
     const producer = await world.producer();
     await world.sim.run(send(producer, 'first'));
     const { kinds } = statusesOf(producer);

@@ -17,7 +17,7 @@ it('the client considers a broker unhealthy if it reports no leader for longer t
   expect(brokerHealth.isLost(2100)).toBe(true);
 });
 
-it('the failure period of a broker starts when a timed-out write was sent, not when it timed out', () => {
+it('after a write times out, the client counts the broker as failing from the time that the write was sent', () => {
   const brokerHealth = new BrokerHealth();
   failed(brokerHealth, 'REQUEST_TIMED_OUT', 0);
   expect(brokerHealth.isLost(30_000)).toBe(true);
@@ -43,7 +43,7 @@ it('the client does not consider a broker isolated from the cluster because of u
 const PARTITION = 't/0';
 const OTHER = 't/1';
 
-it('a broker that fails requests for one partition still counts as unhealthy after a request for another partition succeeds', () => {
+it("a successful request for one partition does not clear a broker's failure for another partition", () => {
   const brokerHealth = new BrokerHealth();
   brokerHealth.failed(protocolError('LEADER_NOT_AVAILABLE'), { startedMs: 0, about: PARTITION });
   brokerHealth.succeeded('Produce', OTHER);

@@ -5,7 +5,7 @@ import { RequestObserver } from '../../../../src/client/cluster/request-event-em
 import { BrokerError } from '../../../../src/model/errors.ts';
 import { ManualClock } from '../../gateway/recording-connection.ts';
 
-it('the reported request queue size returns to zero when every request has succeeded or failed', async () => {
+it('the reported request queue size returns to zero after all requests have finished', async () => {
   const sizes: number[] = [];
   const ends: string[] = [];
   const observer = new RequestObserver(new ManualClock(), 'client', {

@@ -65,7 +65,7 @@ describe.each(KINDS)('the codec %s', (kind) => {
 });
 
 describe('the upper bound on the decompressed size', () => {
-  it('is known before decompression, and is close to the real size', () => {
+  it('can be computed without decompressing, and is close to the actual size', () => {
     expect(lz4BytesMax(compressFrameSync(Buffer.from(ZEROS)))).toBeGreaterThanOrEqual(ZEROS.length);
     expect(lz4BytesMax(compressFrameSync(Buffer.from(ZEROS)))).toBeLessThan(ZEROS.length + 5e6);
     const zstd = new Encoder(3).encodeSync(Buffer.from(ZEROS));

@@ -126,7 +126,7 @@ describe('a silent broker', () => {
     expect(broker.closeReason).toBe('no response for 30000 ms');
   });
 
-  it("is asked to announce large messages in advance if the client's socket reports no download progress", () => {
+  it("is asked to send a notice before each large message if the client's socket cannot report partially received messages", () => {
     void client.sendHello('0').catch(() => undefined);
     expect(broker.lastRequest?.hello).toMatchObject({ tellOnTheWay: true });
   });

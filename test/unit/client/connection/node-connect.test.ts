@@ -82,7 +82,7 @@ describe('a connection', () => {
     });
   });
 
-  it('transmits every BrokerApi read operation unchanged', async () => {
+  it("returns the broker's responses to read-only requests unchanged", async () => {
     const topics = [
       {
         name: 'demo',

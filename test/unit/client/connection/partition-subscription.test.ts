@@ -76,7 +76,7 @@ describe('a subscription', () => {
     await expect.poll(() => offsets.slice(8)).toEqual([10, 11]);
   });
 
-  it("with an invalid start offset rejects its `started` promise with the broker's error, and makes no further callbacks", async () => {
+  it("with an invalid start offset fails with the broker's error and never calls its callbacks", async () => {
     const subscription = subscribe({ start: { offset: 5 } });
     const error = await subscription.started.catch((cause: BrokerError) => cause);
     expect(error).toMatchObject({

@@ -181,7 +181,7 @@ describe('a member of a group', () => {
     expect(rig.machine.nextTickMs()).toBeUndefined();
   });
 
-  it('revokes its partitions on ILLEGAL_GENERATION, unless the failed commit belongs to an earlier generation', () => {
+  it('revokes its partitions on ILLEGAL_GENERATION only if the error is for its current generation', () => {
     const rig = new Rig();
     rig.becomeStable();
     const error = protocolError('ILLEGAL_GENERATION');

@@ -88,7 +88,7 @@ describeInBoth('concurrent record processing', (classicOnly) => {
     },
   );
 
-  it('a record whose handler outlasts a rebalance is not processed again, and still blocks later records with its key', async () => {
+  it('a handler that keeps running through a rebalance still blocks later records with the same key', async () => {
     const held = deferred<void>();
     await worldWith(['slow', 'a', 'slow']);
     const { seen, begun, eachMessage } = slowly({ slow: held.promise });
@@ -205,7 +205,7 @@ describeInBoth('concurrent record processing', (classicOnly) => {
     expect(seen).toEqual(['1', '0']);
   });
 
-  it('no new handler starts while a partition is paused, running handlers finish, and a seek waits for them', async () => {
+  it('pausing a partition lets its running handlers finish, but starts no new ones', async () => {
     await worldWith(['a', 'b', 'a']);
     const { seen, eachMessage } = slowly();
     const consumer = await world.running({ eachMessage, concurrency: 10 });
@@ -232,7 +232,7 @@ describeInBoth('concurrent record processing', (classicOnly) => {
     expect(committed()).toBe(2);
   });
 
-  it('offsets are committed after a number of records when autoCommitThreshold is set', async () => {
+  it('offsets are committed once the number of processed records reaches autoCommitThreshold', async () => {
     await worldWith(Array.from({ length: 10 }, (_, i) => `k${i}`));
     const held = deferred<void>();
     const { seen, eachMessage } = slowly({ k7: held.promise });

@@ -324,7 +324,7 @@ describe('a consumer without a group', () => {
     expect(() => world.consumer().assign([])).toThrow(/remove groupId/);
   });
 
-  it('reads a partition that is added to its topic from offset 0', async () => {
+  it('reads a newly added partition from offset 0', async () => {
     await worldWith(1);
     const seen: string[] = [];
     const consumer = world.consumer({ metadataMaxAge: 1000 });

@@ -350,7 +350,7 @@ describeInBoth('the handler of a consumer', () => {
     expect(calls).toBe(6);
   });
 
-  it('crashes the consumer permanently on a programming error, or if restartOnFailure returns false', async () => {
+  it('stops the consumer without a restart if it throws a TypeError, or if it fails and restartOnFailure returns false', async () => {
     await worldWith(1);
     const broken = await world.running({
       eachMessage: async () => {

@@ -46,7 +46,7 @@ it('a handler that disconnects its own consumer runs to completion, its offset i
   expect(world.broker.committed(GROUP, 't')).toBe(1);
 });
 
-it('a TypeError that `fetch` throws in a handler for a network failure is retried, and does not crash the consumer', async () => {
+it('a message is retried if its handler throws the TypeError with which `fetch` reports a network failure', async () => {
   await worldWith(1);
   let calls = 0;
   const consumer = await world.running({

@@ -12,7 +12,7 @@ import { ScriptedPartition } from './scripted-partition.ts';
 const tp = { topic: 't', partition: 0 };
 const nothing = (): undefined => undefined;
 
-it('a failed record is still retried after the log is truncated at a later offset', async () => {
+it('a failed record is still retried after a log truncation removes only the records that follow it', async () => {
   const sim = new Simulation({ seed: 1, settle });
   const clock = sim.clock('consumer');
   const positions = new Positions();

@@ -44,7 +44,7 @@ it('a consumer that resumes from a commit skips the records that the commit meta
   );
 });
 
-it('the list of finished records in the commit metadata is ignored if the start offset differs, or the fetched records have a later leader epoch', () => {
+it('records that the commit metadata lists as finished are delivered again if the start offset or their leader epoch has changed', () => {
   const records = new FinishedRecords({ offset: START });
   read(records, 3);
   records.finish(101);

@@ -276,7 +276,7 @@ describe("a consumer's fetcher for one partition", () => {
     expect(rig.read()).toEqual([0, 1, 2, 3]);
   });
 
-  it('resumes fetching after a reconnect if its buffer is full of records that were truncated from the log', async () => {
+  it('resumes fetching after a reconnect, even if its buffer is full of records that the broker has since truncated', async () => {
     const rig = new Rig();
     for (let i = 0; i < 40; i += 1) rig.partition.append(1);
     await rig.attach();

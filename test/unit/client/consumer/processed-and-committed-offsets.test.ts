@@ -19,7 +19,7 @@ test.each([
   [10, 11, true],
   [10, 9, undefined],
 ])(
-  'an offset commit is flagged as unable to rewind the group, unless it lowers the offset (from %s to %d, onlyForward: %s)',
+  'an offset commit sets the onlyForward flag unless it lowers the committed offset (from %s to %d, onlyForward: %s)',
   (committed, offset, onlyForward) => {
     expect(committedAt(committed).commitAt(offset)).toEqual([
       { ...TP, offset, metadata: '', onlyForward },
@@ -27,7 +27,7 @@ test.each([
   },
 );
 
-test('after a seek, commits are allowed to lower the committed offset until the first commit sent after the seek succeeds', () => {
+test('after a seek, the committed offset is allowed to move backward until a commit sent after the seek succeeds', () => {
   const { positions, commitAt } = committedAt(10);
   const inFlight = commitAt(11);
   positions.mayRewind(TP);

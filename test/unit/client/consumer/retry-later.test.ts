@@ -248,7 +248,7 @@ describeInBoth('a record that fails', () => {
     await world.until(() => tries.length === 3, 6000);
   });
 
-  it('is retried only by consumers that run with retryLater, and other consumers do not subscribe to the retry topics', async () => {
+  it('is not retried by a consumer that runs without retryLater', async () => {
     await worldWith([]);
     const { api } = world.broker;
     const createTopic = api.createTopic.bind(api);

@@ -151,7 +151,7 @@ describeInBoth('the stream of a consumer', (classicOnly) => {
     expect(texts(await take(consumer.stream()))).toEqual(['0']);
   });
 
-  it('ends if the consumer crashes and the application opens a second stream before the consumer has restarted', async () => {
+  it('ends when the application opens a second stream between a consumer crash and the restart', async () => {
     const consumer = await subscribed(1);
     const crashes = eventsOf(consumer, 'consumer.crash');
     world.broker.intercept = ({ kind }) => {
@@ -164,7 +164,7 @@ describeInBoth('the stream of a consumer', (classicOnly) => {
     expect(await world.sim.run(first)).toEqual({ done: true, value: undefined });
   });
 
-  it('delivers records without a consumer group, and then sends no group requests', async () => {
+  it('works without a consumer group, in which case it sends no group requests', async () => {
     await subscribed(1);
     const consumer = await connect({});
     const stream = consumer.stream();

@@ -79,7 +79,7 @@ test('parked (dead-lettered) records can be either sent back to their consumer g
   expect(await parked()).toEqual([]);
 });
 
-test('many large parked (dead-lettered) records can be retried in one call', async () => {
+test('many large dead-letter records can be retried in one call', async () => {
   const records = Array.from({ length: 15 }, (_, offset): ParkedRecord => {
     const place = { topic: 'orders', partition: 0 };
     const facts = { ...place, offset: String(offset), timestamp: '1', failures: 2, reason: 'no' };
@@ -113,7 +113,7 @@ test('a forged dead letter is not listed if its key contradicts its headers, and
   await expect(retryParked(broker, found)).rejects.toThrow('does not name a retry topic');
 });
 
-test('a parked (dead-lettered) record is not retried if it names the retry topic of another group', async () => {
+test('retrying a dead letter fails if its retry topic belongs to another group', async () => {
   await broker.createTopic({ name: 'payments.retry.1s', partitionCount: 1 });
   const forged: ParkedRecord = {
     id: 'orders/0/4711',

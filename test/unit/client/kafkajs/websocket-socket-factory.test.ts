@@ -223,7 +223,7 @@ test('the socket emits a timeout event only if no data arrives for the configure
   expect(events).toContain('timeout');
 });
 
-test('a write after the end is an error, as with net.Socket', () => {
+test('writing to the socket after end() emits an EPIPE error, as with net.Socket', () => {
   const { socket, events } = connect();
   made()[0]!.play('open');
   socket.end();

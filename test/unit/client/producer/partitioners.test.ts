@@ -38,7 +38,7 @@ describe.each(['DefaultPartitioner', 'LegacyPartitioner', 'JavaCompatiblePartiti
       expect(Partitioners[name]()({ topic: 't', partitionMetadata, message })).toBe(0);
     });
 
-    it('distributes messages without a key round-robin over the partitions that have a leader, or over all partitions if none has a leader', () => {
+    it('sends keyless messages round-robin, and skips leaderless partitions unless all partitions are leaderless', () => {
       const next = Partitioners[name]();
       const draw = (leaders: number[]): number[] =>
         Array.from({ length: 6 }, () =>

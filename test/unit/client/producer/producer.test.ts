@@ -96,7 +96,7 @@ describe('a send', () => {
     expect(world.inFlightMax).toBe(5);
   });
 
-  it('with acks=1 is neither idempotent nor pipelined, and a send with acks=0 returns no offset', async () => {
+  it('with acks=1 uses no producer id and has at most one request in flight', async () => {
     const producer = await world.producer({ batchBytes: 200 });
     const messages = upTo(20).map((n) => message(n.padEnd(50)));
     const sent = await world.sim.run(producer.send({ topic: 't', messages, acks: 1 }));
@@ -325,7 +325,7 @@ describe('a produce failure', () => {
     expect(world.requests).toHaveLength(3);
   });
 
-  it('that lasts a minute delays the send by less than two seconds after the broker recovers', async () => {
+  it('that ends after a minute is followed by a successful retry within two seconds', async () => {
     const producer = await world.producer();
     let isOut = true;
     world.fault = () => (isOut ? { before: 'LEADER_NOT_AVAILABLE' } : undefined);

@@ -91,7 +91,7 @@ test('a batch that is filled one record at a time starts with a buffer as large 
   expect(take.mock.calls[0]![0]).toBeLessThan(4 * KIB);
 });
 
-test('a small batch that was sent while nothing was in flight does not reduce the initial buffer size of the next batch', () => {
+test('the next batch still starts with a large buffer after an idle producer has sent one small batch', () => {
   let inFlight = 3;
   const { queue, add } = makeQueue(() => inFlight);
   add(200);

@@ -115,7 +115,7 @@ it('a share consumer does not start a second handler when a new leader redeliver
   expect([handled, stored]).toEqual([1, ['0 accept']]);
 });
 
-it('if two fetches deliver the same record, a share consumer that retries it names the second fetch in its acknowledgement', async () => {
+it('a share consumer that receives the same record in two fetches refers to the second fetch when it requests a retry', async () => {
   acquire(0, 0);
   acquire(0, 0, batchOf(1), 2);
   const named: (number | undefined)[] = [];

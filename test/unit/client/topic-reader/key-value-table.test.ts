@@ -103,7 +103,7 @@ it('a key-value table contains the newest value of a key that was written to two
   });
 });
 
-it('a key-value table distinguishes binary keys that are not valid text', async () => {
+it('a key-value table keeps separate entries for different binary keys, even if they are not valid UTF-8', async () => {
   await simulate({ brokers: 1, topics: { settings: 1 } }, async (cluster) => {
     const kafka = cluster.kafka();
     await using producer = kafka.producer();
@@ -119,7 +119,7 @@ it('a key-value table distinguishes binary keys that are not valid text', async 
   });
 });
 
-it('a key-value table rejects `ready` and changes() with the load error if its topic does not exist', async () => {
+it('both `ready` and changes() of a key-value table reject if its topic does not exist', async () => {
   await simulate({ brokers: 1 }, async (cluster) => {
     const settings = cluster.kafka().table('settings');
     await expect(settings.ready).rejects.toMatchObject({ type: 'UNKNOWN_TOPIC_OR_PARTITION' });
@@ -128,7 +128,7 @@ it('a key-value table rejects `ready` and changes() with the load error if its t
   });
 });
 
-it("a key-value table and a read with until: 'now' both finish even if compaction has removed the last records of the topic", async () => {
+it('reading a topic to its current end finishes even if compaction has removed its last records', async () => {
   const configs = {
     'cleanup.policy': 'compact',
     'segment.bytes': '4096',

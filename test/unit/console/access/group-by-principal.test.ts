@@ -56,7 +56,7 @@ it('groups passwords, ACLs and quotas by principal', () => {
 
 const textOf = (fields: Readonly<Record<string, string>>) => (name: string) => fields[name] ?? '';
 
-it('builds a quota from the form fields', () => {
+it('the console converts the fields of the quota form into a client quota', () => {
   const limits = { producer_byte_rate: 2_500_000, consumer_byte_rate: null, request_percentage: 5 };
   const typed = { producer_byte_rate: '2.5', request_percentage: '5' };
   expect(limitsFrom(textOf({ ...typed, user: '*' }), undefined)).toEqual({ user: null, limits });
@@ -64,7 +64,7 @@ it('builds a quota from the form fields', () => {
   expect(() => limitsFrom(textOf(typed), undefined)).toThrow('Enter a user, a client id');
 });
 
-it('builds a create-topic request from the form fields', () => {
+it('the form for creating a topic builds its request from the text in its fields', () => {
   const typed = {
     name: ' a ',
     partitionCount: '3',
@@ -79,7 +79,7 @@ it('builds a create-topic request from the form fields', () => {
   expect(topicFrom(textOf({ name: 'a' }))).toEqual({ name: 'a' });
 });
 
-it('offers no per-user quota for a principal that is not a single user', () => {
+it('userOf returns the user name of a principal, or undefined for the wildcard and for groups', () => {
   expect(['User:eve', 'User:*', 'Group:ops'].map(userOf)).toEqual(['eve', undefined, undefined]);
 });
 

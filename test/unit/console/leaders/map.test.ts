@@ -58,7 +58,7 @@ test('the topic filter matches part of a topic name, and the broker filter match
   expect(brokersOf(rows)).toEqual([1, 2, 3]);
 });
 
-test('the leader map reuses the row object of an unchanged partition, and does not mark a partition as changed if only its in-sync replicas differ', () => {
+test('the leader map does not mark a partition as changed if only its in-sync replicas have changed', () => {
   const [orders, payments] = MAP.topics;
   const [before] = rowsOf(MAP).slice(-1);
   const next = (row: LeaderRow): LeaderMap => ({

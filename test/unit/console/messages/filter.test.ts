@@ -159,7 +159,7 @@ describe('a filter', () => {
     `);
   });
 
-  it('either parses or cleanly rejects any text, and treats quoted text literally', () => {
+  it('throws only FilterError for random input, and treats quoted text literally', () => {
     const piece = fc.constantFrom(
       ...['key', 'value', '.', ':', '=', '!=', '<', ' ', '"', "'", '\\', '-', 'OR', '4', 'offset'],
     );

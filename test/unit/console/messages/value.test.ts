@@ -147,7 +147,7 @@ describe('the detected content of a key, value or header', () => {
     expect(contentOf(bytes(text)).views).toEqual(views);
   });
 
-  it('is shown as hex if it is not text', () => {
+  it('is shown as a hex dump if the bytes are not text', () => {
     const content = contentOf(new Uint8Array([0, 255, 65, ...bytes('B'.repeat(16))]));
     expect(content.views[0]).toBe('hex');
     expect(textsOf(content.lines('hex', 100))).toMatchInlineSnapshot(`
@@ -159,7 +159,7 @@ describe('the detected content of a key, value or header', () => {
     expect(content.lines('hex', 40).count).toBe(3);
   });
 
-  it('has a one-line preview for tables, even if it was truncated in the middle of a character', () => {
+  it('is previewed on one line, without a character that truncation has split', () => {
     expect(previewOf(bytes('{\n  "a": 1\n}'))).toBe('{ "a": 1 }');
     expect(previewOf(bytes('né').subarray(0, 2), 3)).toBe('n');
     expect(previewOf(new Uint8Array([0, 200]))).toBe('00 c8');

@@ -52,7 +52,7 @@ describe('the horizontal axis of a diagram of long logs', () => {
   const ahead = { start: 0, end: 40_000_007, commit: 40_000_005, epochs };
   const behind = { start: 0, end: 40_000_002, commit: 40_000_002, epochs: epochs.slice(0, 2) };
 
-  it('gives three records a visible width even when the log has forty million other records', () => {
+  it('keeps a range of only three records visible in a log of forty million records', () => {
     const axis = axisFor(pictureOf(server(1, ahead), server(2, behind)), 300);
     const marks = [0, 40_000_000, 40_000_002, 40_000_003, 40_000_005, 40_000_007];
     const xs = marks.map((mark) => axis.x(mark));
@@ -104,7 +104,7 @@ describe('the circular diagram', () => {
     expect(Math.hypot(there.x - back.x, there.y - back.y)).toBeGreaterThan(16);
   });
 
-  it('draws no timer arc for a timer at zero, and a full circle for an expired timer', () => {
+  it('draws an election timer as no arc at 0% and as a full circle at 100%', () => {
     expect(arc({ x: 0, y: 0 }, 10, 0)).toBe('');
     expect(arc({ x: 0, y: 0 }, 10, Number.NaN)).toBe('');
     expect(arc({ x: 0, y: 0 }, 10, 0.25)).toBe('M 0 -10 A 10 10 0 0 1 10 0');

@@ -52,7 +52,7 @@ describe('the playback of a scenario', () => {
 });
 
 describe('the playback of the unscripted Raft playground', () => {
-  it('has no fixed end, and its timeline grows while it plays', () => {
+  it('keeps playing without reaching an end', () => {
     const playback = open('playground');
     playback.toggle();
     for (let second = 0; second < 100; second += 1) playback.pass(1000);

@@ -120,7 +120,7 @@ describe('the outcome of each Raft teaching scenario', () => {
     }
   });
 
-  it('Figure 8 (e): with an entry of term 4 on a majority, server 5 cannot win', () => {
+  it('in Figure 8 (e) of the Raft paper, the server that lacks the committed entries cannot become leader', () => {
     const run = runOf('figure-8-e');
     const leaders = between(run, run.chapterStarts[3]!, run.end).flatMap(({ servers }) =>
       servers.filter(({ role }) => role === 'leader').map(({ id }) => id),

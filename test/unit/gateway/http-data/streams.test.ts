@@ -118,7 +118,7 @@ describe('the HTTP streams API', () => {
     expect([names, text]).toEqual([expect.stringMatching(/^(data control )+$/), ' one\ntwo€']);
   });
 
-  it("returns the next append to a client that reads from the stream's end offset plus 1", async () => {
+  it("accepts a read from one past the stream's end offset, and returns the data that is appended next", async () => {
     const offset = offsetOf(await create('document', 'snapshot'));
     const url = `${streamUrl('document')}?offset=${offset.slice(0, -1)}${Number(offset.at(-1)) + 1}`;
     expect((await fetch(url)).status).toBe(200);
@@ -262,7 +262,7 @@ describe('the limits of the HTTP streams API', () => {
     expect(await failureOf(request)).toBe('413 MESSAGE_TOO_LARGE');
   });
 
-  it('cause an SSE client that has stopped reading to be disconnected', async () => {
+  it('disconnect an SSE client that has stopped reading', async () => {
     // Each line break takes six bytes in an event, so the response exceeds the socket buffers.
     await create('backlog');
     for (let i = 0; i < 8; i += 1) await append(streamUrl('backlog'), '\n'.repeat(500_000));
@@ -286,7 +286,7 @@ describe('the limits of the HTTP streams API', () => {
 });
 
 describe('when a broker stops', () => {
-  it("each of its SSE responses ends with a control event that advances the client's stream cursor", async () => {
+  it('each open SSE response ends with a control event that gives the client the next stream cursor', async () => {
     const listener = await startListener(cluster, {});
     const url = `${streamUrl('first', listener.url)}?offset=now&live=sse&cursor=99999999`;
     const events = eventsOf(await fetch(url));

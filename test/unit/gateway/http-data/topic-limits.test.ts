@@ -74,7 +74,7 @@ it('a client without a login gets 401, and a client without permissions gets 403
   expect(logLines.join('\n')).toMatch(/access-refused.*User:guest/);
 });
 
-it('restricts a token to the record keys that it grants, and writes nothing if any key in the request is forbidden', async () => {
+it("a produce request writes nothing if the client's token does not allow one of its record keys", async () => {
   const grants = [{ operations: ['read', 'write'], topic: 'keyed', key: 'ann' }];
   await using listener = await startListener(cluster, {
     tokens: { ann: { user: 'shop', grants } },
@@ -90,7 +90,7 @@ it('restricts a token to the record keys that it grants, and writes nothing if a
   });
 });
 
-it('ends Server-Sent Events when the token expires', async () => {
+it("ends a Server-Sent Events response when the client's token expires", async () => {
   const tokens = { short: { user: 'shop', lifetimeMs: HOUR_MS } };
   await using listener = await startListener(cluster, { tokens });
   const headers = { ...SSE, ...bearer('short') };
@@ -101,7 +101,7 @@ it('ends Server-Sent Events when the token expires', async () => {
   expect((await events.next()).done).toBe(true);
 });
 
-it('ends Server-Sent Events when the user is deleted', async () => {
+it('a Server-Sent Events stream is closed when its authenticated user is deleted', async () => {
   const tokens = { shop: { user: 'shop' } };
   const watchers = new Set<() => void>();
   const onUserGone = (_: unknown, gone: () => void) => {
@@ -118,7 +118,7 @@ it('ends Server-Sent Events when the user is deleted', async () => {
   expect([(await events.next()).done, watchers.size]).toEqual([true, 0]);
 });
 
-it('serves the next request on a connection after it has rejected a body', async () => {
+it('an HTTP connection stays usable after the listener has rejected an oversized request body', async () => {
   await using listener = await startListener(cluster, { limits: { frameBytesMax: 10 } });
   const oversized = uploadHead(300_000) + 'x'.repeat(300_000);
   using client = await rawRequest(listener.url, `${oversized}${uploadHead(3)}tea`);
@@ -142,7 +142,7 @@ it('rejects requests from origins that are not allowed, and sends CORS headers t
   await eventually(() => expect(rebound.received()).toContain('FORBIDDEN_HOST'));
 });
 
-it('delays the writes and reads of a client that exceeds its quota', async () => {
+it('the HTTP API delays the writes and reads of a client that exceeds its quota', async () => {
   const grants = [{ operations: ['read', 'write'], topic: 'throttled', bytesPerSecond: 1000 }];
   await using listener = await startListener(cluster, {
     tokens: { slow: { user: 'shop', grants } },

@@ -120,7 +120,7 @@ it('a read omits aborted records, and completes even if the log ends with a tran
   expect(await valuesOf('payments')).toEqual(['commit']);
 });
 
-it('an SSE read resumes from Last-Event-ID, even if that id was issued before any record was delivered', async () => {
+it('a Server-Sent Events read resumes from Last-Event-ID, even if the previous connection closed before it received any records', async () => {
   const url = recordsUrl('events', 'since=now');
   const first = eventsOf(await fetch(url, { headers: SSE }));
   const { value: start } = await first.next();
@@ -169,7 +169,7 @@ it.each([
   ['empty', 'key=a&key=b', '400 INVALID_REQUEST'],
   ['empty', 'key=a&keyPrefix=b', '400 INVALID_REQUEST'],
 ])(
-  'a read with an unknown topic or an invalid query is rejected (here topic "%s" with ?%s returns %s)',
+  'a read of topic "%s" with the query ?%s fails with %s',
   async (topic, query, failure) => {
     expect(await failureOf(fetch(recordsUrl(topic, query)))).toBe(failure);
   },

@@ -165,7 +165,7 @@ test.each([
   ['DeleteRecords 1', request('DeleteRecords', 1, { topics: [], timeoutMs: 1 }), 'if-misdirected'],
   ['DeleteRecords 2', request('DeleteRecords', 2, { topics: [], timeoutMs: 1 }), undefined],
 ])(
-  'a request from an unidentified client can be forwarded to the leader only if it is old enough to be mistaken for kafkajs (%s)',
+  "an unidentified client's request may be forwarded to the leader only if the client could have been mistaken for kafkajs (%s)",
   (_what, read, expected) => {
     expect(workaroundsAfter(handshake(1), read).forwardsReads).toBe(expected);
   },

@@ -18,7 +18,7 @@ describe.each([
   );
 
   it.each(open)(
-    'indicates that the write may have succeeded if the internal error (%s) leaves the outcome unknown',
+    "tells the client that the outcome is unknown when the broker's internal error is %s",
     (name) => {
       const { errorCode } = refusalOf(new BrokerError(name));
       expect(ERRORS[errorNameOf(errorCode)].written).toBe('maybe');

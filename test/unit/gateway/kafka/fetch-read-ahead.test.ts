@@ -276,7 +276,7 @@ describe('when the response memory is exhausted', () => {
     expect(first).toContain(0);
   });
 
-  it('data that is read ahead after one eviction is evicted too when memory is needed again', async () => {
+  it('prefetched records are evicted every time memory is needed, not only the first time', async () => {
     const world = new World(2, 8 * BATCH_BYTES);
     world.logs[0]!.appendCopies(3, BATCH_BYTES);
     const room = { take: () => 1, keep: () => undefined };
@@ -409,7 +409,7 @@ it.each([
   [true, POLL_MS],
   [false, WAIT_MS],
 ])(
-  'with readUncommitted set to %s, a fetch that finds no records waits on the partition leader for %d ms',
+  'when readUncommitted is %s, an empty fetch results in a long poll of %d ms on the partition leader',
   async (readUncommitted, waitMsMax) => {
     const { reads, logs, leaving } = new World(1);
     const partitions = [{ topic: 'demo', partition: 0, offset: 0, readUncommitted, bytesMax: 1e6 }];

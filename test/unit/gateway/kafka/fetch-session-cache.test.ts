@@ -152,7 +152,7 @@ describe('when the session cache is full', () => {
     expect((await fetch(used, { id: usedId, epoch: 2 })).error).toBe(0);
   });
 
-  it('a session with more partitions evicts the smallest session that was not created recently', async () => {
+  it('a larger new session evicts the smallest session among those older than two minutes', async () => {
     const [large, largeId] = await open(3);
     const [small, smallId] = await open(2);
     expect((await open(4))[1]).toBe(0);

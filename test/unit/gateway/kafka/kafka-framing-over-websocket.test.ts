@@ -52,7 +52,7 @@ test('sent frames get their size prefix and are split into messages within the s
   expect(Buffer.concat(sent).equals(framed(Buffer.concat(chunks)))).toBe(true);
 });
 
-test('send reports backpressure if any of its WebSocket messages hit backpressure, even if the last one did not', () => {
+test('sending a frame as several WebSocket messages reports backpressure even if only a message in the middle hit backpressure', () => {
   const world = new World();
   const answers = [true, false, true];
   world.connection.send = () => answers.shift()!;

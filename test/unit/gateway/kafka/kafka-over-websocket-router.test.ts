@@ -114,7 +114,7 @@ test.each([
   ['names this broker', 1],
   ['names none', undefined],
 ])(
-  'the local broker serves a client itself unless the client asks for another broker (the client %s)',
+  'a broker serves a client without proxying the connection if the client %s',
   async (_, wanted) => {
     const world = new World();
     const { connection } = world.accept(wanted);
@@ -131,7 +131,7 @@ test.each([
   },
 );
 
-test("when a client asks for another broker, the local broker relays the bytes unchanged and passes on the client's address", async () => {
+test("a broker proxies a client's connection to the requested broker, and passes on the client's address", async () => {
   const world = new World();
   const { connection, tunnel } = await world.passedOn();
   expect(world.opened).toEqual([{ broker: 2, client: connection.remote, tunnel }]);
@@ -252,7 +252,7 @@ test("during a graceful shutdown, the relaying broker asks the other broker to f
   expect(connection.closes[0]).toEqual({ code: 1001, reason: 'the broker is stopping' });
 });
 
-test('a client that requests an unreachable broker is served locally, and is disconnected with code 1001 when that broker is back', async () => {
+test('a client that asks for an unreachable broker stays on the broker it connected to, and is disconnected once the requested broker is back', async () => {
   const world = new World();
   const { connection } = world.accept(3);
   connection.deliver(framed('ApiVersions'));
@@ -280,7 +280,7 @@ test('a client that asks for a broker id that is not in the cluster is disconnec
   ]);
 });
 
-test('a broker serves a client whose connection arrives through a tunnel from another broker', async () => {
+test('a broker serves a Kafka client whose connection is proxied by another broker', async () => {
   const world = new World();
   const quiet = { opened: () => undefined, draining: () => undefined, ended: () => undefined };
   const tunnel = new Tunnel({ host: '198.51.100.7', port: 5 }, quiet);

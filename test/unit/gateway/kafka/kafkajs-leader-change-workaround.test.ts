@@ -39,7 +39,7 @@ function leaderOf(cluster: ClusterDescription, asked: Asked = {}): number | unde
 describe('the single broker that is reported to kafkajs as the leader of all partitions', () => {
   const clientIds = Array.from({ length: 300 }, (_, at) => `client ${at}`);
 
-  it('depends on the client id, which spreads clients across the brokers', () => {
+  it('varies with the client id, so clients are spread across the brokers', () => {
     const counts = new Map<number | undefined, number>();
     for (const clientId of clientIds) {
       const leader = leaderOf(clusterOf(3), { clientId });
@@ -49,7 +49,7 @@ describe('the single broker that is reported to kafkajs as the leader of all par
     expect(Math.min(...counts.values())).toBeGreaterThan(60);
   });
 
-  it('does not change when another broker leaves or joins', () => {
+  it('stays the same when a different broker leaves the cluster', () => {
     for (const clientId of clientIds) {
       const leader = leaderOf(clusterOf(4), { clientId })!;
       const other = (leader % 4) + 1;
@@ -58,14 +58,14 @@ describe('the single broker that is reported to kafkajs as the leader of all par
     }
   });
 
-  it('is one that is known to forward requests to the real leaders', () => {
+  it('is chosen from the brokers that are known to support request forwarding', () => {
     const isLeaderProxy = (id: number) => (id === 2 ? true : undefined);
     for (const clientId of clientIds) {
       expect(leaderOf(clusterOf(3), { clientId, isLeaderProxy })).toBe(2);
     }
   });
 
-  it('is chosen only if every live broker can forward requests to the real leaders', () => {
+  it('is not used unless every live broker can forward requests to the real leaders', () => {
     const isLeaderProxy = (id: number) => id !== 2;
     expect(leaderOf(clusterOf(3), { isLeaderProxy })).toBeUndefined();
     expect(leaderOf(clusterOf(3, [2]), { isLeaderProxy })).toBeDefined();

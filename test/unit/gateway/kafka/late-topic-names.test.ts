@@ -42,7 +42,7 @@ describe('a topic id that becomes known while the coordinator handles the reques
     return { world: new SessionWorld(localBroker({ topicName, ...answering }, answering)), asked };
   }
 
-  it('still gets UNKNOWN_TOPIC_ID in the OffsetCommit response', async () => {
+  it('is still reported as UNKNOWN_TOPIC_ID in the OffsetCommit response', async () => {
     const { world, asked } = learning();
     const partitions = [{ partitionIndex: 0, committedOffset: 7, committedMetadata: '' }];
     const { topics } = await answerOf(world, 'OffsetCommit', {
@@ -55,7 +55,7 @@ describe('a topic id that becomes known while the coordinator handles the reques
     expect(topics[0]!.partitions[0]!.errorCode).toBe(ERRORS.UNKNOWN_TOPIC_ID.code);
   });
 
-  it('is still reported as UNKNOWN_TOPIC_ID in the OffsetFetch response', async () => {
+  it('gets UNKNOWN_TOPIC_ID from OffsetFetch instead of being reported as having no committed offset', async () => {
     const { world, asked } = learning();
     const topics = [{ topicId: TOPIC_ID, partitionIndexes: [0] }];
     const { groups } = await answerOf(world, 'OffsetFetch', { groups: [{ groupId: 'g', topics }] });
@@ -93,7 +93,7 @@ describe('an OffsetFetch for a topic id that the broker does not know until its 
   });
 });
 
-describe('a fetch of all offsets of a group', () => {
+describe('an OffsetFetch request for all topics of a group', () => {
   const unknown = (name: ErrorName): TopicDescription => ({
     name: TOPIC,
     error: { name, message: '' },
@@ -141,7 +141,7 @@ describe('a fetch of all offsets of a group', () => {
     },
   );
 
-  it('omits the offsets of a deleted topic', async () => {
+  it('leaves out the committed offsets of a topic that has been deleted', async () => {
     expect(await fetched(GONE, GONE)).toEqual({ errorCode: 0, offsets: [] });
   });
 

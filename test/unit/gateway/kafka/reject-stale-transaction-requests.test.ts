@@ -42,7 +42,7 @@ test('a write on an older connection is stale once the producer has written on a
   expect(OTHERS.map((other) => older.isLateWrite(other))).toEqual([false, false]);
 });
 
-test("a producer's requests are not considered stale merely because its writes and coordinator requests use different connections", () => {
+test('a producer can use separate connections for its writes and its coordinator requests without either becoming stale', () => {
   const { open } = listener();
   const [first, second, third] = [open(), open(), open()];
   second.added(PRODUCER, 1);
@@ -64,7 +64,7 @@ test("a connection remembers the transaction number from each producer's latest 
   expect(connection.numberOf(PRODUCER)).toBeUndefined();
 });
 
-test('a connection that tracks too many producers evicts the least recently used one', () => {
+test('a connection evicts the state of its least recently used producer when it has more than 1,000 producers', () => {
   const connection = listener().open();
   const producer = (producerId: number) => ({ producerId, producerEpoch: 0 });
   for (let id = 0; id < 1000; id += 1) connection.added(producer(id), 1);
@@ -79,7 +79,7 @@ test('a connection that tracks too many producers evicts the least recently used
 });
 
 describe("the periodic check of whether a connection's transaction coordinator has moved", () => {
-  test('repeats until the coordinator has moved, and then starts a graceful close of the connection exactly once', async () => {
+  test('closes the connection gracefully, and only once, after the coordinator has moved', async () => {
     const { clock, drained, open, nextCheck } = listener();
     const connection = open();
     let isHere = true;
@@ -104,7 +104,7 @@ describe("the periodic check of whether a connection's transaction coordinator h
     expect(drained).toEqual([]);
   });
 
-  test('leaves no timer behind when the connection closes', () => {
+  test('cancels its timer when the connection closes', () => {
     const { clock, open } = listener();
     const connection = open();
     connection.closeIfCoordinatorMoves(async () => true);

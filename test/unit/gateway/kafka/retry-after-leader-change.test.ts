@@ -150,7 +150,7 @@ class LostLeader {
 }
 
 describe('idempotent batches whose leader was lost', () => {
-  it('reach the new leader in order, and only after an earlier request to the old leader has failed', async () => {
+  it('are sent to the new leader in order, once the request in flight to the old leader has failed', async () => {
     const world = new LostLeader();
     const first = world.write(0);
     world.isGone = true;
@@ -176,7 +176,7 @@ describe('idempotent batches whose leader was lost', () => {
     expect(world.log).toEqual([0, 1, 2]);
   });
 
-  it('are rejected as out of order if the batch before them is missing and is never retried', async () => {
+  it('are rejected as out of order if the producer never resends a missing earlier batch', async () => {
     const world = new LostLeader();
     world.isGone = true;
     await expect(world.write(1)).rejects.toMatchObject({

@@ -312,7 +312,7 @@ describe('after a transactional producer has written on a newer connection', () 
     ['ann', 'closed'],
     ['eve', 'open'],
   ])(
-    "a write on the older connection closes it only if both belong to one user (newer connection: %s; ann's older connection: %s)",
+    "a write on ann's older connection closes that connection only if ann also owns the newer one (owner: %s, result: %s)",
     async (user, state) => {
       const lateRequests = new LateRequests();
       const writeOnOlder = await connect('ann', lateRequests);

@@ -134,7 +134,7 @@ describe('on a Kafka client connection', () => {
     expect(wanted).toEqual([10_000]);
   });
 
-  it('a Fetch returns fewer bytes while earlier Fetch responses are still queued behind a slow request', async () => {
+  it('a Fetch gets a lower byte limit while earlier Fetch responses are waiting behind a slow request', async () => {
     const wanted: number[] = [];
     const read = async ({ bytesMax, room }: ReadRequest): Promise<ReadOutcome[]> => {
       wanted.push(room!.take(bytesMax));

@@ -74,7 +74,7 @@ describe.each(Object.keys(REQUESTS) as ApiName[])('%s', (name) => {
   const { draft, known } = REQUESTS[name]!;
 
   it.each(PASSING)(
-    'the response has a retriable error code when the broker fails with a transient error, such as %s',
+    'returns a retriable error code if the broker fails with the transient error %s',
     async (error) => {
       const refuse = (): Promise<never> => Promise.reject(new BrokerError(error));
       const group = refuse as OwnReplicas['group'];

@@ -66,7 +66,7 @@ test.each([...ASSIGNORS])(
 );
 
 describe('the uniform assignor', () => {
-  test('never leaves a partition with a member if another subscriber of that topic has at least two fewer partitions', () => {
+  test('balances partitions so that no member could give one to an eligible member that has at least two fewer', () => {
     fc.assert(
       fc.property(anyGroups, ({ subscribers, counts }) => {
         const targets = uniform!(subscribers, counts);

@@ -87,7 +87,7 @@ describe('converting a classic group to the KIP-848 consumer protocol', () => {
     expect(rig.describe().members).toHaveLength(4);
   });
 
-  test('between JoinGroup and SyncGroup does not give a new member the partitions that a cooperative member still owns', () => {
+  test('in the middle of a rebalance does not assign partitions that a cooperative member still owns to a new member', () => {
     const { rig, x, y, a } = classic();
     x.isCooperative = true;
     const tokens = [x.startJoin(), y.startJoin()];
@@ -108,7 +108,7 @@ describe('converting a classic group to the KIP-848 consumer protocol', () => {
     expect(settle(new Consumer(rig, 'a'), x).map(({ length }) => length)).toEqual([3, 3]);
   });
 
-  test('lets static members switch protocols one at a time, even though their classic instances never send LeaveGroup', () => {
+  test('lets static members restart with the new protocol one at a time and keep their partitions', () => {
     const rig = new ModernRig(6);
     const [x, y] = classicGroup(rig, HALVES, (at) => ({ groupInstanceId: `i${at}` }));
     const next = [0, 1].map((at) => new Consumer(rig, `m${at}`, { groupInstanceId: `i${at}` }));
@@ -242,7 +242,7 @@ describe('converting back to the classic protocol', () => {
   });
 });
 
-test('an empty group switches to the protocol of the next member that joins, even if migration is disabled, and its epoch continues from the last value', () => {
+test('an empty group adopts the protocol of the next member to join without resetting its epoch, even if migration is disabled', () => {
   const rig = new ModernRig(6);
   rig.cluster.migrationPolicy = 'disabled';
   const a = consumers(rig, 1)[0]!;

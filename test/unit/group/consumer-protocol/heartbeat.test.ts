@@ -112,7 +112,7 @@ describe('lost responses', () => {
   });
 
   test.each([{}, { groupInstanceId: 'i' }])(
-    'a repeated join heartbeat gets the same response as the first one: %o',
+    'a member that resends its initial heartbeat gets the same response again: %o',
     (fields) => {
       const rig = new ModernRig();
       const a = new Consumer(rig, 'a', fields);
@@ -158,7 +158,7 @@ describe('a long-polling heartbeat', () => {
     expect(b.owned).toEqual(['t/2', 't/3']);
   });
 
-  test('cannot confirm a partition revocation that the coordinator requested after the heartbeat was sent', () => {
+  test('does not count as confirming a revocation that was requested after the heartbeat was sent', () => {
     const rig = new ModernRig();
     const [a, b] = [consumers(rig, 1)[0]!, new Consumer(rig, 'b')];
     // The member is still setting up its partitions.
@@ -188,7 +188,7 @@ describe('sessions', () => {
     ["the group's", {}, 45],
     ['its own', { sessionTimeoutMs: 9 * SECOND }, 9],
   ])(
-    'a member that stops sending heartbeats is removed after a coordinator failover, once %s session timeout expires',
+    'a new coordinator removes a member that sends no heartbeats once %s session timeout expires',
     (_, fields, seconds) => {
       const rig = new ModernRig();
       consumers(rig, 1, fields);
@@ -200,7 +200,7 @@ describe('sessions', () => {
     },
   );
 
-  test("when its connection closes, a member that uses Flotilla's client expires early, while other members stay in the group", () => {
+  test("a closed connection shortens a member's session timeout only if the member uses Flotilla's client", () => {
     const rig = new ModernRig();
     consumers(rig, 2);
     rig.ask({ kind: 'client-gone', groupId: 'g', memberId: 'a', how: 'closed' });
@@ -371,7 +371,7 @@ describe('topics', () => {
     expect([a.owned, a.epoch]).toEqual([['t/0'], 2]);
   });
 
-  test('are not revoked from members by a new coordinator whose metadata is stale', () => {
+  test('stay assigned to their members when a new coordinator has stale metadata', () => {
     const rig = new ModernRig();
     const a = consumers(rig, 1)[0]!;
     const topic = rig.cluster.topic('t')!;
@@ -438,19 +438,19 @@ describe('bad input', () => {
     [{ topics: Array.from({ length: 9000 }, (_, at) => `topic-${at}`) }, 'INVALID_REQUEST'],
     [{ assignor: 'sticky' }, 'UNSUPPORTED_ASSIGNOR'],
     [{ sessionTimeoutMs: 1 }, 'INVALID_SESSION_TIMEOUT'],
-  ])('invalid heartbeat number %# is rejected and leaves no state behind', (fields, error) => {
+  ])('a heartbeat with an invalid field is rejected and leaves no state behind (case %#)', (fields, error) => {
     const rig = new ModernRig();
     expect(new Consumer(rig, 'a').beat(fields)).toBe(error);
     expect([rig.log, rig.describe().state]).toEqual([[], 'Dead']);
   });
 
-  test('a joining heartbeat is rejected with INVALID_REQUEST if it omits required fields, but is accepted with an empty member id', () => {
+  test('a heartbeat that joins a group must include all required fields, but can have an empty member id', () => {
     const rig = new ModernRig();
     expect(rig.ask(new Consumer(rig, 'a').delta({ topics: ['t'] }))).toBe('INVALID_REQUEST');
     expect(new Consumer(rig, '').beat()).toMatchObject({ memberId: 'id1', memberEpoch: 1 });
   });
 
-  test('a coordinator without topic metadata rejects the KIP-848 consumer protocol', () => {
+  test('a KIP-848 heartbeat fails with UNSUPPORTED_VERSION if the coordinator has no source of topic metadata', () => {
     expect(new Consumer(new GroupRig(), 'a').beat()).toBe('UNSUPPORTED_VERSION');
   });
 

@@ -30,7 +30,7 @@ function open(disk: SimDisk): Promise<StartHistory> {
 }
 
 describe('a data directory', () => {
-  test('remembers after a power failure every start id and write counter that it reported to other brokers', async () => {
+  test('is not mistaken for an old backup of itself after a power failure', async () => {
     const disk = await newDisk();
     const told = [];
     for (let start = 1; start <= 3; start += 1) {
@@ -47,7 +47,7 @@ describe('a data directory', () => {
     expect(told.filter((mark) => !history.knows(mark))).toEqual([]);
   });
 
-  test('that is a copy does not recognize the checkpoints that the original wrote after the copy was taken', async () => {
+  test('that is a copy does not recognize the history entries that the original added after the copy was made', async () => {
     const disk = await newDisk();
     const history = await open(disk);
     const before = await history.markTime();
@@ -59,7 +59,7 @@ describe('a data directory', () => {
     expect([before, after, next].map((mark) => copy.knows(mark))).toEqual([true, false, false]);
   });
 
-  test('keeps a bounded history of broker startups, and assumes that a startup older than the retained history happened in this directory', async () => {
+  test('limits the size of its startup history, and accepts a startup that is too old to be in that history', async () => {
     const disk = await newDisk();
     const first = await (await open(disk)).now();
     for (let start = 2; start < 300; start += 1) await (await open(disk)).now();
@@ -68,7 +68,7 @@ describe('a data directory', () => {
     expect(disk.fileAt('/data/starts')!.size).toBeLessThan(12_000);
   });
 
-  test('fails to record a broker start while the disk is full, without incrementing its start counter', async () => {
+  test('does not count a broker start that could not be recorded because the disk was full', async () => {
     const disk = await newDisk();
     const history = await open(disk);
     disk.isFull = true;
@@ -88,8 +88,8 @@ describe('a data directory', () => {
   });
 });
 
-describe("a broker's record of a peer's startup id and write counter", () => {
-  test('holds the newest values that the peer sent, even after a power failure', async () => {
+describe("the stored version of a peer's data directory", () => {
+  test('survives a power failure with the newest values that the peer sent', async () => {
     const disk = await newDisk();
     const history = await open(disk);
     void history.remember(PEER, { ...SEEN, mark: 2 });
@@ -98,7 +98,7 @@ describe("a broker's record of a peer's startup id and write counter", () => {
     expect((await open(disk)).seenOf(PEER)).toEqual(SEEN);
   });
 
-  test('is kept in memory while the disk is full, and is written to disk with the next update', async () => {
+  test('stays in memory while the disk is full, and is saved once a later write succeeds', async () => {
     const disk = await newDisk();
     const history = await open(disk);
     const { start } = await history.now();
@@ -111,7 +111,7 @@ describe("a broker's record of a peer's startup id and write counter", () => {
     expect([next.seenOf(PEER), (await next.now()).start]).toEqual([SEEN, start + 1]);
   });
 
-  test('is not written to disk again if the peer sends the same value', async () => {
+  test('is not rewritten to disk if the peer reports the same values again', async () => {
     const disk = await newDisk();
     const history = await open(disk);
     await history.remember(PEER, SEEN);

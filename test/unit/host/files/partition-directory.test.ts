@@ -69,7 +69,7 @@ describe('the directory of a partition', () => {
     ]);
   });
 
-  test('is moved aside, never opened or deleted, if it belongs to another topic with the same name', async () => {
+  test('is renamed with a .stray suffix and kept if it belongs to another topic with the same name', async () => {
     const disk = await diskWithPartition();
     await preparePartitionDirectory(disk, DIRECTORY, NEW);
     expect(await namesIn(disk, DIRECTORY)).toEqual(['partition.metadata']);
@@ -89,7 +89,7 @@ describe('the directory of a partition', () => {
     await deletePartitionDirectory(disk, DIRECTORY, OLD);
   });
 
-  test('is intact or gone after a crash at any point of its deletion, and the next start finishes the deletion', async () => {
+  test('is either intact or completely removed after the broker crashes while deleting it and then restarts', async () => {
     const disk = await diskWithPartition();
     const images = await imagesOf(disk, () => deletePartitionDirectory(disk, DIRECTORY, OLD));
     expect(images.length).toBeGreaterThan(12);
@@ -113,7 +113,7 @@ describe('the directory of a partition', () => {
     }
   });
 
-  test('is restored when a metadata replay reopens its topic after a newer topic with the same name was deleted', async () => {
+  test('that was moved aside for a newer topic with the same name is moved back when the original topic is reopened', async () => {
     const disk = await diskWithPartition();
     await preparePartitionDirectory(disk, DIRECTORY, NEW);
     await deletePartitionDirectory(disk, DIRECTORY, NEW);
@@ -122,7 +122,7 @@ describe('the directory of a partition', () => {
     expect(await namesIn(disk, DIRECTORY)).toContain('00000000000000000000.log');
   });
 
-  test('keeps its log if the broker crashes at any point while renaming it to make way for a new topic with the same name', async () => {
+  test('keeps its log after a crash at any point during the rename that frees its name for a re-created topic', async () => {
     const disk = await diskWithPartition();
     const images = await imagesOf(disk, () => preparePartitionDirectory(disk, DIRECTORY, NEW));
     for (const image of images) {
@@ -139,7 +139,7 @@ describe('the directory of a partition', () => {
     expect(await namesIn(disk, DATA)).toEqual(['orders-0']);
   });
 
-  test('can be moved aside and deleted with the longest legal topic name, without exceeding 255 bytes per file name', async () => {
+  test('stays within the 255-byte file name limit when it is renamed or deleted, even for the longest legal topic name', async () => {
     const disk = new SimDisk();
     await disk.makeDirectory(DATA);
     const longest = partitionDirectory(DATA, 'x'.repeat(249), 0);
@@ -175,7 +175,7 @@ describe('on a case-insensitive file system, as on macOS and Windows', () => {
     return { disk, blind: new CaseBlindDisk(disk) };
   }
 
-  test('two topics whose names differ only in case use separate directories, and find them again, whichever is opened first', async () => {
+  test('two topics whose names differ only in case get separate directories, whichever is opened first', async () => {
     for (const both of [
       [ORDERS, orders],
       [orders, ORDERS],

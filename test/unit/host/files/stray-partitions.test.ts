@@ -12,7 +12,7 @@ import { SILENT } from '../../../support/log-entries.ts';
 const UNKNOWN = { topicId: uuid('AAAAAAAAAAAAAAAAAAAABA'), partition: 0 };
 const WANTED = { topicId: uuid('AAAAAAAAAAAAAAAAAAAABQ'), partition: 0 };
 
-it('the cleanup of stray partitions keeps the directory of an unknown topic that has the same name as an assigned partition', async () => {
+it("the stray partition cleanup keeps an unknown topic's directory if an assigned topic has the same name", async () => {
   const disk = new SimDisk();
   await disk.makeDirectory('/data');
   const directories = new PartitionDirectories(disk, '/data');

@@ -37,7 +37,7 @@ function unknownPeersOf(metadataPartition: () => MetadataView | undefined): {
 }
 
 describe('a peer that is missing from the cluster metadata', () => {
-  test('is accepted by a metadata replica that does not know who the metadata leader is', () => {
+  test('is accepted while this broker does not know the leader of the metadata partition', () => {
     let metadataPartition: MetadataView | undefined;
     const { unknownPeers } = unknownPeersOf(() => metadataPartition);
     expect(unknownPeers.mayCome(nodeId(7))).toBe(false);

@@ -160,7 +160,7 @@ describe('the handshake between brokers', () => {
     });
   });
 
-  test('accepts the real broker after a one-off query from a peer with the same node id but a different identity', async () => {
+  test("still accepts a broker after another peer has sent a query using that broker's node id", async () => {
     await play({}, async ({ clock, dialer, listener }) => {
       const wrong = helloOf(1, { formatId: idOf('F', 99) });
       const answer = await askAt({ host: hostOf(2), port: PEER_PORT }, wrong, {
@@ -212,7 +212,7 @@ describe('the hello message of the broker handshake', () => {
     });
   });
 
-  test("is accepted by a reformatted peer, even if the sender remembers a startup of that peer's previous data directory", async () => {
+  test('is accepted by a peer with a reformatted data directory, even if the sender still remembers the old directory', async () => {
     await play({}, async ({ simulation, listener }) => {
       const disk = simulation.disk(hostOf(1));
       const starts = await StartHistory.open(disk, '/data', simulation.random('starts'));
@@ -224,7 +224,7 @@ describe('the hello message of the broker handshake', () => {
     });
   });
 
-  test('stays compatible with the first release by putting the startup history after all older fields', () => {
+  test('encodes its newer fields after the older ones, so that it stays compatible with the first release', () => {
     const start = { ...START, start: 1 };
     const more = { start, sinceMs: 5, seen: { formatId: idOf('F', 1), ...start } };
     for (const client of [undefined, { host: 'client', port: 5 }]) {

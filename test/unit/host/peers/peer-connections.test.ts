@@ -25,7 +25,7 @@ test("a broker keeps running and reports the problem if a peer's configured addr
   await simulation.run(work());
 });
 
-test('the connection to a peer stays up when an outdated copy of that peer fails a separate handshake', async () => {
+test("the connection to a peer stays open when a second process with an old copy of that peer's data fails its handshake", async () => {
   const { simulation, clock } = simulatedWorld();
   const work = async (): Promise<void> => {
     const hosts = [await startHost(simulation, 1), await startHost(simulation, 2)];

@@ -24,7 +24,7 @@ async function diskWithData(): Promise<SimDisk> {
 }
 
 describe('the file that stores the identities of the other brokers', () => {
-  test('trusts a broker on first contact, and remembers it across a power failure', async () => {
+  test('keeps the identity that a broker presented on first contact, even across a power failure', async () => {
     const disk = await diskWithData();
     const identities = await PeerIdentities.open(disk, '/data');
     expect(identities.faultOf(KNOWN)).toBeUndefined();
@@ -84,7 +84,7 @@ describe('the file that stores the identities of the other brokers', () => {
     }
   });
 
-  test('is still read in format version 1, which has no checksum, and is then rewritten with a checksum', async () => {
+  test('can be read in format version 1, which has no checksum, and is upgraded to the current format', async () => {
     const disk = await diskWithData();
     const row = `${KNOWN.nodeId} ${KNOWN.directoryId} ${KNOWN.formatId}`;
     const file = await disk.open('/data/peers', 'write');

@@ -97,7 +97,7 @@ test('a tunnel can ask the other end to finish its requests and close', async ()
   });
 });
 
-test('a tunnel closes on both sides when the link between the brokers closes', async () => {
+test('a proxied client connection is closed on both brokers when they lose contact with each other', async () => {
   await play(async ({ clock, events, near, far, arrived, open }) => {
     await open().opened;
     await until(clock, () => arrived.length === 1);
@@ -124,7 +124,7 @@ test('a client connection relayed between brokers is never reported as open if i
   });
 });
 
-test('a new tunnel is rejected while the broker is at its tunnel limit, and accepted once another tunnel closes', async () => {
+test('a broker at its limit of proxied client connections rejects new ones until one closes', async () => {
   await play(async ({ clock, arrived, events, open }) => {
     const [first] = [open(), open()];
     await until(clock, () => arrived.length === 2);

@@ -238,7 +238,7 @@ describe('the frames between brokers', () => {
     expect(plain(decodePeerFrame(frameOf(ITEMS)))).toEqual(plain(ITEMS));
   });
 
-  test('are decoded correctly when the hand-written decoder hands over to the generated one in the middle of a frame', () => {
+  test('are decoded correctly when one frame needs both the hand-written decoder and the generated protobuf decoder', () => {
     const frame = frameOf([...USUAL, ANSWER, ...ITEMS]);
     const decode = vi.spyOn(flotilla.peer.v1.GroupMessage, 'decode');
     expect(plain(decodePeerFrame(frame))).toEqual(plain([...USUAL, ANSWER, ...ITEMS]));
@@ -273,7 +273,7 @@ describe('the frames between brokers', () => {
     }
   });
 
-  test('are rejected if they contain payload bytes that belong to no item', () => {
+  test('are rejected if they have extra bytes at the end', () => {
     const frame = join([frameOf(ITEMS), Uint8Array.of(0)]);
     expect(() => decodePeerFrame(frame)).toThrow(/are left over/);
   });

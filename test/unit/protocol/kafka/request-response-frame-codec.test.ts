@@ -168,7 +168,7 @@ describe('extra bytes after the end of a request', () => {
     }
   });
 
-  it("can be omitted, but omitting the request's own last byte makes the request malformed", () => {
+  it('can be removed, but removing one more byte makes the request malformed', () => {
     const frame = goldenBytes('kafka/librdkafka-metadata-13-all-topics');
     const [extra, tags] = [3, 1];
     expect(decodeRequest(frame.subarray(0, -extra)).kind).toBe('request');
@@ -282,7 +282,7 @@ describe('the TypeScript types', () => {
     }>();
   });
 
-  it('of a message to be encoded allow omitting only fields that have a default or are not in all versions', () => {
+  it('make a field optional for the encoder only if it has a default or is absent from some versions', () => {
     expectTypeOf<ResponseDraft<'Heartbeat'>>().toEqualTypeOf<{
       readonly errorCode: number;
       readonly throttleTimeMs?: number | undefined;

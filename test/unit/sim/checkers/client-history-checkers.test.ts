@@ -28,14 +28,14 @@ import { originOf } from '../../../../src/sim/randomized-runs/unique-record-valu
 const tally = (): Tally => new Tally('it');
 const log = (...values: string[]): Map<number, string> => new Map(values.entries());
 
-describe('AckedNeverLost', () => {
+describe('the checker for lost acknowledged records', () => {
   function checker(): AckedNeverLost {
     const made = new AckedNeverLost(tally(), 'orders/0');
     made.acknowledged(0, ['a', 'b'], 0);
     return made;
   }
 
-  test('detects a record that is lost, replaced, or beyond the end of the log', () => {
+  test('detects an acknowledged record that is missing, has a different value, or is past the log end', () => {
     expect(() => checker().readToEnd(log('a'), 0, 1)).toThrow(/acknowledged 1 is not there/);
     expect(() => checker().readToEnd(log('a', 'c'), 0, 2)).toThrow(/acknowledged 1 is c/);
     expect(() => checker().readToEnd(new Map(), 0, 0)).toThrow(GuaranteeViolation);
@@ -60,7 +60,7 @@ describe('AckedNeverLost', () => {
   });
 });
 
-test('the OffsetDense checker detects an offset gap, a duplicate, and a log start that moved without retention', () => {
+test('the OffsetDense checker detects a skipped offset, a repeated offset, and a log start offset that advances although retention is off', () => {
   const checker = new OffsetDense(tally(), {
     partition: 'orders/0',
     mayLosePrefix: false,

@@ -78,7 +78,7 @@ describe('the checker for the last value of each key in a compacted topic', () =
     expect(() => checker.compare(new Map([[1, [...whole, unknown]]]))).toThrow(/no producer sent/);
   });
 
-  test('allows a tombstone to be missing, but not if an older value of its key is still present', () => {
+  test('accepts a missing tombstone only if the older values of its key are gone too', () => {
     const after = (...replicas: readonly (readonly KeyedRecord[])[]): void => {
       const checker = checkerOn([A0, A1], [A0, A1]);
       checker.sending('a', null);

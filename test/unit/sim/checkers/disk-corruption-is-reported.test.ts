@@ -28,7 +28,7 @@ async function corruptedAt(at: number): Promise<{ damaged: DamagedBroker; disk: 
 }
 
 describe('a corrupted Raft vote file', () => {
-  test('fails the simulation check unless the broker refuses to start and reports the damage', async () => {
+  test('makes the simulation checker require that the broker refuses to start and reports the corruption', async () => {
     const { damaged } = await corruptedAt(8200);
     expect(() => damaged.started()).toThrow(/broker 2 starts, and \/data\/hard-state is damaged/);
     expect(() => damaged.notStarted(new Error('the disk is damaged'))).toThrow(/does not call/);
@@ -40,7 +40,7 @@ describe('a corrupted Raft vote file', () => {
     damaged.notStarted(new DiskFault('io', VOTES, 'read: simulated io'));
   });
 
-  test('does not have to be reported if the damaged bytes are unused or the file has since been replaced', async () => {
+  test('can go unreported if the corruption is in unused bytes or the file has been replaced', async () => {
     const between = await corruptedAt(5000);
     between.damaged.started();
     const { damaged, disk } = await corruptedAt(8200);

@@ -85,7 +85,7 @@ describe('the synced part of a log on a simulated disk', () => {
     await settle();
   }
 
-  test('contains only the entries that were synced successfully, even if those are corrupted later', async () => {
+  test('keeps a synced entry that is corrupted later, and omits an entry whose sync failed', async () => {
     const rig = await new LogRig(new SimDisk()).open();
     rig.append(rig.maker.batches(1));
     await settle();
@@ -180,7 +180,7 @@ describe('durability on a majority', () => {
     expect(() => checker.acknowledged(partition, 1, [valueAt(0)])).toThrow(/only \[\] have/);
   });
 
-  test('a deliberately corrupted disk counts as having the record, but the checkers still fail if all other disks lack it', async () => {
+  test('the checkers count a deliberately corrupted disk toward the majority, but fail if neither of the other disks has the record', async () => {
     const { synced } = await threeDisks(2, (broker) => broker === 3);
     const all = new Set([synced.isCorrupted(1, partition), synced.isCorrupted(3, partition)]);
     expect(all).toEqual(new Set([false, true]));

@@ -127,7 +127,7 @@ describe('the Log Matching checker, on logs with compaction gaps', () => {
     return checker;
   }
 
-  test('fails if a compaction gap covers anything other than whole record batches that were appended earlier', () => {
+  test('fails if a gap does not line up exactly with previously appended record batches', () => {
     const checker = appended();
     checker.appended('g', gap);
     checker.appended('g', { ...gap, prev: at(4), prevTerm: 2 });

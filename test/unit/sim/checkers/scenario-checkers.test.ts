@@ -13,7 +13,7 @@ describe('the ConfigChangeHolds checker', () => {
     return checker;
   }
 
-  test('allows the deletion of records that were written before the config change, and of records in other topics', () => {
+  test('accepts the deletion of records written before cleanup was disabled, and of records in other topics', () => {
     protecting(5, 6).compare('events', 1, [2, 5, 6].map(recordAt));
     protecting(5, 6).compare('other', 1, []);
   });
@@ -24,7 +24,7 @@ describe('the ConfigChangeHolds checker', () => {
     );
   });
 
-  test('fails if a broker returns such a record with a different value', () => {
+  test('fails if a record that a broker must keep is returned with a different value', () => {
     const records = [{ ...recordAt(5), value: 'other' }];
     expect(() => protecting(5).compare('events', 3, records)).toThrow(/lost 1 of 1 records/);
   });
@@ -45,7 +45,7 @@ describe('the RackSpread checker', () => {
     },
   );
 
-  test('allows two replicas in one rack if the other two racks were down, but requires the health check to report it', () => {
+  test('accepts two replicas placed in one rack while the other racks were down, provided that the health check reports this placement', () => {
     checker.placed(crowded, 2);
     checker.reported([spread, crowded], true);
     expect(() => checker.reported([spread, crowded], false)).toThrow(/health does not report it/);

@@ -15,7 +15,7 @@ function checked() {
   return { checkers, deliver, story: checkers.storyOf('job') };
 }
 
-test('the checker reports the redelivery of an acknowledged record only if a later fetch got it from the current leader', () => {
+test('the checker reports a redelivered record only if the fetch was sent after the acknowledgement and not to a stale leader', () => {
   const { deliver, story } = checked();
   story.finished = { atMs: 10, term: 2 };
   deliver(1, 9);

@@ -74,7 +74,7 @@ describe('the NoAbortedRead checker', () => {
   });
 });
 
-test('the StableOffsetMoves checker fails if an open transaction blocks the last stable offset for too long', () => {
+test('a checker reports a violation if an open transaction blocks the last stable offset for too long', () => {
   const { stableOffsetMoves } = after().checkers;
   stableOffsetMoves.waited(1000, 'p is held');
   stableOffsetMoves.waited(60_000, undefined);
@@ -82,7 +82,7 @@ test('the StableOffsetMoves checker fails if an open transaction blocks the last
 });
 
 describe('the OffsetsAgree checker', () => {
-  test('detects an offset fetch that returns the offset of an aborted transaction, or that returns an outdated offset without marking it as unstable', () => {
+  test('detects an offset fetch that returns an aborted offset, or a stale offset that is not marked as unstable', () => {
     const { offsetsAgree } = after('committed', 'committed', 'aborted').checkers;
     const committed = offsetsAgree.asking('g');
     offsetsAgree.fetched('g', { offset: 1 }, committed);

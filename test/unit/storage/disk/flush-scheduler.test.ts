@@ -6,7 +6,7 @@ it.each([
   [3, 3],
   [100, 17],
 ])(
-  'client syncs do not starve a background sync: if %i client syncs are submitted, the background sync runs after %i of them',
+  'when %i client syncs compete with a background sync, the background sync waits for only %i of them',
   async (count, before) => {
     const flush = new FlushScheduler(1);
     const order: string[] = [];

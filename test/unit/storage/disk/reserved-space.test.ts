@@ -72,7 +72,7 @@ describe('the reserved disk space', () => {
     await expect(more).rejects.toMatchObject({ kind: 'no-space' });
   });
 
-  it('lets two concurrent operations that free disk space complete on a full disk', async () => {
+  it('is enough for two concurrent priority writes to succeed on a full disk', async () => {
     const reserve = await open();
     await seconds(1);
     disk.isFull = true;
@@ -82,7 +82,7 @@ describe('the reserved disk space', () => {
     await Promise.all(priorityDisk);
   });
 
-  it('is allocated again after a release only when the free disk space is at least twice the reserved size', async () => {
+  it('stays released after the disk fills up, until the free space is at least twice the reserved size', async () => {
     await writeBallast(2 * BYTES);
     const reserve = await open();
     await seconds(1);
@@ -121,7 +121,7 @@ describe('the reserved disk space', () => {
     expect(second.isFull).toBe(false);
   });
 
-  it('is not taken as a sign of a full disk when a power failure has left its file empty', async () => {
+  it('does not report a full disk if a power failure has left the reserve file empty', async () => {
     await open();
     await seconds(1);
     const after = disk.clone('power', { data: 'synced', entries: 'made' });
@@ -139,7 +139,7 @@ describe('the reserved disk space', () => {
     expect([reserve.isFull, sizeNow()]).toEqual([true, 1]);
   });
 
-  it('can be released again while it is still being reallocated', async () => {
+  it('is left released if a second release happens while the space is being reserved again', async () => {
     const reserve = await open();
     await reserve.giveUp();
     const looked = seconds(1);

@@ -89,7 +89,7 @@ describe('consumers of one partition', () => {
     },
   );
 
-  it('get their own records even if a concurrent read of a shorter offset range returns nothing', async () => {
+  it('do not receive the empty result of a concurrent read that ends at a lower offset', async () => {
     const shared = new SharedReads({ generation: 0 });
     const batch = BATCHES[7]!;
     const read = (before: number): Promise<readonly Uint8Array[]> =>

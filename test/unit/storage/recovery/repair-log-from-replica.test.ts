@@ -153,7 +153,7 @@ describe('an unreadable range of a log', () => {
     ['syncDirectory', 1, 'process'],
     ['syncDirectory', 2, 'power'],
   ] as const)(
-    'loses no later appends in a crash after its repair runs out of disk space (failing operation: %s, call number %i)',
+    'whose repair runs out of disk space does not affect the durability of later appends (failing operation: %s, call number %i)',
     async (operation, nth, crash) => {
       const rig = await writtenLog();
       const disk = rig.disk.clone('process');
@@ -191,7 +191,7 @@ describe('an unreadable range of a log', () => {
     expect(await log.repairer.firstUnreadable(ORIGIN)).toBeUndefined();
   });
 
-  test('does not offer stale entries for a repair when a lost disk write leaves truncated entries in the file', async () => {
+  test('supplies no entries for a repair if a lost disk write left only stale entries in the file', async () => {
     const rig = await new LogRig(new SimDisk()).open();
     const write = async (): Promise<void> => {
       rig.append(rig.maker.batches(6));

@@ -73,7 +73,7 @@ describe('a rewrite of closed segments', () => {
     await rig.reopen();
   });
 
-  it('replaces segments whose batches were all removed with gap entries, and preserves the end offset of every leader epoch', async () => {
+  it('keeps the end offset of every leader epoch even if it removes all batches', async () => {
     const rig = await filled();
     const epochs = [1, 2].map((epoch) => rig.log.endOfEpoch(epoch as never));
     const range = closedRangeOf(rig);
@@ -233,7 +233,7 @@ describe('a rewrite of closed segments', () => {
     await rig.rewrite(range, nothing);
   });
 
-  it('fails if the new segment would need more than half of the free disk space, regardless of the size of the old segments', async () => {
+  it('fails if its output would take more than half of the free disk space', async () => {
     const rig = await filled();
     const range = closedRangeOf(rig);
     const [first] = rig.log.rewriter.closed;

@@ -15,7 +15,7 @@ it.each([
   [501, 500, false],
   [500, 1001, false],
 ])(
-  'with segment.bytes=1000, merging segments of %d and %d bytes is allowed: %s (the limit is 1500 if the first is at most half full)',
+  'with segment.bytes=1000, compaction output of %d bytes may be merged with a next segment of %d bytes: %s',
   (copyBytes, bytes, expected) => {
     expect(mayMerge({ first: segment(), next: segment({ bytes }), copyBytes }, settings(-1))).toBe(
       expected,
