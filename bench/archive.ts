@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { installNatives } from '../src/cli/load-compression-codecs-and-crc32c.ts';
-import type { FlotillaConnection } from '../src/client/connection/node-connect.ts';
+import type { FlotillaConnection } from '../src/client/connection/connect-from-nodejs.ts';
 import { BrokerError } from '../src/model/errors.ts';
 import { BatchBuilder } from '../src/record/batch-builder.ts';
 import { endOffsetOf } from '../src/storage/reading/find-record-by-timestamp.ts';

@@ -1,6 +1,7 @@
 /**
- * The bare pipeline alone: `npx tsx bench/ceil.ts --batch-bytes 1MiB --in-flight 8`. Its code lies in
- * src/cli/bench/baseline/, so that an installed `flotilla bench` has its yardstick too.
+ * Benchmarks replication without any broker logic, which is an upper bound for Flotilla:
+ * `npx tsx bench/ceil.ts --batch-bytes 1MiB --in-flight 8`. The code is in
+ * src/cli/bench/minimal-replicated-log/, so that an installed `flotilla bench` can run it too.
  */
 import { ceilCommand } from '../src/cli/bench/register-bench-command.ts';
 

@@ -6,7 +6,7 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import { availableParallelism, loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FlotillaConnection } from '../src/client/connection/node-connect.ts';
+import type { FlotillaConnection } from '../src/client/connection/connect-from-nodejs.ts';
 import { BatchBuilder } from '../src/record/batch-builder.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
 

@@ -14,7 +14,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { median } from '../src/cli/bench/throughput-latency-summary.ts';
-import type { FlotillaConnection } from '../src/client/connection/node-connect.ts';
+import type { FlotillaConnection } from '../src/client/connection/connect-from-nodejs.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
 import {
   percentiles,

@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { partitionForKey } from '../src/broker/coordinator/internal-state-topic.ts';
-import type { FlotillaConnection } from '../src/client/connection/node-connect.ts';
+import type { FlotillaConnection } from '../src/client/connection/connect-from-nodejs.ts';
 import { Kafka, logLevel } from '../src/client/index.ts';
 import { nodeId } from '../src/model/branded-id-and-offset-types.ts';
 import { GROUPS_TOPIC } from '../src/model/topic-partition.ts';

@@ -3,7 +3,7 @@
  * `npx tsx bench/start-cluster.ts`.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FlotillaConnection } from '../src/client/connection/node-connect.ts';
+import type { FlotillaConnection } from '../src/client/connection/connect-from-nodejs.ts';
 import { startCluster, type ClusterOptions } from '../src/testing/index.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
 import { produceText, readText } from '../test/support/text-records.ts';

@@ -10,8 +10,8 @@ import { CODECS, INSTALLED } from './manifest.mjs';
 /** `ws` consists of many files, so it is bundled here even though it is installed for the library. */
 const EXTERNAL = [...INSTALLED, ...CODECS].filter((name) => name !== 'ws');
 
-/** The command, and what it forks beside itself (src/cli/bench/fork-script.ts). */
-const ENTRIES = ['cli/main.js', 'cli/bench/tcp-sink.js', 'cli/bench/baseline/replica.js'];
+/** The command, and what it forks beside itself (src/cli/bench/fork-child-script.ts). */
+const ENTRIES = ['cli/main.js', 'cli/bench/tcp-sink.js', 'cli/bench/minimal-replicated-log/replica.js'];
 
 /** `shared` is the result of `bundleLibrary`. */
 export async function bundleCommand(dist, shared) {

@@ -9,7 +9,7 @@ import { licensesOf } from './licenses.mjs';
 export async function bundleConsole(dist) {
   const target = join(dist, `console.${process.pid}`);
   const { metafile } = await build({
-    entryPoints: ['src/console/main.tsx', 'src/console/recording.tsx', 'src/console/icon.svg'],
+    entryPoints: ['src/console/main.tsx', 'src/console/simulation-playback-page.tsx', 'src/console/icon.svg'],
     entryNames: '[name]-[hash]',
     // Chunks import each other by name, so short names make the console smaller.
     chunkNames: '[hash]',
@@ -51,7 +51,7 @@ function startOf({ outputs }) {
     script: basename(script),
     style: basename(cssBundle),
     icon: basename(icon),
-    recording: basename(find('recording.tsx')[0]),
+    recording: basename(find('simulation-playback-page.tsx')[0]),
     modules: modules.map(({ path }) => basename(path)),
   };
 }

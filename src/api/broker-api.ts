@@ -1,7 +1,7 @@
 /**
  * The broker's API, expressed in the types of model/ and independent of any wire format. Every
  * gateway translates its wire format to and from these calls. The client connection
- * (client/connection/node-connect.ts) implements the same interface over a WebSocket. Any broker
+ * (client/connection/connect-from-nodejs.ts) implements the same interface over a WebSocket. Any broker
  * accepts any call and forwards it at most once, to the responsible leader. Failures are
  * `BrokerError`s.
  */

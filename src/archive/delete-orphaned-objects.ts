@@ -1,6 +1,6 @@
 /** Deletes the objects that failed or interrupted updates have left behind (partition-manifest-update.ts). */
 import type { Head } from './partition-manifest.ts';
-import type { StoredPartition } from './partition-object-io.ts';
+import type { StoredPartition } from './read-and-write-archived-partitions.ts';
 
 export interface SweepResult {
   /** True if the cleanup stopped early because it reached its limit on deletions (`deletesMax`). */

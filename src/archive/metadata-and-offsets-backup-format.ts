@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { MetadataImage } from '../metadata/image.ts';
 import { listAll, type ObjectStore } from '../platform/object-store.ts';
-import { decodeDocument, encodeDocument } from './manifest-and-catalog-file-format.ts';
+import { decodeDocument, encodeDocument } from './metadata-file-format.ts';
 import { catalogPrefix, timeOfCatalog } from './object-key-layout.ts';
 
 const count = z.int().min(0);

@@ -9,7 +9,7 @@ import { crc32c } from '../base/crc32c.ts';
 import { baseOffsetAt, maxTimestampAt } from '../record/batch-header.ts';
 import { joinBatches, splitBatches } from '../record/join-and-split-batches.ts';
 import { endOffsetOf } from '../storage/reading/find-record-by-timestamp.ts';
-import { NewerFormat } from './manifest-and-catalog-file-format.ts';
+import { NewerFormat } from './metadata-file-format.ts';
 import { bytesOf, type ObjectRef } from './partition-manifest.ts';
 
 export interface Block {

@@ -24,7 +24,7 @@ import {
 } from './partition-manifest.ts';
 import { newObjectName } from './object-key-layout.ts';
 import type { ObjectBuilder } from './object-format.ts';
-import type { StoredHead, StoredPartition } from './partition-object-io.ts';
+import type { StoredHead, StoredPartition } from './read-and-write-archived-partitions.ts';
 
 export interface HeadUpdateModules {
   readonly stored: StoredPartition;

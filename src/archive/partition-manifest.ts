@@ -4,7 +4,7 @@
  * changed only by conditional writes.
  */
 import { z } from 'zod';
-import { decodeDocument, encodeDocument } from './manifest-and-catalog-file-format.ts';
+import { decodeDocument, encodeDocument } from './metadata-file-format.ts';
 import { OBJECT_NAME } from './object-key-layout.ts';
 
 const count = z.int().min(0);

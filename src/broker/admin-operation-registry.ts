@@ -18,7 +18,7 @@ export { describeGroupHistory } from './admin-operations/describe-group-history.
 export { listAcls } from './admin-operations/list-acls.ts';
 export { listBrokers } from './admin-operations/list-brokers.ts';
 export { listLags } from './admin-operations/list-lagging-replicas.ts';
-export { listLoads } from './admin-operations/list-broker-load.ts';
+export { listLoads } from './admin-operations/report-load-per-broker.ts';
 export { listMoves } from './admin-operations/list-partition-reassignments.ts';
 export { listQuotas } from './admin-operations/list-quotas.ts';
 export { listUsers } from './admin-operations/list-users.ts';

@@ -38,7 +38,7 @@ import { copyRateChange } from './reassignments/replication-throttle-rate.ts';
 import { definitionOf } from './admin-operations/define-admin-operation.ts';
 import { deleteRecords } from './replicas/delete-records.ts';
 import { rejectWriteToInternalTopic } from './unknown-and-internal-topic-errors.ts';
-import { entriesHere } from './replicas/fetch-damaged-entries-from-peers.ts';
+import { entriesHere } from './replicas/fetch-copies-of-damaged-entries.ts';
 import { RemoteBroker, type ForwardedOperations } from './forwarded-request-codec.ts';
 import { clockAheadMs } from './diagnostics/health/clock-skew.ts';
 import { clusterHealthOf, type BrokerState } from './diagnostics/health/compute-cluster-health.ts';
@@ -50,7 +50,7 @@ import type {
   DeleteRecordsRequest,
   LocalBroker,
   TopicConfigDecision,
-} from './local-broker-interface.ts';
+} from './non-forwarding-broker-api.ts';
 import type { MetadataAdmin } from './metadata/controller-client.ts';
 import { MetadataCatchUp } from './metadata/metadata-catch-up.ts';
 import { METADATA_PARTITION, type MetadataPartition } from './metadata/metadata-partition.ts';
@@ -69,7 +69,7 @@ import type {
   BrokerQuery,
   ProgramView,
 } from './admin-operations/operation-context.ts';
-import { ownLoad } from './admin-operations/list-broker-load.ts';
+import { ownLoad } from './admin-operations/report-load-per-broker.ts';
 import { retryUntilAccepted } from './admin-operations/retry-on-concurrent-change.ts';
 import type { RecentTraffic } from './diagnostics/traffic/per-second-traffic-counters.ts';
 import type { ShareRouter } from './share/share-group-request-router.ts';

@@ -26,9 +26,9 @@ import { Broker } from './broker.ts';
 import { brokersInLog } from './metadata/find-broker-addresses-at-startup.ts';
 import { LogCleaning } from './replicas/retention-and-compaction.ts';
 import { DeletedLeaderships } from './leaders/prune-deleted-topics-from-leader-map.ts';
-import { fetchFromOtherReplicas } from './replicas/fetch-damaged-entries-from-peers.ts';
+import { fetchFromOtherReplicas } from './replicas/fetch-copies-of-damaged-entries.ts';
 import type { Endpoint } from './advertised-addresses.ts';
-import type { MemberParts } from './cluster-formation/broker-dependencies.ts';
+import type { MemberParts } from './cluster-formation/required-broker-components.ts';
 import {
   bootstrapConfiguration,
   peerAddressOf,
@@ -36,7 +36,7 @@ import {
 } from './metadata/read-brokers-from-meta-properties.ts';
 import { hostGroups } from './groups/create-group-services.ts';
 import { BrokerHistory } from './diagnostics/history/broker-event-history.ts';
-import { hostOptions } from './replicas/multi-raft-host-options-from-config.ts';
+import { hostOptions } from './replicas/derive-raft-options-from-config.ts';
 import type { GroupRouter } from './groups/group-router.ts';
 import { LeaderLookup } from './leaders/leader-lookup.ts';
 import { MetadataAdmin } from './metadata/controller-client.ts';
@@ -57,7 +57,7 @@ import {
   type FetchObserver,
 } from './replicas/leader-produce-and-fetch.ts';
 import { readinessOf } from './diagnostics/health/readiness.ts';
-import { ClockJumps } from './replicas/retention-clock-jump-guard.ts';
+import { ClockJumps } from './replicas/protect-retention-from-clock-jumps.ts';
 import type { ProgramView } from './admin-operations/operation-context.ts';
 import { TopicSettings } from './metadata/effective-topic-settings.ts';
 import { MetadataUsers } from './access-control/users/metadata-credential-lookup.ts';
@@ -72,7 +72,7 @@ import type { ShareRouter } from './share/share-group-request-router.ts';
 import {
   STREAM_TUNING,
   type StreamTuning,
-} from './durable-streams/stream-dependencies-and-settings.ts';
+} from './durable-streams/dependencies-and-tuning-options.ts';
 import { Streams } from './durable-streams/durable-streams-service.ts';
 import { hostTransactions } from './transactions/create-transaction-services.ts';
 import type { Admit } from './transactions/transaction-verifier.ts';

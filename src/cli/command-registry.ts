@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { readFileSync } from 'node:fs';
-import { withCommandName } from './output/adapt-suggested-commands-to-install.ts';
+import { withCommandName } from './output/rewrite-npx-in-suggested-commands.ts';
 
 type Register = (program: Command) => void;
 

@@ -6,7 +6,7 @@ import { Cluster } from './cluster/broker-connections-and-metadata.ts';
 import { logLevel } from './kafkajs-enums.ts';
 import { KafkaJSNonRetriableError, KafkaJSNotImplemented } from './errors.ts';
 import { clientEvents, EventEmitter } from './instrumentation-events.ts';
-import type { LocalMembers } from './consumer-state-for-transactions.ts';
+import type { LocalMembers } from './track-rebalances-in-transactions.ts';
 import { createLogger } from './logger.ts';
 import { optionalNumber } from './parse-numbers.ts';
 import { REQUEST_TIMEOUT_MS } from './connection/open-connection.ts';

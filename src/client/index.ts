@@ -9,12 +9,12 @@ export const Partitioners = createPartitioners(nodePlatform.random);
 export const AssignerProtocol = createAssignerProtocol(nodePlatform.toBytes);
 export * from './node-and-browser-exports.ts';
 
-export { connect, connectAny } from './connection/node-connect.ts';
+export { connect, connectAny } from './connection/connect-from-nodejs.ts';
 export type {
   ConnectOptions,
   CreateSocket,
   FlotillaConnection,
-} from './connection/node-connect.ts';
+} from './connection/connect-from-nodejs.ts';
 export type { ServerHello, ServerLimits } from './connection/handshake-response.ts';
 export type * from '../api/broker-api.ts';
 export { BrokerError, type ErrorName } from '../model/errors.ts';

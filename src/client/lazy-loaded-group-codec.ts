@@ -1,5 +1,5 @@
 /**
- * Holds the codec for consumer group messages once install-consumer-group-codec.ts has installed it.
+ * Holds the codec for consumer group messages once preload-consumer-group-codec.ts has installed it.
  * Connections get the codec from this module instead of importing it, so that the `core` and
  * `light` client builds can load it on demand.
  */

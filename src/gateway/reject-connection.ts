@@ -1,4 +1,4 @@
-import type { SessionConnection } from './connection-with-close-code.ts';
+import type { SessionConnection } from './session-connection-type.ts';
 
 /** Closes a connection without creating a session. */
 export function rejectConnection(

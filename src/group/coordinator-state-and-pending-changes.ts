@@ -9,7 +9,7 @@ import { Group, type MemberTally } from './group-members-and-rebalance-state.ts'
 import type { GroupImage } from './consumer-offsets-image.ts';
 import type { Member, WaitingRequest } from './classic-group-member.ts';
 import type { ConsumerMember } from './consumer-protocol/consumer-group-state.ts';
-import type { ConsumerGroupContext } from './consumer-protocol/topic-metadata-and-settings.ts';
+import type { ConsumerGroupContext } from './consumer-protocol/coordinator-context.ts';
 import type { GroupEvent, Outcome, Reply, TransactionalBatch } from './coordinator-result.ts';
 import {
   encodeGenerationKey,

@@ -37,7 +37,7 @@ import { downgradeEmpty } from './consumer-protocol/classic-group-migration.ts';
 import { consumerHeartbeat, type GuardedHeartbeat } from './consumer-protocol/heartbeat.ts';
 import { forgetHeld } from './consumer-protocol/long-poll-heartbeats.ts';
 import { restoreTargets } from './consumer-protocol/restore-group-after-failover.ts';
-import type { ConsumerGroupContext } from './consumer-protocol/topic-metadata-and-settings.ts';
+import type { ConsumerGroupContext } from './consumer-protocol/coordinator-context.ts';
 import { checkTopics, wakeConsumers } from './consumer-protocol/expiry-and-assignment-timers.ts';
 import type { Outcome } from './coordinator-result.ts';
 import { clientGone } from './rebalance.ts';

@@ -6,7 +6,7 @@ import {
 import type { GroupImage } from './consumer-offsets-image.ts';
 import { Member } from './classic-group-member.ts';
 import { restoreConsumers } from './consumer-protocol/restore-group-after-failover.ts';
-import type { ConsumerGroupContext } from './consumer-protocol/topic-metadata-and-settings.ts';
+import type { ConsumerGroupContext } from './consumer-protocol/coordinator-context.ts';
 import type { RecordedGeneration } from './consumer-offsets-record-codec.ts';
 
 /**

@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '../model/branded-id-and-offset-types.ts';
 import type { Configuration, ReplicaId } from '../model/log-entry.ts';
-import { generationOf } from '../model/derive-id-for-recreated-replica.ts';
+import { generationOf } from '../model/directory-id-of-recreated-replica.ts';
 import type { Replica } from '../partition/replica.ts';
 import type { RaftItem } from './wire/inter-broker-message-types.ts';
 
@@ -13,7 +13,7 @@ import type { RaftItem } from './wire/inter-broker-message-types.ts';
  * does not list.
  *
  * Suppose that a broker loses its replica and then gets a new replica of the same partition
- * (model/derive-id-for-recreated-replica.ts). Both have the same node id, so the Raft core cannot
+ * (model/directory-id-of-recreated-replica.ts). Both have the same node id, so the Raft core cannot
  * tell them apart. Without this check, it could count one replica's vote or acknowledgment for the
  * other.
  */

@@ -19,7 +19,7 @@ import {
   entryFromWire,
   type EntriesChange,
   type EntryBefore,
-} from './key-value-entries.ts';
+} from './generic-key-value-store.ts';
 import {
   membershipFromWire,
   membershipToWire,

@@ -11,7 +11,7 @@ import { unreachable } from '../base/invariant.ts';
 import { addPartitions } from './add-partitions.ts';
 import { allocateProducerIds } from './allocate-producer-ids.ts';
 import { alterTopicConfig } from './alter-topic-config.ts';
-import { changeEntries } from './change-key-value-entries.ts';
+import { changeEntries } from './update-key-value-store.ts';
 import { completeMoves } from './complete-reassignments.ts';
 import { createTopic } from './create-topic.ts';
 import type { MetadataContext, MetadataDecision } from './controller-handler-types.ts';

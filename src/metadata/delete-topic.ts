@@ -2,7 +2,7 @@ import type { MetadataDecision } from './controller-handler-types.ts';
 import { existingTopic } from './topic-lookup.ts';
 import type { MetadataImage } from './image.ts';
 import { DONE, type MetadataRequestOf } from './controller-requests.ts';
-import { entriesAfterDeletion } from './archive-and-restore-state.ts';
+import { entriesAfterDeletion } from './archive-owner-and-restore-status.ts';
 
 export function deleteTopic(
   image: MetadataImage,

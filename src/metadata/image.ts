@@ -14,7 +14,7 @@ import type {
   ProducerIdBlock,
   Topic,
 } from './broker-and-topic-types.ts';
-import { applyEntries, type EntriesChange, type Entry } from './key-value-entries.ts';
+import { applyEntries, type EntriesChange, type Entry } from './generic-key-value-store.ts';
 import {
   ratePart,
   targetsOf,
@@ -22,7 +22,7 @@ import {
   without,
   withTargets,
 } from './apply-reassignment-records.ts';
-import { replicaOfGeneration } from '../model/derive-id-for-recreated-replica.ts';
+import { replicaOfGeneration } from '../model/directory-id-of-recreated-replica.ts';
 import { CollidingNames } from './topic-name-collisions.ts';
 import type { PartitionReplicas } from './replica-placement.ts';
 import { decodeRecord, type MetadataRecord } from './records.ts';
@@ -221,7 +221,7 @@ export class MetadataImage {
 
   /**
    * Returns the key-value entries of one kind, such as `acl`, `user` or `quota` (see
-   * key-value-entries.ts).
+   * generic-key-value-store.ts).
    */
   entries(kind: string): ReadonlyMap<string, Uint8Array> {
     return this.entriesByKind.get(kind) ?? NO_ENTRIES;
@@ -342,7 +342,7 @@ export class MetadataImage {
 
   /**
    * Gives the new replica a fresh id, so that it cannot be mistaken for an earlier replica on the
-   * same broker (model/derive-id-for-recreated-replica.ts).
+   * same broker (model/directory-id-of-recreated-replica.ts).
    */
   private newReplica(nodeId: NodeId): PartitionReplicas[number] {
     invariant(this.brokersById.has(nodeId), 'a replica goes to a broker that is registered');

@@ -5,7 +5,7 @@
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { flotilla } from '../protocol/generated/metadata.js';
 import type { BrokerRegistration, Topic } from './broker-and-topic-types.ts';
-import { entryFromWire, entryToWire, type Entry } from './key-value-entries.ts';
+import { entryFromWire, entryToWire, type Entry } from './generic-key-value-store.ts';
 import { MetadataTooNew, requireKnownLevel, topicFromWire, topicToWire } from './records.ts';
 import {
   brokerFromWire,

@@ -4,7 +4,7 @@
  */
 import type { BrokerConfig } from '../config/resolved-config.ts';
 import { BrokerError } from '../model/errors.ts';
-import { hasArchive } from './archive-and-restore-state.ts';
+import { hasArchive } from './archive-owner-and-restore-status.ts';
 import { isCompacted } from './cleanup-policy.ts';
 import { changedConfigs, type MetadataImage } from './image.ts';
 import { topicConfigOf, type TopicConfig } from './topic-configs.ts';

@@ -4,7 +4,7 @@
  */
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { asDiskFault } from './os-error-to-disk-fault.ts';
-import { isGone } from './lock-file-age.ts';
+import { isGone } from './detect-stale-lock-file.ts';
 import {
   announcementOf,
   nextName,

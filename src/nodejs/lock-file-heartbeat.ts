@@ -5,7 +5,7 @@
  */
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isGone, isLongBefore, lastTouch, touch } from './lock-file-age.ts';
+import { isGone, isLongBefore, lastTouch, touch } from './detect-stale-lock-file.ts';
 
 const BEAT_MS = 1000;
 /** A process that misses this many heartbeats is considered dead. */

@@ -96,7 +96,7 @@ export class EntrySender {
    * Sends a message. If it is an AppendEntries request, this adds `deletedBefore`, the offset up to
    * which DeleteRecords has deleted the partition's records. A new replica needs that offset,
    * because the first segment that it copies can still contain deleted records
-   * (follower-delete-records.ts).
+   * (apply-delete-records-on-follower.ts).
    */
   private pass(to: NodeId, message: Message): void {
     if (message.kind !== 'append-entries') return this.modules.send(to, message);

@@ -23,8 +23,8 @@ import {
   type ProducedBatch,
   type Sequence,
 } from './idempotent-producer-state-table.ts';
-import { steadyWallClock } from './monotonic-wall-clock.ts';
-import { ReplicatedDeletion } from './follower-delete-records.ts';
+import { steadyWallClock } from './wall-clock-without-jumps.ts';
+import { ReplicatedDeletion } from './apply-delete-records-on-follower.ts';
 import { decodeProducerTable, encodeProducerTable } from './producer-table-codec.ts';
 import { Admissions } from './transactions/producer-verification-state.ts';
 import {

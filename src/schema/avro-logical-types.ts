@@ -4,7 +4,12 @@
  */
 import { ByteReader } from '../base/byte-reader.ts';
 import type { AvroComplex } from './registry-schema-types.ts';
-import { dateTimeText, decimalText, UUID_BYTES, uuidText } from './format-time-decimal-uuid.ts';
+import {
+  dateTimeText,
+  decimalText,
+  UUID_BYTES,
+  uuidText,
+} from './format-times-decimals-and-uuids.ts';
 import {
   hex,
   length,

@@ -1,7 +1,7 @@
 /** Decodes values in Avro's binary encoding with their writer schema. */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import { shownAvroBytes, shownAvroInteger } from './avro-logical-types.ts';
-import { Bounds } from './decode-limits.ts';
+import { Bounds } from './decoding-limits.ts';
 import type { AvroComplex, AvroSchema, AvroType } from './registry-schema-types.ts';
 import {
   length,

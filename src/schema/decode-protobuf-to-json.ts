@@ -8,7 +8,7 @@
  * they fit exactly, and bytes are shown in hex.
  */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
-import { Bounds } from './decode-limits.ts';
+import { Bounds } from './decoding-limits.ts';
 import { KNOWN_TYPES } from './protobuf-well-known-types-json.ts';
 import {
   FIXED32,

@@ -5,7 +5,7 @@ import { GUID_BYTES, NUMBER_ID_BYTES } from './schema-id-framing.ts';
 import { readProtobuf } from './decode-protobuf-to-json.ts';
 import { candidateMessages, readIndexes } from './protobuf-message-indexes.ts';
 import type { Schema, SchemaQuery } from './registry-schema-types.ts';
-import { uuidText } from './format-time-decimal-uuid.ts';
+import { uuidText } from './format-times-decimals-and-uuids.ts';
 import { utf8 } from './varint-and-number-decoding.ts';
 
 /** Reads the schema id from the start of `bytes`. See schema-id-framing.ts for the format. */

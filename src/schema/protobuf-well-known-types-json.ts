@@ -1,5 +1,5 @@
 /** Messages that have a JSON form of their own: Protobuf's well-known types, and Confluent's decimal. */
-import { dateTimeText, decimalText } from './format-time-decimal-uuid.ts';
+import { dateTimeText, decimalText } from './format-times-decimals-and-uuids.ts';
 import type { Shown } from './varint-and-number-decoding.ts';
 
 /**

@@ -1,6 +1,6 @@
 /** Protobuf's wire format, which needs no schema: a message is a sequence of tagged fields. */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
-import type { Bounds } from './decode-limits.ts';
+import type { Bounds } from './decoding-limits.ts';
 import { length, varint } from './varint-and-number-decoding.ts';
 
 export const VARINT = 0;

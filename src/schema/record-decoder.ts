@@ -1,7 +1,7 @@
 /** Decodes the keys and values of one topic for `flotilla consume` and the console, and caches their schemas. */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import type { BrokerError } from '../model/errors.ts';
-import { DECODED_BYTES_MAX, jsonTooLong } from './decode-limits.ts';
+import { DECODED_BYTES_MAX, jsonTooLong } from './decoding-limits.ts';
 import {
   type FramedRecord,
   idHeaderOf,

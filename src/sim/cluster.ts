@@ -5,7 +5,7 @@
  */
 import { invariant } from '../base/invariant.ts';
 import { uuidToText } from '../base/kafka-uuid-base64url.ts';
-import type { LocalBroker } from '../broker/local-broker-interface.ts';
+import type { LocalBroker } from '../broker/non-forwarding-broker-api.ts';
 import { registerBroker } from '../broker/admin-operation-registry.ts';
 import { refuseCopies } from '../broker/metadata/read-brokers-from-meta-properties.ts';
 import { BrokerNode, type BrokerNodeLimits } from '../broker/create-broker.ts';

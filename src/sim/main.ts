@@ -5,13 +5,13 @@
  * violated. docs/internals/testing/simulation.md explains the output.
  */
 import { Command, InvalidArgumentError } from 'commander';
-import { codeIdentity } from './seed-runner/commit-and-source-hash.ts';
+import { codeIdentity } from './seed-runner/git-revision-and-source-hash.ts';
 import { Figures, showJournal } from './seed-runner/summarize-seed-results.ts';
 import { Journal, readJournal, type SeedResult } from './seed-runner/seed-results-file.ts';
 import { useNativeChecksum } from './seed-runner/install-native-crc32c.ts';
 import { runSeed } from './seed-runner/run-one-seed.ts';
 import { isWorker, runSeeds, serveSeeds } from './seed-runner/seed-worker-pool.ts';
-import { showPlan } from './randomized-runs/run-plan-from-seed.ts';
+import { showPlan } from './randomized-runs/derive-plan-from-seed.ts';
 import { showSummary } from './randomized-runs/run-statistics.ts';
 
 interface Options {

@@ -2,7 +2,7 @@
  * The client listeners of a simulated broker. They run the production session code over the
  * simulated network.
  */
-import type { LocalBroker } from '../broker/local-broker-interface.ts';
+import type { LocalBroker } from '../broker/non-forwarding-broker-api.ts';
 import { SETTINGS } from '../config/settings.ts';
 import { startKafkaGateway } from '../gateway/kafka/tcp-listener.ts';
 import { KafkaSessions } from '../gateway/kafka/client-session-registry.ts';

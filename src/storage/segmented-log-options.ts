@@ -18,7 +18,7 @@ export interface SegmentedLogOptions {
   readonly id: PartitionId;
   /**
    * A number that distinguishes this replica from earlier replicas of the same partition on this
-   * broker (model/derive-id-for-recreated-replica.ts). The default is 0, which means the first
+   * broker (model/directory-id-of-recreated-replica.ts). The default is 0, which means the first
    * replica.
    */
   readonly generation?: number;

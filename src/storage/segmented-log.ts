@@ -51,7 +51,7 @@ import { SegmentFiles } from './segments/segment-files.ts';
 import { SegmentRewriter } from './segments/segment-rewriter.ts';
 import { unless } from './disk/best-effort-operation.ts';
 import { priorityDiskOf, type SegmentedLogOptions } from './segmented-log-options.ts';
-import { LogOutline } from './log-terms-and-raft-configurations.ts';
+import { LogOutline } from './raft-term-and-membership-history.ts';
 
 export type { SegmentedLogOptions } from './segmented-log-options.ts';
 

@@ -3,7 +3,11 @@
  * time. They work for brokers on the real clock (real-clock-test-cluster.ts) and on a virtual one
  * (simulated-cluster.ts).
  */
-import { connect, connectAny, type FlotillaConnection } from '../client/connection/node-connect.ts';
+import {
+  connect,
+  connectAny,
+  type FlotillaConnection,
+} from '../client/connection/connect-from-nodejs.ts';
 import { Kafka } from '../client/node/kafka-client-class.ts';
 import type { KafkaConfig } from '../client/types/config.ts';
 import type { Clock } from '../platform/clock.ts';
@@ -17,9 +21,9 @@ import {
   reachesMajority,
   type View,
 } from './find-partition-leaders.ts';
-import { TestingError } from './test-usage-error.ts';
+import { TestingError } from './api-misuse-error.ts';
 import { until } from './poll-until.ts';
-import type { Links, Slot } from './broker-and-network-control-types.ts';
+import type { Links, Slot } from './fault-injection-interfaces.ts';
 
 /**
  * `both` blocks traffic in both directions. `a-to-b` blocks only traffic from the first side to the

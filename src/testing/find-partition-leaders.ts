@@ -2,7 +2,7 @@
 import type { TopicDescription } from '../api/broker-api.ts';
 import { BrokerError } from '../model/errors.ts';
 import { partitionKey } from '../model/topic-partition.ts';
-import type { Links, Slot } from './broker-and-network-control-types.ts';
+import type { Links, Slot } from './fault-injection-interfaces.ts';
 
 export interface View {
   readonly slots: readonly Slot[];

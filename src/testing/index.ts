@@ -6,6 +6,6 @@ export type { ClusterClock } from './cluster-clock.ts';
 export type { Duration } from './parse-duration.ts';
 export type { TestBroker } from './restartable-broker.ts';
 export type { ClusterOptions, TopicOptions } from './start-cluster-options.ts';
-export { TestingError } from './test-usage-error.ts';
+export { TestingError } from './api-misuse-error.ts';
 export { simulate, type SimulateOptions } from './run-simulated-test.ts';
 export type { SimulatedCluster } from './simulated-cluster.ts';

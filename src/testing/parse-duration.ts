@@ -1,5 +1,5 @@
 import { durationMsOf, type Duration } from '../model/duration.ts';
-import { TestingError } from './test-usage-error.ts';
+import { TestingError } from './api-misuse-error.ts';
 
 export type { Duration } from '../model/duration.ts';
 

@@ -3,7 +3,7 @@ import { ClusterControls, type ClientEnvironment } from './cluster-fault-and-tim
 import type { DrivenClock } from './advanceable-clock.ts';
 import type { LocalNetwork } from './in-process-network.ts';
 import { NodeClock } from '../nodejs/clock.ts';
-import { TestingError } from './test-usage-error.ts';
+import { TestingError } from './api-misuse-error.ts';
 
 /** @internal */
 export interface TestClusterModules {

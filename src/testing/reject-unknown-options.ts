@@ -3,7 +3,7 @@
  * what it appears to.
  */
 import { nearestName } from '../config/suggest-similar-name.ts';
-import { TestingError } from './test-usage-error.ts';
+import { TestingError } from './api-misuse-error.ts';
 
 /**
  * Throws a TestingError for the first option that is not in `known`. `what` names the caller in the

@@ -18,12 +18,12 @@ import {
 } from '../server.ts';
 import { formatDirectory, type MetaProperties } from '../storage/meta-properties.ts';
 import { TcpNetwork } from '../transport/tcp-network.ts';
-import type { Slot } from './broker-and-network-control-types.ts';
+import type { Slot } from './fault-injection-interfaces.ts';
 import type { DrivenClock } from './advanceable-clock.ts';
 import type { HeldPort } from './reserved-port.ts';
 import { Incarnation } from './simulate-broker-kill.ts';
 import type { LocalNetwork } from './in-process-network.ts';
-import { TestingError } from './test-usage-error.ts';
+import { TestingError } from './api-misuse-error.ts';
 
 /** One broker of a test cluster. */
 export interface TestBroker {

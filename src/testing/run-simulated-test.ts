@@ -13,7 +13,7 @@ import {
 } from './start-cluster-options.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';
 import { SimulatedSlot } from './simulated-broker.ts';
-import { TestingError } from './test-usage-error.ts';
+import { TestingError } from './api-misuse-error.ts';
 
 export interface SimulateOptions extends Pick<ClusterOptions, 'brokers' | 'topics' | 'config'> {
   /** The seed of the first run. Default: the environment variable `FLOTILLA_SEED`, or a random number. */
@@ -50,7 +50,7 @@ export async function simulate(
   // Preload the lazily imported modules, because clients cannot load them in virtual time.
   await import('../client/consumer/lazy-loaded-consumer-features.ts');
   await import('../client/share/index.ts');
-  await import('../client/producer/schedule-and-cancel-records.ts');
+  await import('../client/producer/scheduled-records.ts');
   for (const seed of seedsOf(options)) {
     try {
       await runOnce(options, seed, test);

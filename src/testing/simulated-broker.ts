@@ -4,8 +4,8 @@ import type { PowerCut } from '../sim/file-tree-with-unsynced-changes.ts';
 import { traceLogger } from '../sim/trace-logger-and-no-op-metrics.ts';
 import { openSessionGateway, type SessionGateway } from '../sim/web-socket-gateway.ts';
 import type { Simulation } from '../sim/simulation.ts';
-import type { Slot } from './broker-and-network-control-types.ts';
-import { TestingError } from './test-usage-error.ts';
+import type { Slot } from './fault-injection-interfaces.ts';
+import { TestingError } from './api-misuse-error.ts';
 
 export const GATEWAY_PORT = 8080;
 const DRAIN_MS = 200;

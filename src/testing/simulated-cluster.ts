@@ -6,7 +6,7 @@ import type { Simulation } from '../sim/simulation.ts';
 import { ClusterControls, type ClientEnvironment } from './cluster-fault-and-time-controls.ts';
 import { millisecondsOf, type Duration } from './parse-duration.ts';
 import { GATEWAY_PORT, type SimulatedSlot } from './simulated-broker.ts';
-import { TestingError } from './test-usage-error.ts';
+import { TestingError } from './api-misuse-error.ts';
 import { until } from './poll-until.ts';
 
 const CLIENT = 'client';

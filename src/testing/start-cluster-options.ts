@@ -3,7 +3,7 @@ import { resolveBrokerConfig } from '../config/broker-config.ts';
 import type { BrokerConfig } from '../config/resolved-config.ts';
 import type { SettingName } from '../config/settings.ts';
 import { rejectUnknownOptions } from './reject-unknown-options.ts';
-import { TestingError } from './test-usage-error.ts';
+import { TestingError } from './api-misuse-error.ts';
 
 export interface TopicOptions {
   /** Default 1. */

@@ -29,7 +29,7 @@ import {
   type ClusterOptions,
   type Topic,
 } from './start-cluster-options.ts';
-import { TestingError } from './test-usage-error.ts';
+import { TestingError } from './api-misuse-error.ts';
 import { until } from './poll-until.ts';
 
 const HOST = '127.0.0.1';

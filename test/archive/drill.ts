@@ -9,7 +9,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gunzipSync } from 'node:zlib';
-import type { FlotillaConnection } from '../../src/client/connection/node-connect.ts';
+import type { FlotillaConnection } from '../../src/client/connection/connect-from-nodejs.ts';
 import { Kafka, logLevel } from '../../src/client/index.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
 import { endOffsetOf } from '../../src/storage/reading/find-record-by-timestamp.ts';

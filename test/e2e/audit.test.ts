@@ -10,7 +10,7 @@ import {
   movePartitions,
   setBrokerState,
 } from '../../src/broker/admin-operation-registry.ts';
-import type { FlotillaConnection } from '../../src/client/connection/node-connect.ts';
+import type { FlotillaConnection } from '../../src/client/connection/connect-from-nodejs.ts';
 import type { Acl } from '../../src/model/acl.ts';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';

@@ -1,5 +1,5 @@
 /** Checks what producers were told and what consumers saw against the final contents of the log. */
-import type { FlotillaConnection } from '../../src/client/connection/node-connect.ts';
+import type { FlotillaConnection } from '../../src/client/connection/connect-from-nodejs.ts';
 import { showTopicPartition, type TopicPartition } from '../../src/model/topic-partition.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';

@@ -1,7 +1,7 @@
 // Goal: a client without permissions cannot discover over HTTP what exists. Method: requests every
 // path of the gateway with existing and with nonexistent names. The responses must be the same.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { PATHS } from '../../src/gateway/http/read-only-operator-routes.ts';
+import { PATHS } from '../../src/gateway/http/monitoring-routes.ts';
 import {
   HIDDEN,
   NOWHERE,

@@ -36,11 +36,11 @@ import {
 } from '../../src/broker/admin-operation-registry.ts';
 import { groupHistory } from '../../src/broker/admin-operations/describe-group-history.ts';
 import { partitionHistory } from '../../src/broker/admin-operations/describe-partition-event-history.ts';
-import { brokersAtWork } from '../../src/broker/admin-operations/list-broker-load.ts';
+import { brokersAtWork } from '../../src/broker/admin-operations/report-load-per-broker.ts';
 import { partitionSizes } from '../../src/broker/admin-operations/describe-topic-sizes.ts';
 import { describeSelf } from '../../src/broker/admin-operations/describe-local-broker.ts';
 import { raftGroup } from '../../src/broker/admin-operations/describe-raft-group.ts';
-import type { FlotillaConnection } from '../../src/client/connection/node-connect.ts';
+import type { FlotillaConnection } from '../../src/client/connection/connect-from-nodejs.ts';
 import type { GroupRequestKind } from '../../src/api/group/requests.ts';
 import type { Acl } from '../../src/model/acl.ts';
 import { BrokerError } from '../../src/model/errors.ts';

@@ -6,7 +6,7 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import type { FlotillaConnection } from '../../src/client/connection/node-connect.ts';
+import type { FlotillaConnection } from '../../src/client/connection/connect-from-nodejs.ts';
 import { encodeHello } from '../../src/host/peers/handshake-frame-codec.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import { nodeId, uuid } from '../../src/model/branded-id-and-offset-types.ts';

@@ -1,7 +1,10 @@
 // Goal: quotas set with Kafka's request apply to both Kafka and WebSocket clients. Method: clients
 // that far exceed their quota. Kafka clients get a throttle time, and the others only see delays.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { connect, type FlotillaConnection } from '../../src/client/connection/node-connect.ts';
+import {
+  connect,
+  type FlotillaConnection,
+} from '../../src/client/connection/connect-from-nodejs.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { KafkaClient } from '../support/kafka-client.ts';
 import { oneRecord } from './one-record.ts';

@@ -4,7 +4,7 @@
  * earlier offsets, and at the end everything is checked against the log.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FlotillaConnection } from '../../src/client/connection/node-connect.ts';
+import type { FlotillaConnection } from '../../src/client/connection/connect-from-nodejs.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import type { TopicPartition } from '../../src/model/topic-partition.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';

@@ -3,7 +3,7 @@
  * handlers.
  */
 import type { BrokerApi } from '../../src/api/broker-api.ts';
-import type { LocalBroker } from '../../src/broker/local-broker-interface.ts';
+import type { LocalBroker } from '../../src/broker/non-forwarding-broker-api.ts';
 import type {
   GroupRequestKind,
   GroupRequestOf,

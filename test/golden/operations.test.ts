@@ -639,16 +639,19 @@ function hex(bytes: Uint8Array): string {
 }
 
 describe('the wire format of', () => {
-  it.each(Object.entries(CLIENTS))('the %s operation matches its golden file', async (name, cases) => {
-    const played = [
-      ...(await Promise.all(cases.map(playClient))),
-      ...(await Promise.all((PEERS[name] ?? []).map(playPeer))),
-    ];
-    const text = played.map((lines) => `${lines.join('\n')}\n`).join('\n');
-    const file = new URL(`operations/${name}.txt`, import.meta.url);
-    if (process.env['UPDATE_GOLDEN'] === '1') writeFileSync(file, text);
-    expect(existsSync(file) && readFileSync(file, 'utf8')).toBe(text);
-  });
+  it.each(Object.entries(CLIENTS))(
+    'the %s operation matches its golden file',
+    async (name, cases) => {
+      const played = [
+        ...(await Promise.all(cases.map(playClient))),
+        ...(await Promise.all((PEERS[name] ?? []).map(playPeer))),
+      ];
+      const text = played.map((lines) => `${lines.join('\n')}\n`).join('\n');
+      const file = new URL(`operations/${name}.txt`, import.meta.url);
+      if (process.env['UPDATE_GOLDEN'] === '1') writeFileSync(file, text);
+      expect(existsSync(file) && readFileSync(file, 'utf8')).toBe(text);
+    },
+  );
 });
 
 describe('decoding and re-encoding preserves the bytes of', () => {

@@ -1,5 +1,5 @@
 /** Has the topics of an application compacted at once, and says how many records that removed. */
-import type { FlotillaConnection } from '../../src/client/connection/node-connect.ts';
+import type { FlotillaConnection } from '../../src/client/connection/connect-from-nodejs.ts';
 import { recordsCountAt } from '../../src/record/batch-header.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
 import { endOffsetOf } from '../../src/storage/reading/find-record-by-timestamp.ts';

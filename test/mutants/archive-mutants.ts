@@ -21,8 +21,8 @@ export const ARCHIVE_MUTANTS: Mutants = {
   'head-without-condition': mutant(
     'an archive manifest is replaced even if another writer has changed it',
     'late-completion',
-    ['archive/partition-object-io.ts', ': { ifMatch: etag };', ': undefined;'],
-    'deletes the orphaned objects of a failed upload',
+    ['archive/read-and-write-archived-partitions.ts', ': { ifMatch: etag };', ': undefined;'],
+    'deletes orphaned objects but loses no archived',
   ),
   'sweep-ignores-version': mutant(
     'orphan cleanup deletes an object that a delayed manifest write then references',
@@ -41,7 +41,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'the archive of a compacted topic is extended although compaction has overtaken it',
     'skipped-record',
     ['broker/archive/partition-upload-cycle.ts', 'isCompacted && !part.isIntact', 'false'],
-    'drops a deleted key even if its',
+    'no longer contains a key that was',
   ),
   'upload-races-compaction': mutant(
     'compaction continues while the whole log is uploaded',
@@ -73,7 +73,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
       'if (current === undefined) return 0;',
       'if (current === undefined) return Infinity;',
     ],
-    'does not delay a fetch from another',
+    'whose archive is unreachable after a leader',
   ),
   'restore-newest-offsets': mutant(
     'a restore gives a group offsets whose results are not in the archive',
@@ -103,7 +103,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
       'return this.modules.stored.writeHead(head, this.base.etag);',
       'return this.modules.stored.writeHead(head, this.base.etag).catch(async (error) => { for (const { name } of this.entries) if (name.startsWith(`${this.version}-`)) await this.modules.stored.deleteObject(name); throw error; });',
     ],
-    'deletes the orphaned objects of a failed upload',
+    'deletes orphaned objects but loses no archived',
   ),
   'objects-deleted-before-head': mutant(
     'obsolete objects are deleted before the manifest that no longer references them is stored',
@@ -161,7 +161,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
       'ageOf(sinceMs) < limits.keepMs',
       'ageOf(sinceMs) < 0',
     ],
-    'keeps a deleted topic restorable for a',
+    'can restore a deleted topic during a',
   ),
   'unknown-prefix-deleted': mutant(
     'the controller deletes the objects under a key prefix just because no topic has that id',
@@ -176,7 +176,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
         if (id.length === 22 && !isKnown) await store.delete(key);
       }`,
     ],
-    'keeps a deleted topic restorable for a',
+    'can restore a deleted topic during a',
   ),
   'archive-counts-skipped-time': mutant(
     'retention deletes archived records early after the wall clock jumps ahead',
@@ -192,7 +192,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'a partition whose objects were all deleted looks as if it had expired',
     'lost-file',
     ['broker/archive/partition-upload-cycle.ts', 'await head.ensureMarker();', ''],
-    'fails reads with a storage error if all of',
+    'fails reads with a storage error if',
   ),
   'block-checksum-skipped': mutant(
     'a corrupt block of the archive is served',
@@ -218,7 +218,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
       'result.batches.length > 0 || !isDownloading(replica!, read.offset)',
       'true',
     ],
-    'does not delay a fetch from another',
+    'whose archive is unreachable after a leader',
   ),
   'unread-block-evicted': mutant(
     'the cache evicts a block before its reader has read it',
@@ -275,6 +275,6 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'a restore fills the disks with the history of a tiered topic',
     'full-disk',
     ['broker/broker.ts', 'archive()?.throttleImport(replica);', ''],
-    'that is being restored under a new',
+    'can be restored under a new name',
   ),
 };

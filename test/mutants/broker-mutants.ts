@@ -400,7 +400,7 @@ export const BROKER_MUTANTS: Mutants = {
         replace: 'reported !== undefined && reported.logStart >= before',
       },
     ],
-    finders: [tests('sim/delete-records.test.ts', 'stay deleted in a replica that is copied')],
+    finders: [tests('sim/delete-records.test.ts', 'do not reappear on a broker after')],
   },
   'leftovers-stay': {
     what: 'the files of a deleted topic are never removed if the broker was killed during the deletion',
@@ -420,14 +420,14 @@ export const BROKER_MUTANTS: Mutants = {
     edits: [
       {
         file: 'client/cluster/broker-connections-and-metadata.ts',
-        search: 'this.connectingFor === life) return;',
+        search: 'this.connectingFor === lifetime) return;',
         replace: 'this.connectingFor !== undefined) return;',
       },
     ],
     finders: [
       tests(
         'unit/client/cluster/broker-connections-and-metadata.test.ts',
-        'is reopened even if a connection attempt',
+        'is reopened even if the producer was',
       ),
     ],
   },
@@ -486,7 +486,7 @@ export const BROKER_MUTANTS: Mutants = {
         replace: '',
       },
     ],
-    finders: [tests('sim/subscriptions.test.ts', 'a subscription that is paused by flow')],
+    finders: [tests('sim/subscriptions.test.ts', 'if a topic is recreated while a')],
   },
   'stuck-writes-count': {
     what: 'writes that a leader without a majority cannot commit block all other requests',
@@ -498,6 +498,6 @@ export const BROKER_MUTANTS: Mutants = {
         replace: '[...this.writes()].filter((write) => isStuck(write) && write.frameBytes < 0)',
       },
     ],
-    finders: [tests('unit/gateway/in-flight.test.ts', 'stop counting a produce request after it')],
+    finders: [tests('unit/gateway/in-flight.test.ts', 'no longer apply to a produce request')],
   },
 };

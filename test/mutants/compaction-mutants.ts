@@ -9,7 +9,7 @@ export const COMPACTION_MUTANTS: Mutants = {
     faults: ['deleted-records-return'],
     edits: [
       {
-        file: 'host/minimum-compacted-offset-of-replicas.ts',
+        file: 'host/poll-replica-compaction-progress.ts',
         search:
           'return [...raft.possibleMembers, ...this.modules.placement().replicasOf(options.id)];',
         replace:
@@ -30,17 +30,17 @@ export const COMPACTION_MUTANTS: Mutants = {
     faults: ['deleted-records-return'],
     edits: [
       {
-        file: 'host/minimum-compacted-offset-of-replicas.ts',
+        file: 'host/poll-replica-compaction-progress.ts',
         search: 'if (first === undefined || first.life !== second?.life) return 0;',
         replace: 'if (first === undefined || second === undefined) return 0;',
       },
       {
-        file: 'host/minimum-compacted-offset-of-replicas.ts',
+        file: 'host/poll-replica-compaction-progress.ts',
         search: 'return Math.min(first.cleanEnd, second.cleanEnd);',
         replace: 'return first.cleanEnd;',
       },
     ],
-    finders: [{ kind: 'tests', file: 'unit/host/minimum-compacted-offset-of-replicas.test.ts' }],
+    finders: [{ kind: 'tests', file: 'unit/host/poll-replica-compaction-progress.test.ts' }],
   },
   'restored-counts-as-compacted': {
     what: 'a log counts as compacted after a restore from backups changed its records',
@@ -83,12 +83,12 @@ export const COMPACTION_MUTANTS: Mutants = {
     faults: ['deleted-records-return'],
     edits: [
       {
-        file: 'record/compact-record-batch.ts',
+        file: 'record/apply-compaction-to-batch.ts',
         search: 'if (isOver && offset < rules.cleanEverywhere) return false;',
         replace: 'if (isOver) return false;',
       },
       {
-        file: 'record/compact-record-batch.ts',
+        file: 'record/apply-compaction-to-batch.ts',
         search:
           'return lastOffset < rules.cleanEverywhere ? { horizonMs } : { awaitsHorizon: true };',
         replace: 'return { horizonMs };',
@@ -107,7 +107,7 @@ export const COMPACTION_MUTANTS: Mutants = {
         replace: 'return this.resets >= 0 && this.modules.shouldContinue();',
       },
     ],
-    finders: [tests('sim/compaction.test.ts', 'a repair copies uncompacted records')],
+    finders: [tests('sim/compaction.test.ts', 'a log is not marked as compacted')],
   },
   'deletion-waits-for-writes': {
     what: 'tombstones are removed only when the topic is written to again',
@@ -138,7 +138,7 @@ export const COMPACTION_MUTANTS: Mutants = {
     faults: ['lost-sequence'],
     edits: [
       {
-        file: 'record/compact-record-batch.ts',
+        file: 'record/apply-compaction-to-batch.ts',
         search: 'if (!this.rules.isRemembered(baseOffset)) return { bytes: undefined };',
         replace: 'if (baseOffset >= 0) return { bytes: undefined };',
       },

@@ -60,7 +60,7 @@ export const CONSUMER_MUTANTS: Mutants = {
       'setEpoch(step, group, offsetsGroup.generationId);',
       'setEpoch(step, group, 0);',
     ),
-    finders: [unit('conversion', 'its epoch continues from the last value'), SWARM],
+    finders: [unit('conversion', 'an empty group adopts the protocol of'), SWARM],
   },
   'commit-needs-latest-epoch': {
     what: 'an offset commit is rejected while the heartbeat response with the new member epoch is in flight (KAFKA-20066)',
@@ -92,17 +92,17 @@ export const CONSUMER_MUTANTS: Mutants = {
     what: 'a classic member without an assignment keeps its group from being converted (KAFKA-17733)',
     faults: ['refused-member'],
     edits: edit(
-      'classic-subscription-assignment-codec',
+      'classic-consumer-protocol-codec',
       'if (assignment.length === 0) return { topics: [], hasUserData: false };',
       '',
     ),
-    finders: [unit('conversion', 'between JoinGroup and SyncGroup does not give')],
+    finders: [unit('conversion', 'in the middle of a rebalance does')],
   },
   'classic-owner-never-released': {
     what: 'a static member cannot switch to the new protocol, because its classic instance never leaves the group (KAFKA-17228)',
     faults: ['refused-member'],
     edits: edit('heartbeat', 'owner.isAway || owner.isClassic ||', 'owner.isAway ||'),
-    finders: [unit('conversion', 'even though their classic instances never send LeaveGroup')],
+    finders: [unit('conversion', 'lets static members restart with the new')],
   },
   'repeated-join-fenced': {
     what: 'a join heartbeat cannot be retried after its response was lost (KAFKA-19233)',
@@ -112,7 +112,7 @@ export const CONSUMER_MUTANTS: Mutants = {
       'before.mayDescribe = mayDescribe;',
       "if (before.progress.epoch > 0) throw new BrokerError('FENCED_MEMBER_EPOCH');",
     ),
-    finders: [unit('heartbeat', 'a repeated join heartbeat gets the same response as'), SWARM],
+    finders: [unit('heartbeat', 'a member that resends its initial heartbeat'), SWARM],
   },
   'group-not-found-while-loading': {
     what: 'a coordinator that is still loading reports that the group does not exist (librdkafka #5485)',
@@ -125,7 +125,7 @@ export const CONSUMER_MUTANTS: Mutants = {
           "const { mayDescribe, signal } = options; if (shard.leadership.isLoading) throw new BrokerError('GROUP_ID_NOT_FOUND');",
       },
     ],
-    finders: [brokers('while a new coordinator is loading')],
+    finders: [brokers('heartbeats fail with retriable errors during a')],
   },
   'assigned-without-leader': {
     what: 'a new topic is assigned before it has leaders, and a client leaves it unread (franz-go 9b92299f)',

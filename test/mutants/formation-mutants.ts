@@ -14,13 +14,13 @@ export const FORMATION_MUTANTS: Mutants = {
     faults: ['second-cluster'],
     edits: [
       {
-        file: 'broker/cluster-formation/format-data-directory-from-seeds.ts',
+        file: 'broker/cluster-formation/format-empty-data-directory.ts',
         search: 'return Promise.all(requested);',
         replace:
           "return Promise.all(requested).then((all) => all.filter((one, at) => at === 0 || one.response.kind !== 'rejected'));",
       },
       {
-        file: 'broker/cluster-formation/create-or-join-cluster-decision.ts',
+        file: 'broker/cluster-formation/decide-to-create-or-join-cluster.ts',
         search: 'const before = first[at]!.response;',
         replace: 'const before = (first[at] ?? first[0]!).response;',
       },
@@ -32,7 +32,7 @@ export const FORMATION_MUTANTS: Mutants = {
     faults: ['second-cluster'],
     edits: [
       {
-        file: 'broker/cluster-formation/create-or-join-cluster-decision.ts',
+        file: 'broker/cluster-formation/decide-to-create-or-join-cluster.ts',
         search: 'if (empty[0]!.response.directoryId !== self.directoryId) {',
         replace: 'if (empty.length === 0) {',
       },
@@ -44,7 +44,7 @@ export const FORMATION_MUTANTS: Mutants = {
     faults: ['second-cluster'],
     edits: [
       {
-        file: 'broker/cluster-formation/format-data-directory-from-seeds.ts',
+        file: 'broker/cluster-formation/format-empty-data-directory.ts',
         search: 'const directoryId = await pendingDirectoryId(dataDir, modules);',
         replace:
           "const directoryId = config.advertisedHost === undefined ? await pendingDirectoryId(dataDir, modules) : uuid(config.advertisedHost.padEnd(22, 'A'));",
@@ -57,11 +57,11 @@ export const FORMATION_MUTANTS: Mutants = {
     faults: ['second-cluster'],
     edits: [
       {
-        file: 'broker/cluster-formation/format-data-directory-from-seeds.ts',
+        file: 'broker/cluster-formation/format-empty-data-directory.ts',
         search: "if (request.kind === 'prepare') this.isFenced = true;",
         replace: '',
       },
     ],
-    finders: [scenario('succeeds even if the first broker is')],
+    finders: [scenario('succeeds if the first broker creates a')],
   },
 };

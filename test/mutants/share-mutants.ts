@@ -30,7 +30,7 @@ export const SHARE_MUTANTS: Mutants = {
         replace: "if (detachedBy) entry.attempts -= 1; else entry.silence = 'lock';",
       },
     ],
-    finders: [delivery('are redelivered when the member releases them')],
+    finders: [delivery('are redelivered after the member releases them')],
   },
   'retry-before-stored': {
     what: 'a released record is redelivered before its attempt is stored',
@@ -91,7 +91,7 @@ export const SHARE_MUTANTS: Mutants = {
     faults: ['lost-job'],
     edits: [
       {
-        file: 'group/share/share-state-and-offset-handlers.ts',
+        file: 'group/share/store-and-alter-delivery-progress.ts',
         search: "id.partition >= topic.oldPartitions ? 'start' : wished",
         replace: 'wished',
       },
@@ -108,14 +108,14 @@ export const SHARE_MUTANTS: Mutants = {
         replace: '',
       },
     ],
-    finders: [traps('stored start offset instead')],
+    finders: [traps('a share group that started at the')],
   },
   'reset-undone': {
     what: 'the coordinator accepts a write of share group state without checking its fencing token',
     faults: ['job-returns'],
     edits: [
       {
-        file: 'group/share/share-state-and-offset-handlers.ts',
+        file: 'group/share/store-and-alter-delivery-progress.ts',
         search: "token === '' || stored?.token !== token",
         replace: 'stored === undefined',
       },

@@ -134,7 +134,7 @@ export const STORAGE_MUTANTS: Mutants = {
       {
         kind: 'tests',
         file: 'unit/storage/acknowledged-data.test.ts',
-        title: 'loses no entries if the sync of',
+        title: 'loses no entries if a failed fsync',
       },
     ],
   },
@@ -241,7 +241,13 @@ export const STORAGE_MUTANTS: Mutants = {
         replace: 'return Promise.resolve();\n    });',
       },
     ],
-    finders: [{ kind: 'tests', file: 'unit/storage/segmented-log.test.ts', title: 'reserve' }],
+    finders: [
+      {
+        kind: 'tests',
+        file: 'unit/storage/segmented-log.test.ts',
+        title: 'does not prevent retention from deleting old',
+      },
+    ],
   },
   'uncommitted-dropped': {
     what: 'retention deletes synced records even if they are not committed',

@@ -161,7 +161,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
         replace: 'pending: [],',
       },
     ],
-    finders: [events('all brokers start from')],
+    finders: [events('is restored from snapshots after a restart')],
   },
   'batches-overtake': {
     what: 'each batch is verified separately, without waiting for earlier ones',
@@ -329,7 +329,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
     faults: ['hanging-transaction'],
     edits: [
       {
-        file: 'record/compact-record-batch.ts',
+        file: 'record/apply-compaction-to-batch.ts',
         search: 'isNeeded || baseOffset >= rules.cleanEverywhere ? batch : undefined',
         replace: 'isNeeded ? batch : undefined',
       },

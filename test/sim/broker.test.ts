@@ -76,20 +76,6 @@ describe('any broker accepts any request', () => {
     });
   });
 
-  test('a topic that is recreated under the same name starts empty', async () => {
-    await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
-      const shape = { name: TOPIC, partitionCount: 1, replicationFactor: 3 };
-      await cluster.broker(1).createTopic(shape);
-      await pause(simulation, 300);
-      await cluster.broker(1).produce(write('old'));
-      await cluster.broker(2).deleteTopic(TOPIC);
-      await cluster.broker(3).createTopic(shape);
-      await pause(simulation, 1000);
-      expect((await cluster.broker(1).produce(write('new'))).baseOffset).toBe(0);
-      expect(await readAll(cluster.broker(2), TOPIC)).toEqual(['new']);
-    });
-  });
-
   test('invalid requests fail with the matching Kafka error code and append nothing to the log', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       const broker = cluster.broker(2);
@@ -116,6 +102,20 @@ describe('any broker accepts any request', () => {
       expect(await errorOf(broker.fetch({ ...read, offset: 1 }))).toBe('OFFSET_OUT_OF_RANGE');
       expect((await broker.produce(write('first'))).baseOffset).toBe(0);
     });
+  });
+});
+
+test('a topic that is recreated under the same name starts empty', async () => {
+  await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
+    const shape = { name: TOPIC, partitionCount: 1, replicationFactor: 3 };
+    await cluster.broker(1).createTopic(shape);
+    await pause(simulation, 300);
+    await cluster.broker(1).produce(write('old'));
+    await cluster.broker(2).deleteTopic(TOPIC);
+    await cluster.broker(3).createTopic(shape);
+    await pause(simulation, 1000);
+    expect((await cluster.broker(1).produce(write('new'))).baseOffset).toBe(0);
+    expect(await readAll(cluster.broker(2), TOPIC)).toEqual(['new']);
   });
 });
 
@@ -207,21 +207,6 @@ describe('when brokers crash or are isolated by a network partition', () => {
     });
   });
 
-  test('a requested leadership transfer moves the leader and leaves no gap in the offsets', async () => {
-    await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
-      await cluster.broker(1).createTopic({ name: TOPIC, partitionCount: 1, replicationFactor: 3 });
-      await pause(simulation, 500);
-      for (let n = 0; n < 9; n += 1) {
-        const to = nodeId((n % 3) + 1);
-        await cluster
-          .broker(((n + 1) % 3) + 1)
-          .transferLeadership({ topic: TOPIC, partition: 0 }, to);
-        expect(await leaderOf(cluster.broker(to), TOPIC)).toBe(to);
-        expect((await cluster.broker(to).produce(write(`${n}`))).baseOffset).toBe(n);
-      }
-    });
-  });
-
   test('a broker that shuts down gracefully transfers its partitions first, so no election timeout elapses', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       await cluster.broker(1).createTopic({ name: TOPIC, partitionCount: 6, replicationFactor: 3 });
@@ -281,5 +266,20 @@ describe('when brokers crash or are isolated by a network partition', () => {
       expect(values).toHaveLength(40 - start);
       expect(values.at(-1)).toBe('39 '.repeat(100));
     });
+  });
+});
+
+test('a requested leadership transfer moves the leader and leaves no gap in the offsets', async () => {
+  await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
+    await cluster.broker(1).createTopic({ name: TOPIC, partitionCount: 1, replicationFactor: 3 });
+    await pause(simulation, 500);
+    for (let n = 0; n < 9; n += 1) {
+      const to = nodeId((n % 3) + 1);
+      await cluster
+        .broker(((n + 1) % 3) + 1)
+        .transferLeadership({ topic: TOPIC, partition: 0 }, to);
+      expect(await leaderOf(cluster.broker(to), TOPIC)).toBe(to);
+      expect((await cluster.broker(to).produce(write(`${n}`))).baseOffset).toBe(n);
+    }
   });
 });

@@ -8,7 +8,7 @@ import {
   listMoves,
   movePartitions,
 } from '../../src/broker/admin-operation-registry.ts';
-import type { OwnListOffsetsRequest } from '../../src/broker/local-broker-interface.ts';
+import type { OwnListOffsetsRequest } from '../../src/broker/non-forwarding-broker-api.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { partitionKey } from '../../src/model/topic-partition.ts';

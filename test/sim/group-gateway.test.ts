@@ -4,7 +4,7 @@
 // low-level client.
 import { expect, test } from 'vitest';
 import { BrokerClient } from '../../src/client/connection/broker-client.ts';
-import { installGroupCodec } from '../../src/client/install-consumer-group-codec.ts';
+import { installGroupCodec } from '../../src/client/preload-consumer-group-codec.ts';
 import { Session } from '../../src/gateway/ws/session.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
 import { traceLogger } from '../../src/sim/trace-logger-and-no-op-metrics.ts';

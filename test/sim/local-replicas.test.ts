@@ -2,7 +2,7 @@
 // it has failed.
 // Method: one broker in virtual time.
 import { describe, expect, test } from 'vitest';
-import type { PartitionRead, ReadOutcome } from '../../src/broker/local-broker-interface.ts';
+import type { PartitionRead, ReadOutcome } from '../../src/broker/non-forwarding-broker-api.ts';
 import { isResult } from '../../src/broker/replicas/multi-partition-reads.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import { batchOf, inWorld, pause, type World } from '../support/sim-broker.ts';

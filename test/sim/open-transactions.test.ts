@@ -8,7 +8,7 @@ import { viewGroup } from '../../src/broker/diagnostics/groups/describe-group-wi
 import { accessOf, type Authorizer } from '../../src/broker/access-control/authorizer-types.ts';
 import { guardedApi } from '../../src/broker/access-control/authorize.ts';
 import { viewTransactions } from '../../src/broker/diagnostics/health/list-open-transactions.ts';
-import { adviceFor } from '../../src/broker/diagnostics/health/blocking-transaction-advice.ts';
+import { adviceFor } from '../../src/broker/diagnostics/health/advice-for-hanging-transactions.ts';
 import { groupChecks, groupsOf } from '../../src/cli/doctor/group-checks.ts';
 import { transactionChecks, transactionsOf } from '../../src/cli/doctor/transaction-checks.ts';
 import { BrokerError } from '../../src/model/errors.ts';

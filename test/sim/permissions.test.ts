@@ -2,7 +2,7 @@
 // Method: a simulated broker, used through the authorization layer by users who each lack one
 // permission.
 import { describe, expect, test } from 'vitest';
-import type { LocalBroker } from '../../src/broker/local-broker-interface.ts';
+import type { LocalBroker } from '../../src/broker/non-forwarding-broker-api.ts';
 import { deleteAcls } from '../../src/broker/admin-operations/delete-acls.ts';
 import { changeGroupConfigs } from '../../src/broker/admin-operations/group-configs.ts';
 import type { CallContext } from '../../src/gateway/kafka/handler-types.ts';
@@ -11,7 +11,7 @@ import { shareGroupDescribe } from '../../src/gateway/kafka/handlers/share-group
 import {
   encodeAssignment,
   encodeSubscription,
-} from '../../src/group/consumer-protocol/classic-subscription-assignment-codec.ts';
+} from '../../src/group/consumer-protocol/classic-consumer-protocol-codec.ts';
 import { ERRORS } from '../../src/model/errors.ts';
 import { commitOf, errorOf, joinRequest } from '../support/group-member.ts';
 import { userWith } from '../support/guarded-users.ts';

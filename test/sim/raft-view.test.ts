@@ -4,7 +4,7 @@
 import { expect, test } from 'vitest';
 import type { RaftGroup } from '../../src/api/views/raft-group-live-state.ts';
 import { movePartitions } from '../../src/broker/admin-operation-registry.ts';
-import { leaderMap } from '../../src/broker/leaders/encode-all-partition-leaders.ts';
+import { leaderMap } from '../../src/broker/leaders/build-partition-leader-map.ts';
 import { raftGroup } from '../../src/broker/admin-operations/describe-raft-group.ts';
 import { partitionHistory } from '../../src/broker/admin-operations/describe-partition-event-history.ts';
 import { BrokerError } from '../../src/model/errors.ts';

@@ -31,7 +31,7 @@ import { batchOf } from '../support/sim-broker.ts';
 import { clientIn, openGatewayOf } from '../support/sim-clients.ts';
 
 // Load the module now, because a dynamic import cannot complete in virtual time.
-await import('../../src/client/producer/schedule-and-cancel-records.ts');
+await import('../../src/client/producer/scheduled-records.ts');
 
 const DAY_MS = 86_400_000;
 const DENIED = 'TOPIC_AUTHORIZATION_FAILED';

@@ -3,7 +3,7 @@
 // Method: simulated brokers. Each test is one script in virtual time. Broker 2 leads A, and broker
 // 3 leads B and is the coordinator.
 import { afterEach, expect, test, vi } from 'vitest';
-import { LeaderPartitions } from '../../src/broker/share/share-partitions-on-leader.ts';
+import { LeaderPartitions } from '../../src/broker/share/leader-side-share-partitions.ts';
 import { BatchReader } from '../../src/broker/share/batch-cache.ts';
 import { changeGroupConfigs } from '../../src/broker/admin-operations/group-configs.ts';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';

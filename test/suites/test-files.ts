@@ -37,7 +37,7 @@ const SLOW_TESTS: ReadonlySet<string> = new Set([
   'test/unit/group/model.test.ts',
   'test/unit/host/peers/address-discovery.test.ts',
   'test/unit/host/wire/peer-codec.test.ts',
-  'test/unit/metadata/key-value-entries.test.ts',
+  'test/unit/metadata/generic-key-value-store.test.ts',
   'test/unit/metadata/replay.test.ts',
   'test/unit/model-check.test.ts',
   'test/unit/mutants-found.test.ts',

@@ -2,10 +2,10 @@
 import type { BrokerApi } from '../../src/api/broker-api.ts';
 import type { Head } from '../../src/archive/partition-manifest.ts';
 import { partitionPrefix } from '../../src/archive/object-key-layout.ts';
-import { StoredPartition } from '../../src/archive/partition-object-io.ts';
+import { StoredPartition } from '../../src/archive/read-and-write-archived-partitions.ts';
 import { Archiver } from '../../src/broker/archive/archiver.ts';
-import type { ArchiveLimits } from '../../src/broker/archive/archiver-limits-and-context.ts';
-import type { LocalBroker } from '../../src/broker/local-broker-interface.ts';
+import type { ArchiveLimits } from '../../src/broker/archive/archiver-limits-and-dependencies.ts';
+import type { LocalBroker } from '../../src/broker/non-forwarding-broker-api.ts';
 import { ArchiveSource } from '../../src/cli/restore/archive-reader.ts';
 import type { RestoreJob } from '../../src/cli/restore/restore-context.ts';
 import {

@@ -1,7 +1,7 @@
 /** Users with ACLs on a simulated cluster: each gets the guarded broker that its connection would have. */
 import { accessOf, type Access } from '../../src/broker/access-control/authorizer-types.ts';
 import { guarded } from '../../src/broker/access-control/authorize.ts';
-import type { LocalBroker } from '../../src/broker/local-broker-interface.ts';
+import type { LocalBroker } from '../../src/broker/non-forwarding-broker-api.ts';
 import { createAcls } from '../../src/broker/admin-operations/create-acls.ts';
 import type { Grant, Principal } from '../../src/model/principal.ts';
 import { acl } from '../unit/broker/acl/acls.ts';

@@ -27,7 +27,7 @@ import {
   type LogSettings,
 } from '../../src/storage/log.ts';
 import { RecentEntries } from '../../src/storage/reading/log-tail-cache.ts';
-import { LogOutline } from '../../src/storage/log-terms-and-raft-configurations.ts';
+import { LogOutline } from '../../src/storage/raft-term-and-membership-history.ts';
 
 export interface MemoryLogOptions {
   readonly bootstrap: Configuration;

@@ -11,7 +11,7 @@ import { PeerIdentities } from '../../src/host/peers/peer-data-directory-id-stor
 import type { PeerItem } from '../../src/host/wire/inter-broker-message-types.ts';
 import { PeerLink, type PeerLinkOptions } from '../../src/host/peers/peer-link.ts';
 import { StartHistory } from '../../src/host/files/broker-start-history.ts';
-import { Tunnels } from '../../src/host/peers/proxied-connection-registry.ts';
+import { Tunnels } from '../../src/host/peers/client-connections-relayed-to-peers.ts';
 import {
   nodeId,
   uuid,

@@ -9,7 +9,7 @@ import type {
   SubscriptionStart,
 } from '../../src/client/connection/partition-subscription.ts';
 import { Session, type SessionModules } from '../../src/gateway/ws/session.ts';
-import type { Continuity } from '../../src/model/skipped-or-truncated-offsets.ts';
+import type { Continuity } from '../../src/model/offset-gaps-in-fetch-results.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import { term, type Term, type Uuid } from '../../src/model/branded-id-and-offset-types.ts';
 import type { TopicPartition } from '../../src/model/topic-partition.ts';

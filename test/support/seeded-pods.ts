@@ -5,8 +5,8 @@
 import { addressesOf, voterHostOf } from '../../src/broker/advertised-addresses.ts';
 import { admitBrokers } from '../../src/broker/cluster-formation/admit-new-brokers.ts';
 import { BrokerProbe } from '../../src/broker/cluster-formation/broker-readiness-probe.ts';
-import type { EmptyBrokerModules } from '../../src/broker/cluster-formation/unformatted-broker-listener.ts';
-import { formatFromSeeds } from '../../src/broker/cluster-formation/format-data-directory-from-seeds.ts';
+import type { EmptyBrokerModules } from '../../src/broker/cluster-formation/peer-listener-before-joining.ts';
+import { formatFromSeeds } from '../../src/broker/cluster-formation/format-empty-data-directory.ts';
 import { replacePredecessors } from '../../src/broker/cluster-formation/replace-wiped-broker.ts';
 import { refuseCopies } from '../../src/broker/metadata/read-brokers-from-meta-properties.ts';
 import { BrokerNode } from '../../src/broker/create-broker.ts';

@@ -83,7 +83,8 @@ const BROKER_FOLDERS = new Set(['broker', 'host', 'partition', 'storage', 'raft'
 /** The console's Raft tutorial runs the real Raft core in the browser, and plays its recordings. */
 function isRaftTutorial({ from, to }: Import): boolean {
   const isTutorial =
-    from.startsWith('src/console/raft-tutorial/') || from === 'src/console/recording.tsx';
+    from.startsWith('src/console/raft-tutorial/') ||
+    from === 'src/console/simulation-playback-page.tsx';
   return isTutorial && topFolder(to) === 'raft';
 }
 

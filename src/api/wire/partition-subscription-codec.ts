@@ -1,5 +1,5 @@
 /** Encodes and decodes the messages of subscriptions. See broker-api-request-codec.ts. */
-import { CONTIGUOUS, type Continuity } from '../../model/skipped-or-truncated-offsets.ts';
+import { CONTIGUOUS, type Continuity } from '../../model/offset-gaps-in-fetch-results.ts';
 import type { Offset, Term, Uuid } from '../../model/branded-id-and-offset-types.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { flotilla } from '../../protocol/generated/flotilla.js';

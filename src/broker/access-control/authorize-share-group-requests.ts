@@ -12,7 +12,7 @@ import type {
   ShareResponse,
   ShareResponseOf,
 } from '../../api/share/requests.ts';
-import { problemOf } from '../share/partition-leader-interface.ts';
+import { problemOf } from '../share/inter-broker-request-types.ts';
 import { refusalIn, topicOf, type Access } from './authorizer-types.ts';
 import { checkWholeRead, mayReadWhole } from './restrict-access-by-record-key.ts';
 

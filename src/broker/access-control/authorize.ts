@@ -35,7 +35,7 @@ import type {
   OwnReplicas,
   ReadOutcome,
   ReadRequest,
-} from '../local-broker-interface.ts';
+} from '../non-forwarding-broker-api.ts';
 import { changeGroupConfigs, type GroupConfigsChange } from '../admin-operations/group-configs.ts';
 import { isResult } from '../replicas/multi-partition-reads.ts';
 

@@ -14,7 +14,7 @@ import { errorResponse } from '../../api/wire/broker-api-response-codec.ts';
 import type { OperationContext } from './operation-context.ts';
 import { changeEntries } from './write-users-quotas-and-group-configs.ts';
 import { operation, type AuditedChange } from './define-admin-operation.ts';
-import { responseIn, requestIn } from './protobuf-mapping.ts';
+import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
 
 interface ChangeUsersRequest extends UsersChange {
   /**

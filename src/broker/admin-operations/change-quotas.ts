@@ -5,7 +5,7 @@ import { changeOfQuotas } from '../access-control/quotas/store-quotas-in-metadat
 import { changeEntries } from './write-users-quotas-and-group-configs.ts';
 import { operation, type AuditedChange } from './define-admin-operation.ts';
 import { quotaChangeFromWire, quotaToWire } from '../../api/wire/quota-codec.ts';
-import { DONE, requestIn } from './protobuf-mapping.ts';
+import { DONE, requestIn } from './request-response-protobuf-codecs.ts';
 
 /** Applies all changes or none. */
 export const changeQuotas = operation({

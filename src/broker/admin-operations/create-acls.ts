@@ -1,9 +1,9 @@
 import type { Acl } from '../../model/acl.ts';
 import { aclEntry } from '../access-control/acl/store-acls-in-metadata.ts';
 import { checkAcl } from '../access-control/acl/validate-acl.ts';
-import { aclOf, changeAcls, permissionsChanged } from './acl-conversion-and-updates.ts';
+import { aclOf, changeAcls, permissionsChanged } from './decode-find-and-change-acls.ts';
 import { operation } from './define-admin-operation.ts';
-import { DONE, requestIn } from './protobuf-mapping.ts';
+import { DONE, requestIn } from './request-response-protobuf-codecs.ts';
 
 /** Adds ACLs. An ACL that already exists is left as it is. */
 export const createAcls = operation({

@@ -11,7 +11,12 @@ import type { Access, Operation as Right, Resource } from '../access-control/aut
 import type { AuditDetails, AuditEvent } from '../access-control/audit.ts';
 import type { AdminOperation } from '../../api/admin-operation-interface.ts';
 import type { OperationContext, BrokerQuery } from './operation-context.ts';
-import type { PartialForm, WireAnswer, WireForm, WireRequest } from './protobuf-mapping.ts';
+import type {
+  PartialForm,
+  WireAnswer,
+  WireForm,
+  WireRequest,
+} from './request-response-protobuf-codecs.ts';
 
 const { ClusterRequest, ClusterResponse } = flotilla.cluster.v1;
 

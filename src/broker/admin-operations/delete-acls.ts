@@ -6,9 +6,9 @@ import {
   filterOf,
   findAcls,
   permissionsChanged,
-} from './acl-conversion-and-updates.ts';
+} from './decode-find-and-change-acls.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, requestIn } from './protobuf-mapping.ts';
+import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
 
 /** Returns the ACLs that each filter deleted. */
 export const deleteAcls = operation({

@@ -11,7 +11,7 @@ import { targetOf } from '../access-control/acl/authorization-error.ts';
 import type { AuditedChange } from './define-admin-operation.ts';
 import type { OperationContext } from './operation-context.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, requestIn } from './protobuf-mapping.ts';
+import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
 
 export interface PartitionEnd {
   readonly partition: number;

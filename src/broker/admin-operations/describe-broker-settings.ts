@@ -5,7 +5,13 @@ import type { BrokerQuery } from './operation-context.ts';
 import { resultsFromWire, resultsToWire } from './per-broker-query-result.ts';
 import { nodeFromWire, nodeToWire, type OfNode } from './per-broker-query-codec.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, readJson, requestIn, textIn, type Empty } from './protobuf-mapping.ts';
+import {
+  responseIn,
+  readJson,
+  requestIn,
+  textIn,
+  type Empty,
+} from './request-response-protobuf-codecs.ts';
 
 const ownSettings: BrokerQuery<Empty, readonly BrokerSetting[]> = {
   isWatched: true,

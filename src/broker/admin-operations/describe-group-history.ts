@@ -9,7 +9,7 @@ import {
   timeToWire,
 } from './query-partition-or-group-history.ts';
 import { operation } from './define-admin-operation.ts';
-import { requestIn } from './protobuf-mapping.ts';
+import { requestIn } from './request-response-protobuf-codecs.ts';
 
 interface GroupHistoryRequest {
   readonly groupId: string;

@@ -8,7 +8,7 @@ import { listenersOf, type ListenerKind } from '../../model/advertised-listeners
 import { isEncrypted } from '../../model/security-protocol.ts';
 import type { OperationContext } from './operation-context.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, requestIn } from './protobuf-mapping.ts';
+import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
 
 interface SelfRequest {
   /** Name prefixes of the metrics to return. If empty, no metrics are returned. */

@@ -13,7 +13,7 @@ import {
   timeToWire,
 } from './query-partition-or-group-history.ts';
 import { operation } from './define-admin-operation.ts';
-import { requestIn } from './protobuf-mapping.ts';
+import { requestIn } from './request-response-protobuf-codecs.ts';
 
 interface PartitionHistoryRequest extends TopicPartition {
   /**

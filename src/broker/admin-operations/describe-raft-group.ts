@@ -14,7 +14,7 @@ import { partitionFromWire, partitionRequest } from '../../api/wire/broker-api-r
 import type { OperationContext, BrokerQuery } from './operation-context.ts';
 import { resultsFromWire, resultsToWire } from './per-broker-query-result.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, readJson, requestIn, textIn } from './protobuf-mapping.ts';
+import { responseIn, readJson, requestIn, textIn } from './request-response-protobuf-codecs.ts';
 
 const ownServer: BrokerQuery<TopicPartition, RaftServerState> = {
   isWatched: true,

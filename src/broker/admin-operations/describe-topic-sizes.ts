@@ -13,7 +13,7 @@ import {
 } from './per-broker-query-result.ts';
 import { compactionOf } from './compaction-status.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, readJson, requestIn, textIn } from './protobuf-mapping.ts';
+import { responseIn, readJson, requestIn, textIn } from './request-response-protobuf-codecs.ts';
 import { readableStart } from '../../partition/remote-log.ts';
 
 export interface LogSizesRequest {

@@ -3,9 +3,9 @@ import type {
   AccessDecision,
   AccessQuery,
 } from '../access-control/acl/access-query-and-decision-types.ts';
-import { aclOf, filterOf, incomplete } from './acl-conversion-and-updates.ts';
+import { aclOf, filterOf, incomplete } from './decode-find-and-change-acls.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, requestIn } from './protobuf-mapping.ts';
+import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
 
 export const explainAccess = operation({
   name: 'explain-access',

@@ -13,7 +13,7 @@ import { schedulerCall } from '../scheduled-records/forward-to-scheduler.ts';
 import { streamWrite } from '../durable-streams/write-forwarding.ts';
 import type { OperationContext, BrokerQuery } from './operation-context.ts';
 import type { Operation } from './define-admin-operation.ts';
-import type { PeerResponse, PeerRequest } from './protobuf-mapping.ts';
+import type { PeerResponse, PeerRequest } from './request-response-protobuf-codecs.ts';
 
 /**
  * All queries that one broker can send to another. An incoming request is looked up by searching

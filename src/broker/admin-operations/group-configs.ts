@@ -20,7 +20,13 @@ import type { OperationContext } from './operation-context.ts';
 import { changeEntries } from './write-users-quotas-and-group-configs.ts';
 import { latestImage } from './read-up-to-date-metadata.ts';
 import { operation, type AuditedChange } from './define-admin-operation.ts';
-import { responseIn, DONE, emptyIn, readJson, requestIn } from './protobuf-mapping.ts';
+import {
+  responseIn,
+  DONE,
+  emptyIn,
+  readJson,
+  requestIn,
+} from './request-response-protobuf-codecs.ts';
 
 interface OfGroup {
   readonly groupId: string;

@@ -1,6 +1,6 @@
-import { aclOf, filterOf, findAcls } from './acl-conversion-and-updates.ts';
+import { aclOf, filterOf, findAcls } from './decode-find-and-change-acls.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, requestIn } from './protobuf-mapping.ts';
+import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
 
 export const listAcls = operation({
   name: 'list-acls',

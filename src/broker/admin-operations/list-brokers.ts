@@ -7,7 +7,7 @@ import type { BrokerState } from '../../model/broker-decommission-status.ts';
 import { nodeId, type NodeId } from '../../model/branded-id-and-offset-types.ts';
 import { latestImage } from './read-up-to-date-metadata.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, emptyIn } from './protobuf-mapping.ts';
+import { responseIn, emptyIn } from './request-response-protobuf-codecs.ts';
 
 export interface BrokerList {
   /**

@@ -6,7 +6,13 @@ import { logEndOffset } from '../../partition/log-position-to-kafka-offset.ts';
 import type { BrokerQuery } from './operation-context.ts';
 import { successesIn } from './per-broker-query-result.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, emptyIn, readJson, textIn, type Empty } from './protobuf-mapping.ts';
+import {
+  responseIn,
+  emptyIn,
+  readJson,
+  textIn,
+  type Empty,
+} from './request-response-protobuf-codecs.ts';
 
 /**
  * The number of offsets that each follower has not synced yet, keyed by topic, partition and

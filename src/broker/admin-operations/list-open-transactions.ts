@@ -17,7 +17,7 @@ import {
   type BrokerResult,
 } from './per-broker-query-result.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, readJson, requestIn, textIn } from './protobuf-mapping.ts';
+import { responseIn, readJson, requestIn, textIn } from './request-response-protobuf-codecs.ts';
 
 interface Scope {
   /** The topic whose open transactions are listed, or undefined for all topics. */

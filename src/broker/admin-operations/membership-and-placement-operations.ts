@@ -11,7 +11,7 @@ import {
 } from '../../metadata/controller-requests.ts';
 import type { AuditDetails } from '../access-control/audit.ts';
 import { operation, type Operation } from './define-admin-operation.ts';
-import { DONE } from './protobuf-mapping.ts';
+import { DONE } from './request-response-protobuf-codecs.ts';
 
 type ChangeOf<Kind extends MetadataRequest['kind']> = Omit<MetadataRequestOf<Kind>, 'kind'>;
 

@@ -4,7 +4,7 @@
  */
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { Host } from '../../host/multi-raft-host.ts';
-import type { EntriesChange, EntryBefore } from '../../metadata/key-value-entries.ts';
+import type { EntriesChange, EntryBefore } from '../../metadata/generic-key-value-store.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { MetadataRequest } from '../../metadata/controller-requests.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
@@ -24,7 +24,7 @@ import type { LeaderTerms } from '../diagnostics/history/leadership-change-track
 import type { SchedulerHost } from '../scheduled-records/scheduled-record-request-types.ts';
 import type { RecentTraffic } from '../diagnostics/traffic/per-second-traffic-counters.ts';
 import type { BrokerResult } from './per-broker-query-result.ts';
-import type { PartialForm, PeerResponse, PeerRequest } from './protobuf-mapping.ts';
+import type { PartialForm, PeerResponse, PeerRequest } from './request-response-protobuf-codecs.ts';
 import type { ArchiveHost } from '../archive/archiver-interface.ts';
 import type { ImportRequest } from '../archive/append-restored-batches.ts';
 import type { TopicSettings } from '../metadata/effective-topic-settings.ts';

@@ -10,7 +10,7 @@ import {
   failuresIn,
   type BrokerResult,
 } from './per-broker-query-result.ts';
-import { responseIn } from './protobuf-mapping.ts';
+import { responseIn } from './request-response-protobuf-codecs.ts';
 
 /** History events, encoded as text by diagnostics/history/history-event-codec.ts. */
 type Events = readonly string[];

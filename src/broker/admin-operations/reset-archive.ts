@@ -1,12 +1,16 @@
 /** The operations of `flotilla archive reset`. */
-import { jsonEntry, OWNERSHIP, ownershipOf } from '../../metadata/archive-and-restore-state.ts';
+import {
+  jsonEntry,
+  OWNERSHIP,
+  ownershipOf,
+} from '../../metadata/archive-owner-and-restore-status.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { partitionRequest } from '../../api/wire/broker-api-request-codec.ts';
 import type { BrokerQuery } from './operation-context.ts';
 import { changeEntries } from './write-users-quotas-and-group-configs.ts';
 import { operation } from './define-admin-operation.ts';
-import { DONE, emptyIn, requestIn } from './protobuf-mapping.ts';
+import { DONE, emptyIn, requestIn } from './request-response-protobuf-codecs.ts';
 
 const resetOnLeader: BrokerQuery<TopicPartition, true> = {
   waitMsMax: 20_000,

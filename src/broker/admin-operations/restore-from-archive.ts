@@ -12,8 +12,8 @@ import {
   restoreMarkOf,
   RESTORING,
   type RestoreMark,
-} from '../../metadata/archive-and-restore-state.ts';
-import { entriesBefore } from '../../metadata/key-value-entries.ts';
+} from '../../metadata/archive-owner-and-restore-status.ts';
+import { entriesBefore } from '../../metadata/generic-key-value-store.ts';
 import { ARCHIVE_LEVEL, requireLevel } from '../../metadata/metadata-feature-level.ts';
 import { STREAMS_CONFIG, STREAMS_LOG } from '../../metadata/durable-stream-topics.ts';
 import { idFromWire, idToWire } from '../../metadata/protobuf-field-conversions.ts';
@@ -25,7 +25,7 @@ import { targetOf } from '../access-control/acl/authorization-error.ts';
 import type { OperationContext } from './operation-context.ts';
 import { changeEntries } from './write-users-quotas-and-group-configs.ts';
 import { operation, type AuditedChange } from './define-admin-operation.ts';
-import { responseIn, DONE, requestIn } from './protobuf-mapping.ts';
+import { responseIn, DONE, requestIn } from './request-response-protobuf-codecs.ts';
 
 interface BeginRestoreRequest {
   readonly name: string;

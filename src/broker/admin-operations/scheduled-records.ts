@@ -11,7 +11,7 @@ import {
   scheduleToWire,
 } from '../scheduled-records/schedule-request-codec.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, DONE, requestIn } from './protobuf-mapping.ts';
+import { responseIn, DONE, requestIn } from './request-response-protobuf-codecs.ts';
 
 /**
  * Scheduling or canceling a record is a data operation, like a produce request, so it does not

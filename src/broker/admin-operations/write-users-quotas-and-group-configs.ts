@@ -3,7 +3,7 @@
  * metadata. The broker that receives the request computes the change from its own copy of those
  * entries.
  */
-import { entriesBefore, type EntriesChange } from '../../metadata/key-value-entries.ts';
+import { entriesBefore, type EntriesChange } from '../../metadata/generic-key-value-store.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { OperationContext } from './operation-context.ts';
 import { retryUntilAccepted } from './retry-on-concurrent-change.ts';

@@ -1,6 +1,6 @@
 /** The leader's side of a restore: it appends archived batches at their original offsets. */
 import { MalformedBytes } from '../../base/byte-reader.ts';
-import { isRestoring } from '../../metadata/archive-and-restore-state.ts';
+import { isRestoring } from '../../metadata/archive-owner-and-restore-status.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { idFromWire, idToWire } from '../../metadata/protobuf-field-conversions.ts';
 import { BrokerError } from '../../model/errors.ts';

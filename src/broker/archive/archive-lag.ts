@@ -4,7 +4,7 @@
  */
 import type { Replica } from '../../partition/replica.ts';
 import { BacklogAge } from './upload-backlog-age.ts';
-import type { ArchiveContext } from './archiver-limits-and-context.ts';
+import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
 import type { PartitionHead } from './partition-manifest-cache.ts';
 
 export class ArchiveLag {

@@ -5,7 +5,7 @@
  */
 import { DownloadCache } from '../../archive/download-cache.ts';
 import { bytesOf } from '../../archive/partition-manifest.ts';
-import { ArchiveDamage } from '../../archive/partition-object-io.ts';
+import { ArchiveDamage } from '../../archive/read-and-write-archived-partitions.ts';
 import { mapConcurrently, TaskPool } from '../../archive/concurrency-limiter.ts';
 import { messageOf } from '../../base/error-message.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
@@ -25,7 +25,7 @@ import {
   ARCHIVE_LIMITS,
   type ArchiveContext,
   type ArchiveLimits,
-} from './archiver-limits-and-context.ts';
+} from './archiver-limits-and-dependencies.ts';
 import { purgeDeletedTopics } from './deleted-topic-cleanup.ts';
 import { dropArchivedSegments, exceedsLocalRetention } from './local-retention.ts';
 import { registerArchiveMetrics } from './metrics.ts';

@@ -21,11 +21,11 @@ import {
   OWNERSHIP,
   ownershipOf,
   type Ownership,
-} from '../../metadata/archive-and-restore-state.ts';
-import { entriesBefore } from '../../metadata/key-value-entries.ts';
+} from '../../metadata/archive-owner-and-restore-status.ts';
+import { entriesBefore } from '../../metadata/generic-key-value-store.ts';
 import { ARCHIVE_LEVEL, requireLevel } from '../../metadata/metadata-feature-level.ts';
 import { ObjectStoreError } from '../../platform/object-store.ts';
-import type { ArchiveContext } from './archiver-limits-and-context.ts';
+import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
 
 export class BucketCheck {
   private readonly context: ArchiveContext;

@@ -9,9 +9,9 @@ import {
   deletedTopicOf,
   jsonEntry,
   type DeletedTopic,
-} from '../../metadata/archive-and-restore-state.ts';
+} from '../../metadata/archive-owner-and-restore-status.ts';
 import { listAll } from '../../platform/object-store.ts';
-import type { ArchiveContext } from './archiver-limits-and-context.ts';
+import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
 
 export async function purgeDeletedTopics(context: ArchiveContext): Promise<void> {
   const { image, admin } = context;

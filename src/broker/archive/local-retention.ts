@@ -4,7 +4,7 @@
 import { earlier, position } from '../../model/log-position.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Retention } from '../../storage/log.ts';
-import type { ArchiveContext } from './archiver-limits-and-context.ts';
+import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
 import { segmentsOf } from './read-log-for-upload.ts';
 import type { PartitionHead } from './partition-manifest-cache.ts';
 

@@ -16,7 +16,7 @@ import type { Topic } from '../../metadata/broker-and-topic-types.ts';
 import { MetadataImage } from '../../metadata/image.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { isOwnTopic } from '../../model/topic-partition.ts';
-import type { ArchiveContext } from './archiver-limits-and-context.ts';
+import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
 
 const REQUESTS_AT_ONCE = 16;
 

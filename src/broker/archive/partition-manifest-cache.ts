@@ -9,12 +9,12 @@ import {
   ArchiveDamage,
   StoredPartition,
   type StoredHead,
-} from '../../archive/partition-object-io.ts';
+} from '../../archive/read-and-write-archived-partitions.ts';
 import { position } from '../../model/log-position.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { ObjectStoreError } from '../../platform/object-store.ts';
 import type { BucketCheck } from './bucket-ownership-check.ts';
-import type { ArchiveContext } from './archiver-limits-and-context.ts';
+import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
 
 /**
  * The maximum number of obsolete objects that are deleted after one manifest update, so that one

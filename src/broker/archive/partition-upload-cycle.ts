@@ -4,12 +4,15 @@
  */
 import type { HeadUpdate } from '../../archive/partition-manifest-update.ts';
 import { bytesOf, type Head, type ObjectRef } from '../../archive/partition-manifest.ts';
-import { ArchiveDamage, type StoredHead } from '../../archive/partition-object-io.ts';
+import {
+  ArchiveDamage,
+  type StoredHead,
+} from '../../archive/read-and-write-archived-partitions.ts';
 import { position } from '../../model/log-position.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { ArchiveSettings } from '../metadata/effective-topic-settings.ts';
 import type { BacklogAge } from './upload-backlog-age.ts';
-import type { ArchiveContext } from './archiver-limits-and-context.ts';
+import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
 import { readLogPart, segmentsOf, type LogPart } from './read-log-for-upload.ts';
 import type { PartitionHead } from './partition-manifest-cache.ts';
 

@@ -2,14 +2,14 @@
  * Decides when a partition leader uploads records to the archive and when it deletes orphaned
  * objects (a sweep). It also tracks how far the archive is behind the log.
  */
-import { ArchiveDamage } from '../../archive/partition-object-io.ts';
+import { ArchiveDamage } from '../../archive/read-and-write-archived-partitions.ts';
 import { sweep } from '../../archive/delete-orphaned-objects.ts';
 import { messageOf } from '../../base/error-message.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { ArchiveSettings } from '../metadata/effective-topic-settings.ts';
 import type { ArchiveLag } from './archive-lag.ts';
 import { BacklogAge } from './upload-backlog-age.ts';
-import type { ArchiveContext } from './archiver-limits-and-context.ts';
+import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
 import { estimateBytes } from './read-log-for-upload.ts';
 import type { PartitionHead } from './partition-manifest-cache.ts';
 import { retryDelayMs } from './periodic-task.ts';

@@ -1,6 +1,6 @@
 import { messageOf } from '../../base/error-message.ts';
 import { backoffMs } from '../../platform/sleep-timeout-backoff.ts';
-import type { ArchiveContext } from './archiver-limits-and-context.ts';
+import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
 
 type Modules = Pick<ArchiveContext, 'clock' | 'config' | 'random' | 'failed'>;
 

@@ -10,7 +10,7 @@ import { baseOffsetAt, outsideTransaction, recordsCountAt } from '../../record/b
 import { isInTransaction, isTransactionMarker } from '../../record/transaction-marker.ts';
 import { LogDamage, type Log, type SegmentView } from '../../storage/log.ts';
 import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
-import type { ArchiveLimits } from './archiver-limits-and-context.ts';
+import type { ArchiveLimits } from './archiver-limits-and-dependencies.ts';
 
 export interface LogPart {
   readonly builder: ObjectBuilder;

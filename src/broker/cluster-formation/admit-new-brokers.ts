@@ -8,7 +8,7 @@ import type { BrokerRegistration } from '../../metadata/broker-and-topic-types.t
 import { nodeId, type NodeId } from '../../model/branded-id-and-offset-types.ts';
 import type { Connection } from '../../platform/network.ts';
 import { requireCertificateFor, requireOwnHost, respond } from './formation-rpc.ts';
-import type { MemberParts } from './broker-dependencies.ts';
+import type { MemberParts } from './required-broker-components.ts';
 import {
   isFormationFrame,
   rejection,

@@ -16,7 +16,7 @@ import {
 } from '../../model/topic-partition.ts';
 import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';
 import { METADATA_PARTITION } from '../metadata/metadata-partition.ts';
-import type { MemberParts } from './broker-dependencies.ts';
+import type { MemberParts } from './required-broker-components.ts';
 import { predecessorsOf } from './replace-wiped-broker.ts';
 
 /**

@@ -32,7 +32,7 @@ import {
   listenWhileEmpty,
   NOT_FORMATTED,
   type EmptyBrokerModules,
-} from './unformatted-broker-listener.ts';
+} from './peer-listener-before-joining.ts';
 
 const RETRY_MS = 250;
 const SILENT_VOTER_TIMEOUT_MS = 30_000;

@@ -13,7 +13,7 @@ import { neighboursOf } from '../../metadata/rack-aware-placement.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import type { Timer } from '../../platform/clock.ts';
 import { hasSameAddress } from './admit-new-brokers.ts';
-import type { MemberParts } from './broker-dependencies.ts';
+import type { MemberParts } from './required-broker-components.ts';
 
 const CHECK_INTERVAL_MS = 1000;
 

@@ -20,7 +20,7 @@ export type FormationRequest = StatusRequest | JoinRequest;
 export interface StatusRequest {
   /**
    * The seed brokers are polled twice before a new cluster is created. The first poll uses `status`
-   * and the second uses `prepare` (create-or-join-cluster-decision.ts).
+   * and the second uses `prepare` (decide-to-create-or-join-cluster.ts).
    */
   readonly kind: 'status' | 'prepare';
   /**

@@ -2,10 +2,10 @@
 import { BrokerError } from '../../model/errors.ts';
 import { partitionForKey } from '../../record/murmur2.ts';
 import { LiveReader } from './stream-tail-reader.ts';
-import type { PartitionReads } from './partition-stream-reader.ts';
+import type { PartitionReads } from './read-streams-in-partition.ts';
 import { withRetries } from './retry-stream-operation.ts';
-import type { StreamModules } from './stream-dependencies-and-settings.ts';
-import { StreamHost } from './open-stream-partitions.ts';
+import type { StreamModules } from './dependencies-and-tuning-options.ts';
+import { StreamHost } from './partitions-hosted-on-this-broker.ts';
 import {
   checkChange,
   checkName,

@@ -8,7 +8,7 @@
  * Every 256th span also links to the span 256 places before it, as in a skip list. A read near the
  * start of a long stream can therefore skip most of the later spans.
  */
-import { copyIfSmallView } from '../../base/copy-to-release-large-buffer.ts';
+import { copyIfSmallView } from '../../base/copy-small-view-of-large-buffer.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { baseOffsetAt } from '../../record/batch-header.ts';
 import type { RecordCursor } from '../../record/record-cursor.ts';

@@ -3,7 +3,7 @@
  * holds the records of all streams. The checkpoint topic stores the state of each stream, so that a
  * starting broker need not read the whole streams topic.
  */
-import { isRestoring } from '../../metadata/archive-and-restore-state.ts';
+import { isRestoring } from '../../metadata/archive-owner-and-restore-status.ts';
 import type { Topic } from '../../metadata/broker-and-topic-types.ts';
 import { CONDITIONAL_APPEND_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { STREAMS_CONFIG, STREAMS_LOG } from '../../metadata/durable-stream-topics.ts';
@@ -12,7 +12,7 @@ import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
 import { STREAM_TABLE_TOPIC } from '../../model/topic-partition.ts';
 import { rejectWhileRestoring } from '../archive/append-restored-batches.ts';
 import { StateTopic } from '../coordinator/internal-state-topic.ts';
-import type { StreamModules } from './stream-dependencies-and-settings.ts';
+import type { StreamModules } from './dependencies-and-tuning-options.ts';
 import { StreamError } from './durable-streams-interface.ts';
 
 const NOT_FINALIZED =

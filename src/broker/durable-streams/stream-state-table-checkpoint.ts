@@ -17,7 +17,7 @@ import { BatchBuilder } from '../../record/batch-builder.ts';
 import { iterateRecords } from '../../record/iterate-records.ts';
 import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
 import { withRetries } from './retry-stream-operation.ts';
-import type { StreamPartition } from './stream-state-table-updater.ts';
+import type { StreamPartition } from './apply-records-to-state-table.ts';
 import { isEncodedRow } from './stream-state-transitions.ts';
 
 /**

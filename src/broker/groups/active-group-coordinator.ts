@@ -18,7 +18,7 @@ import {
   GroupCoordinator,
 } from '../../group/coordinator.ts';
 import type { GroupImage } from '../../group/consumer-offsets-image.ts';
-import type { ConsumerGroupContext } from '../../group/consumer-protocol/topic-metadata-and-settings.ts';
+import type { ConsumerGroupContext } from '../../group/consumer-protocol/coordinator-context.ts';
 import type {
   GroupEvent,
   Outcome,

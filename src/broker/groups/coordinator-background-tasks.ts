@@ -8,7 +8,7 @@
  * rejected do not expire.
  */
 import type { Outcome } from '../../group/coordinator-result.ts';
-import { steadyWallClock } from '../../partition/monotonic-wall-clock.ts';
+import { steadyWallClock } from '../../partition/wall-clock-without-jumps.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 
 type Decision = (nowMs: number) => Outcome;

@@ -1,6 +1,6 @@
 /** Wires up the consumer group components with this broker's settings. */
 import type { BrokerConfig } from '../../config/resolved-config.ts';
-import type { ConsumerGroupContext } from '../../group/consumer-protocol/topic-metadata-and-settings.ts';
+import type { ConsumerGroupContext } from '../../group/consumer-protocol/coordinator-context.ts';
 import type { GroupEvent } from '../../group/coordinator-result.ts';
 import type { GroupSettings } from '../../group/coordinator-settings.ts';
 import type { ShareGroupContext } from '../../group/share/coordinator-request-context.ts';
@@ -16,7 +16,7 @@ import { EmptyTails, type EmptyTailsModules } from './exclude-txn-markers-from-l
 import { GroupLagView } from './group-lag-metrics.ts';
 import { LogStarts } from './replace-offset-zero-with-log-start.ts';
 import { observeGroups, registerGroupGauges } from './metrics.ts';
-import { GroupShard } from './offsets-partition-coordinator.ts';
+import { GroupShard } from './group-coordinator-shard.ts';
 import { GroupRouter } from './group-router.ts';
 import { LagHistory } from './lag-history.ts';
 import { StateTopic } from '../coordinator/internal-state-topic.ts';

@@ -29,10 +29,10 @@ import {
 import { partitionIdForKey } from '../coordinator/internal-state-topic.ts';
 import type { RemoteBroker } from '../forwarded-request-codec.ts';
 import { DisconnectWatcher } from './member-disconnect-notifier.ts';
-import { ForwardedCalls } from './cancel-forwarded-join-and-sync.ts';
+import { ForwardedCalls } from './cancel-forwarded-requests.ts';
 import { handleRequest, type HandlerModules } from './handle-request.ts';
 import { fanOut, isMultiGroupRequest, type Coordinators } from './fan-out-to-coordinators.ts';
-import type { GroupShard } from './offsets-partition-coordinator.ts';
+import type { GroupShard } from './group-coordinator-shard.ts';
 import type { MetadataPartition } from '../metadata/metadata-partition.ts';
 
 export interface GroupRouterOptions extends CoordinatorRuntimeOptions {

@@ -24,7 +24,7 @@ import { deadGroup } from './fan-out-to-coordinators.ts';
 import type { LagHistory } from './lag-history.ts';
 import type { LogStarts } from './replace-offset-zero-with-log-start.ts';
 import type { ActiveGroupCoordinator } from './active-group-coordinator.ts';
-import type { GroupShard } from './offsets-partition-coordinator.ts';
+import type { GroupShard } from './group-coordinator-shard.ts';
 import { asCoordinatorError } from '../coordinator/errors.ts';
 
 export interface HandlerModules {
@@ -233,7 +233,7 @@ async function metadataCaughtUp(modules: HandlerModules): Promise<void> {
  * caught up.
  *
  * Offsets for unknown topics must never be accepted, because the cleanup of deleted topics depends
- * on that (offsets-partition-coordinator.ts).
+ * on that (group-coordinator-shard.ts).
  */
 async function commitKnownPartitions(
   activeCoordinator: ActiveGroupCoordinator,

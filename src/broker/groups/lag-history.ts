@@ -6,7 +6,7 @@ import { totalOf, trendOf, type LagSample, type LagTrend } from '../../api/group
 import type { OffsetTrail } from '../../api/group/requests.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { LogEnds } from '../replicas/high-watermark-and-log-start-cache.ts';
-import type { GroupShard } from './offsets-partition-coordinator.ts';
+import type { GroupShard } from './group-coordinator-shard.ts';
 import type { EmptyTails } from './exclude-txn-markers-from-lag.ts';
 import type { ActiveGroupCoordinator } from './active-group-coordinator.ts';
 import { lagAt, sharePositionsOf, type Delivered } from './share-group-lag.ts';

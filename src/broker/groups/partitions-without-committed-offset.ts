@@ -1,6 +1,6 @@
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { ActiveGroupCoordinator } from './active-group-coordinator.ts';
-import type { GroupShard } from './offsets-partition-coordinator.ts';
+import type { GroupShard } from './group-coordinator-shard.ts';
 
 /** Returns the number of partitions of a topic, or 0 if the topic does not exist. */
 export type PartitionCountOf = (topic: string) => number;

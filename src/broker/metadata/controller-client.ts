@@ -8,7 +8,7 @@ import { BrokerError } from '../../model/errors.ts';
 import { uuid, type NodeId } from '../../model/branded-id-and-offset-types.ts';
 import type { Host } from '../../host/multi-raft-host.ts';
 import type { BrokerRegistration, ProducerIdBlock } from '../../metadata/broker-and-topic-types.ts';
-import type { EntriesChange, EntryBefore } from '../../metadata/key-value-entries.ts';
+import type { EntriesChange, EntryBefore } from '../../metadata/generic-key-value-store.ts';
 import type { ReachedTarget } from '../../metadata/broker-and-reassignment-requests.ts';
 import {
   decodeMetadataRequest,

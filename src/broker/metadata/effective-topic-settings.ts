@@ -23,7 +23,7 @@ import { unknownTopic } from '../unknown-and-internal-topic-errors.ts';
 import type { MetadataPartition } from './metadata-partition.ts';
 import type { WriteRules } from '../replicas/leader-produce-and-fetch.ts';
 import { checkTiering, wantsTiering } from '../../metadata/tiered-storage-config.ts';
-import { hasArchive, isArchivedTopic } from '../../metadata/archive-and-restore-state.ts';
+import { hasArchive, isArchivedTopic } from '../../metadata/archive-owner-and-restore-status.ts';
 
 export interface ArchiveSettings {
   /** False if new records are not uploaded to the archive. */

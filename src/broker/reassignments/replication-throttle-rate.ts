@@ -5,7 +5,7 @@
  * metadata, so it survives a restart.
  */
 import type { BrokerConfig } from '../../config/resolved-config.ts';
-import type { EntriesChange } from '../../metadata/key-value-entries.ts';
+import type { EntriesChange } from '../../metadata/generic-key-value-store.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { CopyRate } from '../../model/replication-throttle-rate.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';

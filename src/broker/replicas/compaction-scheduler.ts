@@ -18,7 +18,7 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Random } from '../../platform/random.ts';
 import { LogDamage } from '../../storage/log.ts';
-import type { ClockJumps } from './retention-clock-jump-guard.ts';
+import type { ClockJumps } from './protect-retention-from-clock-jumps.ts';
 
 export interface CompactionOptions {
   /** How long to wait before checking again when no log needs compaction. */

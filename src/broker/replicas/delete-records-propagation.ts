@@ -1,7 +1,7 @@
 /**
  * Makes sure that a DeleteRecords request also reaches the replicas that were offline at the time.
  *
- * The leader includes the deletion in every AppendEntries (partition/follower-delete-records.ts),
+ * The leader includes the deletion in every AppendEntries (partition/apply-delete-records-on-follower.ts),
  * but that is not enough. The current leader might have missed the deletion itself, and older
  * versions ignore the field. So every broker that knows of a deletion keeps notifying the other
  * replicas until they have applied it. The highest log start offset wins.

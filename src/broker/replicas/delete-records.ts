@@ -7,7 +7,7 @@ import { BrokerError } from '../../model/errors.ts';
 import { offset, type NodeId, type Offset } from '../../model/branded-id-and-offset-types.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import type { Replica } from '../../partition/replica.ts';
-import type { DeleteRecordsRequest } from '../local-broker-interface.ts';
+import type { DeleteRecordsRequest } from '../non-forwarding-broker-api.ts';
 import { readableStart } from '../../partition/remote-log.ts';
 
 /**

@@ -46,7 +46,7 @@ import type {
   ReadRequest,
   PersistentReader,
   TierOffset,
-} from '../local-broker-interface.ts';
+} from '../non-forwarding-broker-api.ts';
 import { TransactionVerifier, type Admit } from '../transactions/transaction-verifier.ts';
 import {
   isResult,

@@ -3,7 +3,7 @@
  * second time. Falls back to the leader while the local disk is stalled.
  */
 import type { FetchRequest, FetchResult } from '../../api/broker-api.ts';
-import type { LocalBroker } from '../local-broker-interface.ts';
+import type { LocalBroker } from '../non-forwarding-broker-api.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import type { Clock } from '../../platform/clock.ts';
 

@@ -45,7 +45,7 @@ import type {
   ReadOutcome,
   ReadRequest,
   PersistentReader,
-} from '../local-broker-interface.ts';
+} from '../non-forwarding-broker-api.ts';
 import { METADATA_PARTITION, type MetadataPartition } from '../metadata/metadata-partition.ts';
 import type { LeaderBalance } from '../reassignments/preferred-leader-rebalance.ts';
 import type { PartitionPlacements } from '../leaders/partition-replica-lookup.ts';

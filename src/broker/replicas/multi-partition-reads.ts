@@ -30,7 +30,7 @@ import type {
   ReadRequest,
   ReaderRights,
   PersistentReader,
-} from '../local-broker-interface.ts';
+} from '../non-forwarding-broker-api.ts';
 import { isDownloading } from '../../partition/remote-log.ts';
 
 export interface MultiPartitionReadsModules {

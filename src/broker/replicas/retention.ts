@@ -7,7 +7,7 @@ import type { Replica } from '../../partition/replica.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { LogSettings } from '../../storage/log.ts';
-import type { ClockJumps } from './retention-clock-jump-guard.ts';
+import type { ClockJumps } from './protect-retention-from-clock-jumps.ts';
 
 export interface RetentionModules {
   readonly clock: Clock;

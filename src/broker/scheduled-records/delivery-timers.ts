@@ -7,7 +7,7 @@ import type { MetadataImage } from '../../metadata/image.ts';
 import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
 import type { Timer } from '../../platform/clock.ts';
 import { Delivery, type DeliveryModules } from './due-record-delivery.ts';
-import type { SchedulerLog } from './scheduler-log-append-and-replay.ts';
+import type { SchedulerLog } from './scheduler-log.ts';
 import type { SchedulerState, Target } from './scheduler-state.ts';
 
 export interface DispatcherModules extends DeliveryModules {

@@ -30,7 +30,7 @@ import {
 import type { AppendRequest, AppendResponse } from './append-due-records-once.ts';
 import type { Entry } from './pending-record-index.ts';
 import type { ScheduledMessage } from './scheduled-record-request-types.ts';
-import type { SchedulerLog } from './scheduler-log-append-and-replay.ts';
+import type { SchedulerLog } from './scheduler-log.ts';
 import type { SchedulerState, Target } from './scheduler-state.ts';
 import {
   claimKey,

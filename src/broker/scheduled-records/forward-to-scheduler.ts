@@ -17,7 +17,7 @@ import {
   scheduleToWire,
 } from './schedule-request-codec.ts';
 import type { SchedulerCall, SchedulerResponse } from './scheduled-record-request-types.ts';
-import { COMMIT_MS_MAX } from './scheduler-log-append-and-replay.ts';
+import { COMMIT_MS_MAX } from './scheduler-log.ts';
 
 const { SchedulerCall: WireCall, SchedulerResponse: WireResponse } = flotilla.cluster.v1;
 

@@ -24,7 +24,7 @@ import type {
   SchedulerHost,
   SchedulerResponse,
 } from './scheduled-record-request-types.ts';
-import { ScheduleRouter } from './schedule-request-router.ts';
+import { ScheduleRouter } from './validate-and-route-requests.ts';
 import { schedulerCall } from './forward-to-scheduler.ts';
 import { Scheduler, type SchedulerModules } from './scheduler.ts';
 

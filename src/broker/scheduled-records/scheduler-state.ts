@@ -4,7 +4,7 @@
  */
 import type { KeyedHash } from '../../base/sip-hash.ts';
 import { DueHeap, DueIndex } from './pending-record-index.ts';
-import type { Change, SchedulerLog } from './scheduler-log-append-and-replay.ts';
+import type { Change, SchedulerLog } from './scheduler-log.ts';
 import {
   decodeStored,
   isClaimKey,

@@ -21,7 +21,7 @@ import type {
   ScheduleRequest,
   SchedulerResponse,
 } from './scheduled-record-request-types.ts';
-import { COMMIT_MS_MAX, SchedulerLog } from './scheduler-log-append-and-replay.ts';
+import { COMMIT_MS_MAX, SchedulerLog } from './scheduler-log.ts';
 import { SchedulerState } from './scheduler-state.ts';
 import {
   decodeStored,

@@ -18,7 +18,7 @@ import { PartitionPlacements } from '../leaders/partition-replica-lookup.ts';
 import type { MetadataPartition } from '../metadata/metadata-partition.ts';
 import type { FetchObserver } from '../replicas/leader-produce-and-fetch.ts';
 import { coordinatorAccess } from './share-coordinator-client.ts';
-import { LeaderPartitions, type LedSharesModules } from './share-partitions-on-leader.ts';
+import { LeaderPartitions, type LedSharesModules } from './leader-side-share-partitions.ts';
 import { sendDeadLetters, type DeadLetterSenderModules } from './dead-letter-sender.ts';
 import { RecentBatches } from './batch-cache.ts';
 import { remoteLeader } from './forward-to-partition-leader.ts';

@@ -20,7 +20,7 @@ import {
   type ShareLeader,
   type WorkerFetch,
   type WorkerId,
-} from './partition-leader-interface.ts';
+} from './inter-broker-request-types.ts';
 
 export interface WorkerModules {
   readonly clock: Clock;

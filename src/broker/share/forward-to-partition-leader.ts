@@ -1,5 +1,5 @@
 /**
- * Forwards share group calls (partition-leader-interface.ts) to the broker that leads the
+ * Forwards share group calls (inter-broker-request-types.ts) to the broker that leads the
  * partition. Requests and responses are encoded as the LeaderCall and LeaderAnswer messages of
  * delivery.proto.
  */
@@ -15,7 +15,7 @@ import {
   encodeShareResponse,
 } from '../../api/share/codec.ts';
 import type { ShareResponse } from '../../api/share/requests.ts';
-import type { ShareLeader, WorkerFetch } from './partition-leader-interface.ts';
+import type { ShareLeader, WorkerFetch } from './inter-broker-request-types.ts';
 
 const { LeaderCall, LeaderAnswer } = flotilla.delivery.v1;
 type WireCall = flotilla.delivery.v1.LeaderCall.$Properties;

@@ -28,9 +28,9 @@ import {
 import { checkFetch, checkHeartbeat, checkMember } from '../../share/validate-requests.ts';
 import type { ShareCallOptions } from '../../api/broker-api.ts';
 import type { CoordinatorAccess } from './share-coordinator-client.ts';
-import type { LeaderPartitions } from './share-partitions-on-leader.ts';
+import type { LeaderPartitions } from './leader-side-share-partitions.ts';
 import { handleLeaderCall } from './forward-to-partition-leader.ts';
-import { problemOf } from './partition-leader-interface.ts';
+import { problemOf } from './inter-broker-request-types.ts';
 import { Worker, type WorkerModules } from './fetch-from-multiple-leaders.ts';
 
 export interface ShareRouterModules extends WorkerModules {

@@ -13,7 +13,7 @@ import { BrokerError } from '../../model/errors.ts';
 import type { Term } from '../../model/branded-id-and-offset-types.ts';
 import type { ProducerIdentity } from '../../model/transaction-types.ts';
 import type { Replica } from '../../partition/replica.ts';
-import { steadyWallClock } from '../../partition/monotonic-wall-clock.ts';
+import { steadyWallClock } from '../../partition/wall-clock-without-jumps.ts';
 import { Condition } from '../../platform/sleep-timeout-backoff.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';

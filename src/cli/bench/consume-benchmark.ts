@@ -32,7 +32,7 @@ import {
   type Route,
   type Target,
   type TargetOptions,
-} from './topic-leader-connections.ts';
+} from './connect-to-partition-leaders.ts';
 
 type Connected = FlotillaConnection;
 

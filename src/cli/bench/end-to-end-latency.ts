@@ -21,7 +21,7 @@ import {
   type Sender,
 } from './run-benchmark.ts';
 import { TailReader } from './partition-tail-reader.ts';
-import type { Route, Target } from './topic-leader-connections.ts';
+import type { Route, Target } from './connect-to-partition-leaders.ts';
 
 /** One connection produces and one consumes, so that neither queues behind the other's traffic. */
 export const E2E_CONNECTIONS = 2;

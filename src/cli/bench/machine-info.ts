@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { forkScript } from './fork-script.ts';
+import { forkScript } from './fork-child-script.ts';
 import { makeHistogram } from './load-generator.ts';
 import { megabytesPerSecond } from './throughput-latency-summary.ts';
 import type { SinkReport } from './tcp-sink.ts';

@@ -1,7 +1,7 @@
 /** The parsed options of the `flotilla bench` commands. */
 import type { BrokerOption } from '../connect/broker-urls.ts';
-import type { Durability } from './baseline/group-commit-file-writer.ts';
-import type { ClientTransport } from './baseline/replica.ts';
+import type { Durability } from './minimal-replicated-log/batched-fsync-file-writer.ts';
+import type { ClientTransport } from './minimal-replicated-log/replica.ts';
 
 export interface BenchFlags extends BrokerOption {
   readonly records?: number;

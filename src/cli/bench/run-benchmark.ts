@@ -6,8 +6,11 @@ import type { Acks, ProduceReceipt } from '../../api/broker-api.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { CliError } from '../cli-error.ts';
 import { isBrokerError, type Connect } from '../connect/cluster-client.ts';
-import type { Durability } from './baseline/group-commit-file-writer.ts';
-import { measureCeil, type CeilReport } from './baseline/measure-baseline-throughput.ts';
+import type { Durability } from './minimal-replicated-log/batched-fsync-file-writer.ts';
+import {
+  measureCeil,
+  type CeilReport,
+} from './minimal-replicated-log/measure-baseline-throughput.ts';
 import { runLoad, type LoadOptions, type LoadResult, type Send } from './load-generator.ts';
 import type { MachineReport } from './machine-info.ts';
 import type { BenchReport, CeilComparison, ClientReport } from './benchmark-report-types.ts';
@@ -17,7 +20,7 @@ import {
   summarize,
   type LatencySummary,
 } from './throughput-latency-summary.ts';
-import { openTarget, type Target, type TargetOptions } from './topic-leader-connections.ts';
+import { openTarget, type Target, type TargetOptions } from './connect-to-partition-leaders.ts';
 
 export interface BenchOptions extends TargetOptions {
   readonly acks: Acks;

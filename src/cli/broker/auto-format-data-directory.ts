@@ -81,9 +81,9 @@ async function withSeeds(
       `remove node.id (${config.origins['node.id']}).`,
     );
   }
-  const { whileEmpty } = await import('./serve-probes-before-formatting.ts');
+  const { whileEmpty } = await import('./health-probes-before-joining-cluster.ts');
   const { formatFromSeeds } =
-    await import('../../broker/cluster-formation/format-data-directory-from-seeds.ts');
+    await import('../../broker/cluster-formation/format-empty-data-directory.ts');
   const wanted = clusterId === undefined ? undefined : uuid(clusterId);
   return inDataDirectory(config.dataDir, { locks: true }, () =>
     whileEmpty(config, stop, (modules) => formatFromSeeds(config, wanted, modules)),
@@ -113,7 +113,7 @@ async function withVoters(
   }
   const mayFormat = async (meta: MetaProperties): Promise<boolean> => {
     if (isAlone) return true;
-    const { whileEmpty } = await import('./serve-probes-before-formatting.ts');
+    const { whileEmpty } = await import('./health-probes-before-joining-cluster.ts');
     const { checkVoters } =
       await import('../../broker/cluster-formation/prevent-split-brain-after-disk-loss.ts');
     return whileEmpty(config, stop, (modules) => checkVoters(config, meta, modules));

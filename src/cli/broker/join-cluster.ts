@@ -31,7 +31,7 @@ import { tlsOptions } from '../connect/tls.ts';
 import { refuseLocalAddress } from './reject-loopback-address.ts';
 import { hasJoined, storedRack } from '../local-brokers/data-directories.ts';
 import { newId } from '../generate-kafka-uuid.ts';
-import { changeCluster, readFromCluster } from '../shared-command-options-and-retries.ts';
+import { changeCluster, readFromCluster } from '../output-format-and-request-retries.ts';
 import { printNotice } from '../output/non-blocking-stdout-writer.ts';
 
 interface JoinOptions {
@@ -118,7 +118,7 @@ async function checkMember(config: BrokerConfig, urls: readonly string[]): Promi
 }
 
 async function connectOnce(urls: readonly string[]) {
-  const { connectAny } = await import('../../client/connection/node-connect.ts');
+  const { connectAny } = await import('../../client/connection/connect-from-nodejs.ts');
   const login = await new Connector().login();
   const signal = AbortSignal.timeout(MEMBER_CHECK_TIMEOUT_MS);
   return connectAny(urls, { ...login, ssl: tlsOptions(), signal });

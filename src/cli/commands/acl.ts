@@ -12,13 +12,13 @@ import type { BrokerApi } from '../../api/broker-api.ts';
 import { shellWord } from '../../base/shell-quoting.ts';
 import { WILDCARD, type Acl, type AclFilter } from '../../model/acl.ts';
 import { parseHost, parsePrincipal, wantedTarget } from '../acl/parse-acl.ts';
-import { withCommandName } from '../output/adapt-suggested-commands-to-install.ts';
+import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
 import {
   addReadingOptions,
   changeCluster,
   readFromCluster,
   type ReadingOptions,
-} from '../shared-command-options-and-retries.ts';
+} from '../output-format-and-request-retries.ts';
 import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';
 

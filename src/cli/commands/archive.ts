@@ -19,7 +19,7 @@ import {
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../shared-command-options-and-retries.ts';
+} from '../output-format-and-request-retries.ts';
 import { ArchiveSource } from '../restore/archive-reader.ts';
 import { checkArchive, type CheckedPartition } from '../restore/verify-archive-checksums.ts';
 import {

@@ -20,8 +20,8 @@ import {
 } from '../reassignments/start-reassignments.ts';
 import { planToLeave } from '../reassignments/plan-reassignments.ts';
 import { handedOver } from '../reassignments/wait-for-leadership-drain.ts';
-import { withCommandName } from '../output/adapt-suggested-commands-to-install.ts';
-import { changeCluster } from '../shared-command-options-and-retries.ts';
+import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
+import { changeCluster } from '../output-format-and-request-retries.ts';
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 
 const parseNode = (text: string): NodeId => nodeId(parseInteger(0, NODE_ID_MAX)(text));

@@ -20,7 +20,7 @@ import {
   type FormatOnceOptions,
   withEnvironment,
 } from '../broker/auto-format-data-directory.ts';
-import { fromBackup } from '../broker/accept-restored-data-directory.ts';
+import { fromBackup } from '../broker/prepare-to-start-from-backup.ts';
 import { interruption } from '../shutdown-signals.ts';
 import { addLocalOptions, localDirectory, type LocalOptions } from '../local-brokers/options.ts';
 import { newId } from '../generate-kafka-uuid.ts';

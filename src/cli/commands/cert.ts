@@ -8,7 +8,7 @@ import {
   makeDevCertificates,
   type DevCertificatesOptions,
 } from '../cert/dev-certificates.ts';
-import { withCommandName } from '../output/adapt-suggested-commands-to-install.ts';
+import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { shellOf } from '../output/platform-shell-commands.ts';
 

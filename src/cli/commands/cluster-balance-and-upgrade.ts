@@ -20,7 +20,7 @@ import {
   watchMoves,
   type WatchOptions,
 } from '../reassignments/watch-reassignments.ts';
-import { changeCluster, readFromCluster } from '../shared-command-options-and-retries.ts';
+import { changeCluster, readFromCluster } from '../output-format-and-request-retries.ts';
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { readUpgradeState } from '../rolling-upgrade-progress.ts';
 

@@ -6,13 +6,13 @@ import { withNext, type Check } from '../doctor/check-result.ts';
 import { groupChecks, groupsOf } from '../doctor/group-checks.ts';
 import { withBroker } from '../../model/add-broker-urls-to-cli-command.ts';
 import { interruption } from '../shutdown-signals.ts';
-import { withCommandName } from '../output/adapt-suggested-commands-to-install.ts';
+import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
 import {
   addReadingOptions,
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../shared-command-options-and-retries.ts';
+} from '../output-format-and-request-retries.ts';
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';
 import { registerClusterMoves } from './cluster-balance-and-upgrade.ts';

@@ -19,7 +19,7 @@ export function registerDebug(program: Command): void {
     .option('--output <file>', 'a new file (default: flotilla-debug-TIME.tar.gz)')
     .option('--log <file>', 'add the end of this log file; may be repeated', collect);
   addBrokerOption(bundle).action(async (options: BundleOptions) => {
-    const { makeBundle } = await import('../debug/make-bundle.ts');
+    const { makeBundle } = await import('../debug/collect-diagnostics-bundle.ts');
     const { path, files } = await makeBundle(options);
     const table = renderTable(
       [

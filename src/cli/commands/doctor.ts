@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { resolve } from 'node:path';
 import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
-import { withCommandName } from '../output/adapt-suggested-commands-to-install.ts';
+import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { renderJson } from '../output/table.ts';
 
@@ -38,7 +38,7 @@ export function registerDoctor(program: Command): void {
 
 async function examine({ config, data, ...cluster }: DoctorOptions) {
   if (config === undefined && data === undefined) {
-    const { examineCluster } = await import('../doctor/running-cluster-checks.ts');
+    const { examineCluster } = await import('../doctor/check-live-cluster.ts');
     return examineCluster(cluster);
   }
   if (cluster.broker !== undefined) {

@@ -12,7 +12,7 @@ import {
   changeCluster,
   printRows,
   readFromCluster,
-} from '../shared-command-options-and-retries.ts';
+} from '../output-format-and-request-retries.ts';
 import { printNotice } from '../output/non-blocking-stdout-writer.ts';
 import { oneLine } from '../output/table.ts';
 

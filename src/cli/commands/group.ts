@@ -35,14 +35,14 @@ import {
 } from '../group/reset-offsets.ts';
 import { timeOption } from '../history/parse-time-option.ts';
 import { renderGroupHistory } from '../history/render-group-events.ts';
-import { withCommandName } from '../output/adapt-suggested-commands-to-install.ts';
+import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
 import {
   addReadingOptions,
   changeCluster,
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../shared-command-options-and-retries.ts';
+} from '../output-format-and-request-retries.ts';
 import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';
 import { registerDeadLetters } from './share-group-dead-letters.ts';

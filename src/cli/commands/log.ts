@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { resolve } from 'node:path';
 import { countOf } from '../../base/format-units.ts';
 import { parseInteger } from '../option-value-parsers.ts';
-import { addFormatOption } from '../shared-command-options-and-retries.ts';
+import { addFormatOption } from '../output-format-and-request-retries.ts';
 import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import type { OutputFormat } from '../output/table.ts';
 

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { nodeId } from '../../model/branded-id-and-offset-types.ts';
 import { collectTransfer, type Transfer } from '../option-value-parsers.ts';
 import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
-import { changeCluster } from '../shared-command-options-and-retries.ts';
+import { changeCluster } from '../output-format-and-request-retries.ts';
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { askPartition } from '../find-topic.ts';
 

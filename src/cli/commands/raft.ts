@@ -9,12 +9,12 @@ import { showTopicPartition, type TopicPartition } from '../../model/topic-parti
 import { parseTopicPartition } from '../option-value-parsers.ts';
 import { renderHistory } from '../history/render-partition-events.ts';
 import { timeOption } from '../history/parse-time-option.ts';
-import { withCommandName } from '../output/adapt-suggested-commands-to-install.ts';
+import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
 import {
   addReadingOptions,
   readFromCluster,
   type ReadingOptions,
-} from '../shared-command-options-and-retries.ts';
+} from '../output-format-and-request-retries.ts';
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';
 import { askPartition } from '../find-topic.ts';

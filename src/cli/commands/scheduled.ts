@@ -12,7 +12,7 @@ import {
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../shared-command-options-and-retries.ts';
+} from '../output-format-and-request-retries.ts';
 import { printNotice } from '../output/non-blocking-stdout-writer.ts';
 import { oneLine, type Column } from '../output/table.ts';
 

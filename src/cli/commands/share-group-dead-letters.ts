@@ -38,7 +38,7 @@ import {
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../shared-command-options-and-retries.ts';
+} from '../output-format-and-request-retries.ts';
 import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { oneLine, renderJson, renderTable, type Column } from '../output/table.ts';
 

@@ -19,7 +19,7 @@ import {
   type MoveOptions,
 } from '../reassignments/start-reassignments.ts';
 import { planReplicationFactor } from '../reassignments/plan-reassignments.ts';
-import { changeCluster, readFromCluster } from '../shared-command-options-and-retries.ts';
+import { changeCluster, readFromCluster } from '../output-format-and-request-retries.ts';
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { findTopic } from '../find-topic.ts';
 

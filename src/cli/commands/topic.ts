@@ -16,7 +16,7 @@ import {
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../shared-command-options-and-retries.ts';
+} from '../output-format-and-request-retries.ts';
 import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';
 import { findTopic } from '../find-topic.ts';

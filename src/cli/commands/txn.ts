@@ -5,12 +5,12 @@ import type { TopicPartition } from '../../model/topic-partition.ts';
 import { parseInteger, parseTopicPartition } from '../option-value-parsers.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption } from '../confirm.ts';
-import { withCommandName } from '../output/adapt-suggested-commands-to-install.ts';
+import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
 import {
   addReadingOptions,
   readFromCluster,
   type ReadingOptions,
-} from '../shared-command-options-and-retries.ts';
+} from '../output-format-and-request-retries.ts';
 import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { renderJson } from '../output/table.ts';
 import { abortById, abortHanging, type AbortOptions } from '../txn/abort.ts';

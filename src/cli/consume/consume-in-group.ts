@@ -16,7 +16,7 @@ import {
 import type { Connector } from '../connect/connection-factory.ts';
 import { orAborted, unlessInterrupted } from '../shutdown-signals.ts';
 import { kafkaConfig } from '../connect/client-library-config.ts';
-import { LAST_WRITE_MS } from '../delay-before-stall-warning.ts';
+import { LAST_WRITE_MS } from '../timeouts-for-stalled-commands.ts';
 import { OutputClosed, printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { findTopic } from '../find-topic.ts';
 import { type DecodeRecord, decodesRecords } from './decode-record.ts';

@@ -9,7 +9,7 @@ import type { RecordView } from '../../record/iterate-records.ts';
 import { mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
 import { unlessInterrupted } from '../shutdown-signals.ts';
 import { kafkaConfig } from '../connect/client-library-config.ts';
-import { LAST_WRITE_MS } from '../delay-before-stall-warning.ts';
+import { LAST_WRITE_MS } from '../timeouts-for-stalled-commands.ts';
 import { OutputClosed, printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { findTopic } from '../find-topic.ts';
 import { decodesRecords } from './decode-record.ts';

@@ -14,7 +14,7 @@ import {
   retryingAtStart,
 } from '../connect/cluster-client.ts';
 import { unlessInterrupted } from '../shutdown-signals.ts';
-import { LAST_WRITE_MS } from '../delay-before-stall-warning.ts';
+import { LAST_WRITE_MS } from '../timeouts-for-stalled-commands.ts';
 import { OutputClosed, printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { findTopic } from '../find-topic.ts';
 import { decodesRecords } from './decode-record.ts';

@@ -5,7 +5,7 @@ import { sleep } from '../../platform/sleep-timeout-backoff.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { NoBrokerReachable } from '../connect/cluster-client.ts';
 import { splitStep } from '../extract-hint-from-error-message.ts';
-import { NOTICE_AGAIN_MS, NOTICE_MS } from '../delay-before-stall-warning.ts';
+import { NOTICE_AGAIN_MS, NOTICE_MS } from '../timeouts-for-stalled-commands.ts';
 import type { Outage } from './offset-range-reader.ts';
 import type { ReadRange } from './resolve-offset-range.ts';
 

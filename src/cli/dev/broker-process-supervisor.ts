@@ -93,7 +93,7 @@ export class DevBrokers {
       return Promise.resolve(false);
     });
     // Load the client while the brokers start.
-    await import('../../client/connection/node-connect.ts');
+    await import('../../client/connection/connect-from-nodejs.ts');
   }
 
   /** Waits until the topic `demo` exists and every partition has a leader. */

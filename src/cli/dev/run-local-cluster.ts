@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { NodeDisk } from '../../nodejs/disk.ts';
 import { CliError } from '../cli-error.ts';
-import { withCommandName } from '../output/adapt-suggested-commands-to-install.ts';
+import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
 import { shellOf } from '../output/platform-shell-commands.ts';
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { renderBanner } from './startup-banner.ts';

@@ -19,7 +19,7 @@ import { NodeDisk } from '../../nodejs/disk.ts';
 import { META_PROPERTIES, readMetaProperties } from '../../storage/meta-properties.ts';
 import { examineBroker, isFor } from '../../transport/verify-broker-certificate.ts';
 import { splitStep } from '../extract-hint-from-error-message.ts';
-import { diskSpaceCheck, threadsChecks } from './broker-clock-disk-and-limit-checks.ts';
+import { diskSpaceCheck, threadsChecks } from './per-broker-checks.ts';
 import { ok, problem, type Check } from './check-result.ts';
 
 const NODE_OLDEST = [20, 19] as const;

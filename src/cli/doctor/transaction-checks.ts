@@ -6,7 +6,7 @@ import {
   viewTransactions,
   type TransactionsView,
 } from '../../broker/diagnostics/health/list-open-transactions.ts';
-import { adviceFor } from '../../broker/diagnostics/health/blocking-transaction-advice.ts';
+import { adviceFor } from '../../broker/diagnostics/health/advice-for-hanging-transactions.ts';
 import { ok, problem, type Check } from './check-result.ts';
 
 /** Maximum number of transactions to report. `txn list` shows the rest. */

@@ -14,8 +14,8 @@ import {
 } from '../connect/cluster-client.ts';
 import type { Connector } from '../connect/connection-factory.ts';
 import { orAborted, unlessInterrupted } from '../shutdown-signals.ts';
-import { withCommandName } from '../output/adapt-suggested-commands-to-install.ts';
-import type { ReadingOptions } from '../shared-command-options-and-retries.ts';
+import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
+import type { ReadingOptions } from '../output-format-and-request-retries.ts';
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { oneLine } from '../output/table.ts';
 

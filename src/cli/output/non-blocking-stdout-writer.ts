@@ -7,7 +7,7 @@ import { write } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import { promisify } from 'node:util';
-import { withCommandName } from './adapt-suggested-commands-to-install.ts';
+import { withCommandName } from './rewrite-npx-in-suggested-commands.ts';
 
 const writeSome = promisify(write);
 

@@ -5,7 +5,7 @@
 import { BatchBuilder, recordBytesMax, type NewRecord } from '../../record/batch-builder.ts';
 import { BATCH_HEADER_BYTES } from '../../record/batch-header.ts';
 import { DECOMPRESSED_BYTES_MAX } from '../../record/iterate-records.ts';
-import { DECODED_BYTES_MAX } from '../../schema/decode-limits.ts';
+import { DECODED_BYTES_MAX } from '../../schema/decoding-limits.ts';
 import { CliError } from '../cli-error.ts';
 import { orAborted } from '../shutdown-signals.ts';
 import { type Encoding, recognise } from './stdin-encoding.ts';

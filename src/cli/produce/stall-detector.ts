@@ -7,7 +7,7 @@
  */
 import { countOf } from '../../base/format-units.ts';
 import { CliError } from '../cli-error.ts';
-import { NOTICE_AGAIN_MS, NOTICE_MS } from '../delay-before-stall-warning.ts';
+import { NOTICE_AGAIN_MS, NOTICE_MS } from '../timeouts-for-stalled-commands.ts';
 import { splitStep } from '../extract-hint-from-error-message.ts';
 import type { ProduceReport } from './print-produce-summary.ts';
 

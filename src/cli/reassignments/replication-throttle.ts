@@ -7,7 +7,7 @@ import type { MoveOptions as Settings } from '../../broker/admin-operations/reas
 import type { CopyRate } from '../../model/replication-throttle-rate.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { BrokerOption } from '../connect/broker-urls.ts';
-import { changeCluster } from '../shared-command-options-and-retries.ts';
+import { changeCluster } from '../output-format-and-request-retries.ts';
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import type { Column } from '../output/table.ts';
 

@@ -14,7 +14,7 @@ import type { CopyRate } from '../../model/replication-throttle-rate.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { parseInteger } from '../option-value-parsers.ts';
 import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
-import { changeCluster, readFromCluster } from '../shared-command-options-and-retries.ts';
+import { changeCluster, readFromCluster } from '../output-format-and-request-retries.ts';
 import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { renderTable, type Column } from '../output/table.ts';
 import { changeRates, parseRate, RATE_HELP } from './replication-throttle.ts';

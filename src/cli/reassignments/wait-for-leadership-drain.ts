@@ -9,7 +9,7 @@ import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
-import { readFromCluster } from '../shared-command-options-and-retries.ts';
+import { readFromCluster } from '../output-format-and-request-retries.ts';
 
 const WAIT_MS_MAX = 120_000;
 const POLL_MS = 250;

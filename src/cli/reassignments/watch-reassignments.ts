@@ -13,7 +13,7 @@ import { showTopicPartition } from '../../model/topic-partition.ts';
 import type { BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
 import { mayReadAgain } from '../connect/cluster-client.ts';
-import { readFromCluster } from '../shared-command-options-and-retries.ts';
+import { readFromCluster } from '../output-format-and-request-retries.ts';
 import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { renderTable, type Column } from '../output/table.ts';
 import { rateColumns, RateMeter } from './replication-throttle.ts';

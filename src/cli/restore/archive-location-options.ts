@@ -1,7 +1,7 @@
 /** The options that say where an archive is. */
 import { InvalidArgumentError, type Command } from 'commander';
-import { NewerFormat } from '../../archive/manifest-and-catalog-file-format.ts';
-import { ArchiveDamage } from '../../archive/partition-object-io.ts';
+import { NewerFormat } from '../../archive/metadata-file-format.ts';
+import { ArchiveDamage } from '../../archive/read-and-write-archived-partitions.ts';
 import { ENDPOINT_FORMAT, isEndpoint } from '../../config/archive-settings.ts';
 import { MetadataTooNew } from '../../metadata/records.ts';
 import { ObjectStoreError, type ObjectStore } from '../../platform/object-store.ts';

@@ -6,7 +6,10 @@ import {
   type CatalogRef,
 } from '../../archive/metadata-and-offsets-backup-format.ts';
 import { ownerKey } from '../../archive/object-key-layout.ts';
-import { ArchiveDamage, StoredPartition } from '../../archive/partition-object-io.ts';
+import {
+  ArchiveDamage,
+  StoredPartition,
+} from '../../archive/read-and-write-archived-partitions.ts';
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import type { PartitionId } from '../../model/topic-partition.ts';
 import type { ObjectStore } from '../../platform/object-store.ts';

@@ -4,10 +4,10 @@
  */
 import type { Catalog, CatalogRef } from '../../archive/metadata-and-offsets-backup-format.ts';
 import { bytesOf, type Head } from '../../archive/partition-manifest.ts';
-import { ArchiveDamage } from '../../archive/partition-object-io.ts';
+import { ArchiveDamage } from '../../archive/read-and-write-archived-partitions.ts';
 import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
 import { beginRestore, finishRestore } from '../../broker/admin-operation-registry.ts';
-import { isRestoring } from '../../metadata/archive-and-restore-state.ts';
+import { isRestoring } from '../../metadata/archive-owner-and-restore-status.ts';
 import type { Topic } from '../../metadata/broker-and-topic-types.ts';
 import { targetOf } from '../../metadata/apply-reassignment-records.ts';
 import { isOwnTopic } from '../../model/topic-partition.ts';

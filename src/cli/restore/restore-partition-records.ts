@@ -3,7 +3,7 @@
  * restore resumes at its log end offset.
  */
 import type { Head } from '../../archive/partition-manifest.ts';
-import type { StoredPartition } from '../../archive/partition-object-io.ts';
+import type { StoredPartition } from '../../archive/read-and-write-archived-partitions.ts';
 import { deleteRecords, importRecords } from '../../broker/admin-operation-registry.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';

@@ -1,6 +1,6 @@
 /** Replays the archive of the internal schedule topic, and schedules its pending records again. */
 import type { Head } from '../../archive/partition-manifest.ts';
-import type { StoredPartition } from '../../archive/partition-object-io.ts';
+import type { StoredPartition } from '../../archive/read-and-write-archived-partitions.ts';
 import { scheduleRecords } from '../../broker/admin-operation-registry.ts';
 import {
   decodeStored,

@@ -1,8 +1,11 @@
 /** Reads everything that a restore would read, and verifies its checksums. */
 import { bytesOf } from '../../archive/partition-manifest.ts';
-import { ArchiveDamage, type StoredPartition } from '../../archive/partition-object-io.ts';
+import {
+  ArchiveDamage,
+  type StoredPartition,
+} from '../../archive/read-and-write-archived-partitions.ts';
 import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
-import { isArchivedTopic } from '../../metadata/archive-and-restore-state.ts';
+import { isArchivedTopic } from '../../metadata/archive-owner-and-restore-status.ts';
 import { CliError } from '../cli-error.ts';
 import type { ArchiveSource } from './archive-reader.ts';
 

@@ -3,7 +3,7 @@ import type { GroupRecording } from '../../raft/raft-trace-event-types.ts';
 import { fastTurns } from '../../sim/seed-runner/run-pending-microtasks.ts';
 import { around, highlights } from '../../sim/recorder/extract-events-from-recording.ts';
 import { GroupRecorder } from '../../sim/recorder/raft-group-recorder.ts';
-import { showPlan } from '../../sim/randomized-runs/run-plan-from-seed.ts';
+import { showPlan } from '../../sim/randomized-runs/derive-plan-from-seed.ts';
 import { runSwarm } from '../../sim/randomized-runs/run-simulation.ts';
 import { installNatives } from '../load-compression-codecs-and-crc32c.ts';
 import { chooseGroup, type GroupChoice } from './choose-partition-to-replay.ts';

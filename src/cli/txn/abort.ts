@@ -6,16 +6,16 @@ import { viewTransactions } from '../../broker/diagnostics/health/list-open-tran
 import {
   commandOn,
   adviceFor,
-} from '../../broker/diagnostics/health/blocking-transaction-advice.ts';
+} from '../../broker/diagnostics/health/advice-for-hanging-transactions.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
 import { confirm, type ConfirmOptions } from '../confirm.ts';
-import { withCommandName } from '../output/adapt-suggested-commands-to-install.ts';
+import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
 import {
   changeCluster,
   readFromCluster,
   type ReadingOptions,
-} from '../shared-command-options-and-retries.ts';
+} from '../output-format-and-request-retries.ts';
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { oneLine, renderJson } from '../output/table.ts';
 import { findTopic } from '../find-topic.ts';

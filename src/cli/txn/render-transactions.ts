@@ -6,7 +6,7 @@ import type { TransactionsView } from '../../broker/diagnostics/health/list-open
 import {
   isEnding,
   adviceFor,
-} from '../../broker/diagnostics/health/blocking-transaction-advice.ts';
+} from '../../broker/diagnostics/health/advice-for-hanging-transactions.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { oneLine, renderTable, type Column } from '../output/table.ts';
 

@@ -120,10 +120,10 @@ export class Cluster {
    * The abort controller for everything that runs between `connect` and `disconnect`. `disconnect`
    * aborts it. Undefined while the client is closed.
    */
-  private life: AbortController | undefined;
+  private lifetime: AbortController | undefined;
   /**
    * Prevents two reconnect loops from running for the same `connect` call. While a loop runs, this
-   * field holds the `life` that the loop belongs to.
+   * field holds the `lifetime` that the loop belongs to.
    *
    * A boolean would not work. Suppose that the application calls `disconnect` and then `connect`.
    * The old loop might still be waiting for a socket to close, and a boolean would keep the new
@@ -150,7 +150,7 @@ export class Cluster {
     const brokers = resolveBrokersWithTimeout(
       options.brokers,
       platform.clock,
-      () => this.life?.signal,
+      () => this.lifetime?.signal,
     );
     this.brokers = new BrokerList(brokers, { isSecure: options.isSecure });
     this.observer = new RequestObserver(platform.clock, clientId, options.listeners);
@@ -170,24 +170,24 @@ export class Cluster {
 
   /** Resolves when a broker responds. Rejects when the configured retries are used up. */
   async connect({ signal }: Abortable = {}): Promise<void> {
-    if (this.life) return void (await this.connection(signal));
-    const life = new AbortController();
-    this.life = life;
-    const giveUp = (): void => life.abort(signal?.reason);
+    if (this.lifetime) return void (await this.connection(signal));
+    const lifetime = new AbortController();
+    this.lifetime = lifetime;
+    const giveUp = (): void => lifetime.abort(signal?.reason);
     const unlisten = listenForAbort(signal, giveUp);
     try {
       if (signal?.aborted) giveUp();
       const { platform, retry: options } = this.options;
-      const attempt = (retryCount: number) => this.firstOpen(life.signal, retryCount);
-      const connection = await retry(platform, options, attempt, life.signal);
+      const attempt = (retryCount: number) => this.firstOpen(lifetime.signal, retryCount);
+      const connection = await retry(platform, options, attempt, lifetime.signal);
       // Close the new connection if the application called `disconnect` in the meantime. Do not use
       // `this.life` for this check, because it might already belong to a later `connect` call.
-      if (life.signal.aborted) void connection.close();
-      throwIfAborted(life.signal);
+      if (lifetime.signal.aborted) void connection.close();
+      throwIfAborted(lifetime.signal);
       this.adopt(connection);
     } catch (error) {
-      if (this.life === life) {
-        this.life = undefined;
+      if (this.lifetime === lifetime) {
+        this.lifetime = undefined;
         this.settleRound((round) => round.reject(error));
       }
       throw error;
@@ -201,14 +201,14 @@ export class Cluster {
    * later.
    */
   async disconnect(): Promise<void> {
-    const { current, life } = this;
-    if (!life) return;
-    this.life = undefined;
+    const { current, lifetime } = this;
+    if (!lifetime) return;
+    this.lifetime = undefined;
     this.current = undefined;
     const error = new KafkaJSError('The client is disconnected; call connect() first.', {
       retriable: false,
     });
-    life.abort(error);
+    lifetime.abort(error);
     this.settleRound((round) => round.reject(error));
     await current?.close();
     this.feed.push({ kind: 'closed' });
@@ -220,7 +220,7 @@ export class Cluster {
 
   /** True between `connect` and `disconnect`, even while the connection itself is down. */
   isOpen(): boolean {
-    return this.life !== undefined;
+    return this.lifetime !== undefined;
   }
 
   /** The current connection, for requests whose order matters. Undefined while reconnecting. */
@@ -234,7 +234,7 @@ export class Cluster {
    */
   async connection(signal?: AbortSignal): Promise<FlotillaConnection> {
     if (this.current) return this.current;
-    if (!this.life) {
+    if (!this.lifetime) {
       throw new KafkaJSError('The client is disconnected; call connect() first.', {
         retriable: false,
       });
@@ -283,7 +283,7 @@ export class Cluster {
     if (override === false) return once();
     // If the caller passed no signal, stop retrying when the client disconnects. Otherwise the
     // retry timer would keep the process alive.
-    return retry(platform, options, once, signal ?? this.life?.signal);
+    return retry(platform, options, once, signal ?? this.lifetime?.signal);
   }
 
   /**
@@ -379,8 +379,8 @@ export class Cluster {
   private closeInTime(connection: FlotillaConnection): void {
     const { platform, requestTimeoutMs } = this.options;
     const close = (): void => void connection.close();
-    const life = this.life?.signal;
-    const unlisten = listenForAbort(life, close);
+    const lifetime = this.lifetime?.signal;
+    const unlisten = listenForAbort(lifetime, close);
     const latest = platform.clock.setTimer(requestTimeoutMs, close);
     const grace = platform.clock.setTimer(LEAVE_GRACE_MS, () => {
       // The old connection is still `current` if no other broker has responded yet. New requests
@@ -466,7 +466,7 @@ export class Cluster {
   }
 
   private adopt(connection: FlotillaConnection): void {
-    if (!this.life) return void connection.close();
+    if (!this.lifetime) return void connection.close();
     this.current = connection;
     this.connectedMs = this.options.platform.clock.monotonic();
     this.brokerHealth.moved();
@@ -504,9 +504,9 @@ export class Cluster {
 
   /** Reconnects until a broker responds or `disconnect` is called. */
   private async reconnect(): Promise<void> {
-    const { life } = this;
-    if (!life || this.connectingFor === life) return;
-    this.connectingFor = life;
+    const { lifetime } = this;
+    if (!lifetime || this.connectingFor === lifetime) return;
+    this.connectingFor = lifetime;
     this.isRejected = false;
     const { platform, retry: options, logger } = this.options;
     const { initialRetryTime = INITIAL_RETRY_MS, maxRetryTime = Infinity } = options;
@@ -518,18 +518,18 @@ export class Cluster {
       if (waitMsMax > 0) {
         waitMsMax = Math.min(waitMsMax, RECONNECT_MS_MAX, maxRetryTime);
         const waitMs = platform.random.integer(0, Math.ceil(waitMsMax));
-        await sleep(platform.clock, waitMs, life.signal).catch(() => undefined);
+        await sleep(platform.clock, waitMs, lifetime.signal).catch(() => undefined);
       }
-      if (life.signal.aborted) break;
+      if (lifetime.signal.aborted) break;
       waitMsMax = Math.max(waitMsMax * 2, initialRetryTime);
       this.feed.push({ kind: 'reconnecting', attempt });
       try {
-        const connection = await this.open(life.signal);
-        if (life.signal.aborted) return void connection.close();
+        const connection = await this.open(lifetime.signal);
+        if (lifetime.signal.aborted) return void connection.close();
         this.connectingFor = undefined;
         return this.adopt(connection);
       } catch (error) {
-        if (life.signal.aborted) break;
+        if (lifetime.signal.aborted) break;
         const isRejected = error instanceof KafkaJSSASLAuthenticationError;
         // Give up on a rejected login only after the retries are used up: the application may
         // supply a valid token next time, and a new user may not have reached every broker yet.
@@ -543,7 +543,7 @@ export class Cluster {
         if (!isRejected) this.settleRound((round) => round.reject(error));
       }
     }
-    if (this.connectingFor === life) this.connectingFor = undefined;
+    if (this.connectingFor === lifetime) this.connectingFor = undefined;
   }
 
   private settleRound(settle: (round: Deferred<FlotillaConnection>) => void): void {
@@ -560,11 +560,11 @@ export class Cluster {
 function resolveBrokersWithTimeout(
   brokers: readonly string[] | BrokersFunction,
   clock: Clock,
-  life: () => AbortSignal | undefined,
+  lifetime: () => AbortSignal | undefined,
 ): readonly string[] | BrokersFunction {
   if (typeof brokers !== 'function') return brokers;
   return () => {
-    const requested = unlessAborted(Promise.resolve(brokers()), life());
+    const requested = unlessAborted(Promise.resolve(brokers()), lifetime());
     return withTimeout(clock, ROUND_MS_MAX, requested, () => {
       throw new Error(`no response within ${ROUND_MS_MAX / 1000} s`);
     });

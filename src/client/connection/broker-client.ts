@@ -51,7 +51,7 @@ import { splitBatches } from './split-fetched-record-batches.ts';
 import type { SubscribeOptions, Subscription } from './partition-subscription.ts';
 import { Subscriptions } from './subscription-registry.ts';
 import type { TransactionCodec } from '../transaction-protocol-codec.ts';
-import { Views, type Watch, type WatchOptions } from '../admin-api-change-subscriptions.ts';
+import { Views, type Watch, type WatchOptions } from '../watch-http-api-endpoints.ts';
 
 export interface BrokerClientOptions {
   readonly clientName: string;
@@ -185,7 +185,7 @@ export class BrokerClient implements api.BrokerApi {
 
   /**
    * Subscribes to an HTTP API path, such as `/v1/topics`, and delivers its JSON response whenever
-   * the response changes (client/admin-api-change-subscriptions.ts). Throws if the connection has
+   * the response changes (client/watch-http-api-endpoints.ts). Throws if the connection has
    * ended.
    */
   watch(options: WatchOptions): Watch {
@@ -306,7 +306,7 @@ export class BrokerClient implements api.BrokerApi {
     request: GroupRequestOf<Kind>,
   ): Promise<GroupResponseOf<Kind>> {
     const codec =
-      installed.codec ?? (await import('../install-consumer-group-codec.ts')).installGroupCodec();
+      installed.codec ?? (await import('../preload-consumer-group-codec.ts')).installGroupCodec();
     const group = codec.encode(request);
     const answer = await this.call('group', { group }, this.timeoutMs(membersWaitMsOf(request)));
     const response = codec.decode(answer);

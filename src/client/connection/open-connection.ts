@@ -1,5 +1,5 @@
 /**
- * Opens connections on any socket implementation. node-connect.ts and browser.ts supply the
+ * Opens connections on any socket implementation. connect-from-nodejs.ts and browser.ts supply the
  * implementation.
  */
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
@@ -15,7 +15,7 @@ import type { Login, LoginSettings } from '../login/connection-authenticator.ts'
 import type { AskShare } from '../share/send-share-group-request.ts';
 import type { SubscribeOptions, Subscription } from './partition-subscription.ts';
 import type { TransactionCodec } from '../transaction-protocol-codec.ts';
-import type { Watch, WatchOptions } from '../admin-api-change-subscriptions.ts';
+import type { Watch, WatchOptions } from '../watch-http-api-endpoints.ts';
 import type { LoginOptions } from '../types/authentication-options.ts';
 import { CLIENT_VERSION } from '../version.ts';
 
@@ -50,7 +50,7 @@ export interface ConnectOptions extends LoginOptions {
 
 /**
  * Connection options in which the clock is required. This module has no default clock, so
- * node-connect.ts and browser.ts pass the system clock.
+ * connect-from-nodejs.ts and browser.ts pass the system clock.
  */
 export type TimedConnectOptions = ConnectOptions & {
   readonly clock: Clock;

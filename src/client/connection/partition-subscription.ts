@@ -7,7 +7,7 @@
  * is called. It does not restart automatically. To continue, subscribe again with the next offset
  * and the last leader epoch.
  */
-import type { Continuity } from '../../model/skipped-or-truncated-offsets.ts';
+import type { Continuity } from '../../model/offset-gaps-in-fetch-results.ts';
 import type { BrokerError } from '../../model/errors.ts';
 import type { Offset, Term, Uuid } from '../../model/branded-id-and-offset-types.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';

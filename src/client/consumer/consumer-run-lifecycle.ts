@@ -6,7 +6,7 @@ import type { OffsetToCommit } from '../../api/group/requests.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { Timer } from '../../platform/clock.ts';
 import { protocolError } from '../map-broker-errors-to-kafkajs.ts';
-import { handlersInGroup } from '../consumer-state-for-transactions.ts';
+import { handlersInGroup } from '../track-rebalances-in-transactions.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { optionalNumber } from '../parse-numbers.ts';
 import type { ConsumerConfig } from '../types/consumer.ts';

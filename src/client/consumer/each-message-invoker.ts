@@ -13,7 +13,7 @@ import {
 import type { PartitionStart } from './owned-partitions.ts';
 import { PartitionMap } from './topic-partition-map.ts';
 import type { WorkerOptions } from './partition-worker.ts';
-import { type RecordHandler, RecordWorker } from './key-ordered-concurrent-worker.ts';
+import { type RecordHandler, RecordWorker } from './handle-records-in-order-per-key.ts';
 import type { Retries } from './retries/retry-topic-router.ts';
 
 export interface RecordHandlerOptions {

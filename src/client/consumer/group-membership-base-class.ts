@@ -10,7 +10,7 @@ import type { OffsetToCommit } from '../../api/group/requests.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { deferred } from '../deferred.ts';
 import { protocolError } from '../map-broker-errors-to-kafkajs.ts';
-import type { LocalMember, MemberSession } from '../consumer-state-for-transactions.ts';
+import type { LocalMember, MemberSession } from '../track-rebalances-in-transactions.ts';
 import { RETRIES } from '../retry.ts';
 import type { Assignment } from '../types/consumer.ts';
 import type { Offsets } from '../types/producer.ts';

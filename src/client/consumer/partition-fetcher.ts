@@ -10,7 +10,7 @@
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { Offset, Term, Uuid } from '../../model/branded-id-and-offset-types.ts';
-import type { Continuity } from '../../model/skipped-or-truncated-offsets.ts';
+import type { Continuity } from '../../model/offset-gaps-in-fetch-results.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import {

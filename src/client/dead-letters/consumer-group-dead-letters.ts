@@ -19,7 +19,7 @@ import {
   type RetryFacts,
   toHeaders,
 } from '../consumer/retries/retry-headers.ts';
-import { Batches } from './ordered-batch-writer.ts';
+import { Batches } from './produce-records-in-order.ts';
 import { partitionCountOf, recordsOf, type Reader } from './scan-partition-records.ts';
 
 /**

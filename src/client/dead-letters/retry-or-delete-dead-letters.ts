@@ -9,7 +9,7 @@
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import type { RecordView } from '../../record/iterate-records.ts';
-import { Batches, sizeOf } from './ordered-batch-writer.ts';
+import { Batches, sizeOf } from './produce-records-in-order.ts';
 import type { Reader } from './scan-partition-records.ts';
 import { LetterRecords } from './read-dead-letter-records.ts';
 import {

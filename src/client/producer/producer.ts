@@ -12,8 +12,8 @@ import { CheckedSender } from './validate-and-send-messages.ts';
 import { bytesInside, encodeMessage } from './convert-message-to-record.ts';
 import { defaultPartitioner, type Partitioner } from './partitioners.ts';
 import { type ProducerSettings, producerSettings } from './producer-settings.ts';
-import { RecordSender } from './partition-and-enqueue-records.ts';
-import type * as Schedule from './schedule-and-cancel-records.ts';
+import { RecordSender } from './route-records-to-partition-queues.ts';
+import type * as Schedule from './scheduled-records.ts';
 import { Transactions } from './transaction/transaction-lifecycle.ts';
 
 const PRODUCER_EVENTS: ProducerEvents = clientEvents('producer');
@@ -157,7 +157,7 @@ class FlotillaProducer {
       wholeNumber,
       Invalid: KafkaJSNonRetriableError,
     };
-    const result = import('./schedule-and-cancel-records.ts').then((all) => call(all, sending));
+    const result = import('./scheduled-records.ts').then((all) => call(all, sending));
     this.scheduled.add(result);
     return result.finally(() => this.scheduled.delete(result));
   }

@@ -14,7 +14,7 @@ import type {
 } from '../types/producer.ts';
 import type { SendOptions } from './producer-batch.ts';
 import type { ProducerSettings } from './producer-settings.ts';
-import type { RecordSender } from './partition-and-enqueue-records.ts';
+import type { RecordSender } from './route-records-to-partition-queues.ts';
 
 export interface CheckedSenderOptions {
   readonly sender: RecordSender;

@@ -13,7 +13,7 @@ import { type MemberContext, pauseMs } from './consumer-settings-and-state.ts';
 import { Deadlines } from './processing-timeouts.ts';
 import { type Delivery, UNSTARTED } from './acquired-record.ts';
 import { Fetcher } from './fetcher.ts';
-import { setUpGroup } from './configure-group-dead-lettering.ts';
+import { setUpGroup } from './set-up-dead-letter-topic.ts';
 import { type Fetched, AcquiredRecords } from './acquired-record-lock-renewal.ts';
 import { ShareMembership } from './membership.ts';
 import { RateLimiter } from './group-wide-rate-limiter.ts';

@@ -13,7 +13,7 @@ import {
 import { FormDialog } from '../components/form-dialog.tsx';
 import { administer } from '../broker-client/call-admin-operation.ts';
 import { connection } from '../broker-client/broker-connection.ts';
-import { nameOf } from './group-by-principal.ts';
+import { nameOf } from './acls-and-quotas-by-principal.ts';
 import { aclsOf, targetText, type Rule } from './merge-acls-for-display.ts';
 
 type Resource = keyof typeof OPERATIONS_ON;

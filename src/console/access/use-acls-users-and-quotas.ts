@@ -1,6 +1,6 @@
 /** Loads the responses of `/v1/acls`, `/v1/users` and `/v1/quotas`. */
 import { useView, type ViewError } from '../broker-client/use-api-subscription.ts';
-import type { Known } from './group-by-principal.ts';
+import type { Known } from './acls-and-quotas-by-principal.ts';
 
 const INTERVAL_MS = 2000;
 

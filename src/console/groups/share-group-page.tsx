@@ -13,7 +13,11 @@ import { Empty } from '../components/loading-and-empty-states.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { count, duration } from '../format-values.ts';
-import { LAST_HEARTBEAT, MEMBER_COLUMNS, partitionColumns } from './shared-table-columns.tsx';
+import {
+  LAST_HEARTBEAT,
+  MEMBER_COLUMNS,
+  partitionColumns,
+} from './member-and-partition-columns.tsx';
 import { DeadLetters } from './dead-letters.tsx';
 import { GroupState } from './group-state-badge.tsx';
 import { nameOf, type GroupView, type MemberRow, type RecordsRow } from './response-types.ts';

@@ -6,12 +6,12 @@ import { Command } from '../components/copyable-cli-command.tsx';
 import { Dialog } from '../components/dialog.tsx';
 import { Failure } from '../components/loading-and-empty-states.tsx';
 import { bytes as sizeOf } from '../format-values.ts';
-import { matcherOf } from './filter/match-filter.ts';
+import { matcherOf } from './filter/compile-to-predicate.ts';
 import { exportLines, type ExportEnd } from './reader/export-json-lines.ts';
 import { findPositions } from './reader/resolve-start-offsets.ts';
 import { retryingSource } from './reader/retry-broker-reads.ts';
 import { saveFile } from './save-file.ts';
-import type { Search } from './search-query-type.ts';
+import type { Search } from './record-search-query.ts';
 import { viewErrorOf } from './convert-error-for-display.ts';
 import { whenConnected } from './wait-for-connection.ts';
 

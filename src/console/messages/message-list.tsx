@@ -7,7 +7,7 @@ import { Empty, Loading } from '../components/loading-and-empty-states.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { parameter, setParameter } from '../router.ts';
 import { bytes as sizeOf, count } from '../format-values.ts';
-import type { Feed } from './records-page-state.ts';
+import type { Feed } from './paging-search-and-live-tail-state.ts';
 import { MessageDetail } from './message-detail.tsx';
 import type { ProduceTarget } from './produce-dialog.tsx';
 import type { Direction } from './reader/partition-cursor.ts';

@@ -8,7 +8,7 @@ import {
   summaryOf,
   type Known,
   type Person,
-} from '../access/group-by-principal.ts';
+} from '../access/acls-and-quotas-by-principal.ts';
 import { NewRule } from '../access/acl-rule-dialogs.tsx';
 import { useAccess } from '../access/use-acls-users-and-quotas.ts';
 import { Trusted } from '../access/super-user-notice.tsx';

@@ -9,7 +9,7 @@ import {
   LAST_HEARTBEAT,
   MEMBER_COLUMNS,
   partitionColumns,
-} from '../groups/shared-table-columns.tsx';
+} from '../groups/member-and-partition-columns.tsx';
 import { Findings } from '../groups/stalled-group-diagnosis.tsx';
 import '../groups/groups.css';
 import { GroupState } from '../groups/group-state-badge.tsx';

@@ -12,7 +12,7 @@ import { href, parameter, setParameter } from '../router.ts';
 import { count } from '../format-values.ts';
 
 /**
- * This type and the next describe the JSON that src/gateway/serve-streams-to-web-console.ts sends.
+ * This type and the next describe the JSON that src/gateway/durable-streams-for-console.ts sends.
  */
 interface StreamRow {
   readonly name: string;

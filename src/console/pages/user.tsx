@@ -3,7 +3,13 @@ import { useSignal } from '@preact/signals';
 import '../access/access.css';
 import { passwordBlocker } from '../access/derive-scram-credentials.ts';
 import { Limits } from '../access/quotas-table.tsx';
-import { nameOf, personOf, userOf, type Known, type Person } from '../access/group-by-principal.ts';
+import {
+  nameOf,
+  personOf,
+  userOf,
+  type Known,
+  type Person,
+} from '../access/acls-and-quotas-by-principal.ts';
 import { ChangeRule, NewRule } from '../access/acl-rule-dialogs.tsx';
 import {
   keyOf,

@@ -5,7 +5,7 @@
 import type { TransactionView } from '../../api/views/open-transaction-response-types.ts';
 import { transactionalIdOf, type Access } from '../../broker/access-control/authorizer-types.ts';
 import { viewTransactions } from '../../broker/diagnostics/health/list-open-transactions.ts';
-import { adviceFor } from '../../broker/diagnostics/health/blocking-transaction-advice.ts';
+import { adviceFor } from '../../broker/diagnostics/health/advice-for-hanging-transactions.ts';
 import type { RouteModules } from './route-types.ts';
 
 export async function showTransactions(

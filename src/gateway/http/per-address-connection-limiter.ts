@@ -24,7 +24,7 @@ export class AddressBounds {
   guard(server: Server, isEncrypted: boolean): void {
     server.on(isEncrypted ? 'secureConnection' : 'connection', (socket: Socket) => {
       // Do not count a socket twice. The server emits it again if its request asks for a protocol
-      // upgrade that the broker ignores (non-websocket-upgrade-fallback.ts).
+      // upgrade that the broker ignores (ignore-non-websocket-upgrades.ts).
       if (this.counted.has(socket)) return;
       const remote = socket.remoteAddress ?? '';
       const reason = this.limits.refusalOf(remote);

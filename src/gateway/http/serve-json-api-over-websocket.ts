@@ -2,7 +2,7 @@
 import { BrokerError } from '../../model/errors.ts';
 import type { ViewSource } from '../shared-json-response-cache.ts';
 import type { RouteModules } from './route-types.ts';
-import { findRoute, queryThatCounts } from './read-only-operator-routes.ts';
+import { findRoute, queryThatCounts } from './monitoring-routes.ts';
 
 type ViewModules = Pick<RouteModules, 'readiness' | 'metricsText' | 'schemas'>;
 

@@ -4,14 +4,14 @@
  */
 import type { Authorizer } from '../../broker/access-control/authorizer-types.ts';
 import type { ClientQuotas } from '../../broker/access-control/quotas/client-quotas.ts';
-import type { LocalBroker } from '../../broker/local-broker-interface.ts';
+import type { LocalBroker } from '../../broker/non-forwarding-broker-api.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Meter } from '../../platform/metrics.ts';
 import { AddressLimits } from '../per-address-connection-limits.ts';
 import { ByteBudget } from '../in-flight-bytes-limit.ts';
 import { RejectionLog } from '../rejected-client-logger.ts';
-import type { SessionConnection } from '../connection-with-close-code.ts';
+import type { SessionConnection } from '../session-connection-type.ts';
 import { SharedFetches } from '../fetch-coalescing.ts';
 import { PendingLogins } from '../unauthenticated-connection-limiter.ts';
 import { rejectConnection } from '../reject-connection.ts';

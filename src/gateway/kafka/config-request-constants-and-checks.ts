@@ -1,7 +1,7 @@
 /** Helpers for Kafka's config requests. */
 import type { Access } from '../../broker/access-control/authorizer-types.ts';
 import type { BrokerApi } from '../../api/broker-api.ts';
-import type { LocalBroker, TopicConfigDecision } from '../../broker/local-broker-interface.ts';
+import type { LocalBroker, TopicConfigDecision } from '../../broker/non-forwarding-broker-api.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { GroupConfigEntry } from '../../model/group-configs.ts';
 import type { ConfigEntry } from '../../model/topic-admin-types.ts';

@@ -41,7 +41,7 @@ export interface Workarounds {
   readonly failsOnFetchError?: true;
   /**
    * The client cannot skip a batch that has no records. This selects what the broker sends in place
-   * of such a batch (empty-batch-client-workarounds.ts).
+   * of such a batch (replace-empty-batches-in-fetch.ts).
    */
   readonly emptyBatchAs?: 'control-record' | 'earlier-record';
   /**

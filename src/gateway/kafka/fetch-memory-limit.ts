@@ -3,7 +3,7 @@
  * connections of a gateway share it. When it runs out, read-ahead data is dropped first. After
  * that, each fetch still gets a small minimum.
  */
-import type { ReadBudget } from '../../broker/local-broker-interface.ts';
+import type { ReadBudget } from '../../broker/non-forwarding-broker-api.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { KafkaLimits } from './limits.ts';
 

@@ -12,7 +12,7 @@ import type {
   PartitionRead,
   ReadOutcome,
   ReadRequest,
-} from '../../broker/local-broker-interface.ts';
+} from '../../broker/non-forwarding-broker-api.ts';
 import { isResult } from '../../broker/replicas/multi-partition-reads.ts';
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';

@@ -10,7 +10,7 @@ import type {
   ReadLimits,
   ReadOutcome,
   PersistentReader,
-} from '../../broker/local-broker-interface.ts';
+} from '../../broker/non-forwarding-broker-api.ts';
 import { isResult } from '../../broker/replicas/multi-partition-reads.ts';
 import type { Isolation } from '../../model/isolation-level.ts';
 import type { RequestBody } from '../../protocol/kafka/api-registry.ts';

@@ -1,6 +1,6 @@
 /** The argument and result types of the Kafka API request handlers. */
 import type { Access } from '../../broker/access-control/authorizer-types.ts';
-import type { LocalBroker, ReadBudget } from '../../broker/local-broker-interface.ts';
+import type { LocalBroker, ReadBudget } from '../../broker/non-forwarding-broker-api.ts';
 import type { KafkaRequest } from '../../protocol/kafka/request-response-frame-codec.ts';
 import type { ApiName, ResponseDraft } from '../../protocol/kafka/api-registry.ts';
 import type { Naming } from './advertised-brokers.ts';
@@ -13,7 +13,7 @@ import type { Login } from './sasl-authentication.ts';
 import type { ReadAhead } from './fetch-read-ahead.ts';
 import type { ShareSessions } from './share-sessions.ts';
 
-export { Disconnect } from './disconnect-errors.ts';
+export { Disconnect } from './errors-that-close-the-connection.ts';
 
 export interface ClientFacts {
   readonly host: string;

@@ -10,7 +10,7 @@ import type { Clock } from '../../platform/clock.ts';
 import type { Address, ConnectionHandlers } from '../../platform/network.ts';
 import { MESSAGE_BYTES_MAX } from '../../protocol/kafka/web-socket-constants.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
-import type { SessionConnection } from '../connection-with-close-code.ts';
+import type { SessionConnection } from '../session-connection-type.ts';
 
 export interface ByteStreamLimits {
   readonly frameBytesMax: number;

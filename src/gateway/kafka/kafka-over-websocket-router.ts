@@ -11,12 +11,15 @@ import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import type { Authentication } from '../../model/sasl-authentication-interfaces.ts';
 import { UNNAMED_LISTENER } from '../../model/advertised-listeners.ts';
 import type { Clock } from '../../platform/clock.ts';
-import type { AcceptTunnel, TunnelClient } from '../../host/peers/proxied-connection-registry.ts';
+import type {
+  AcceptTunnel,
+  TunnelClient,
+} from '../../host/peers/client-connections-relayed-to-peers.ts';
 import type { PassedClient } from '../../host/peers/handshake-frame-codec.ts';
 import type { Tunnel } from '../../host/peers/proxied-client-connection.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
 import { REJECT_ALL_LOGINS } from '../reject-all-logins.ts';
-import type { SessionConnection } from '../connection-with-close-code.ts';
+import type { SessionConnection } from '../session-connection-type.ts';
 import { rejectConnection } from '../reject-connection.ts';
 import { byName } from './advertised-brokers.ts';
 import { ByteStream } from './kafka-framing-over-websocket.ts';

@@ -9,7 +9,7 @@
  * real leaders.
  */
 import type { ClusterDescription } from '../../api/broker-api.ts';
-import type { LocalBroker } from '../../broker/local-broker-interface.ts';
+import type { LocalBroker } from '../../broker/non-forwarding-broker-api.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import { murmur2 } from '../../record/murmur2.ts';
 import { kafkaNodes, type KafkaNode } from './advertised-brokers.ts';

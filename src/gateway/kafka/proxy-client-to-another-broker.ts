@@ -6,7 +6,7 @@
 import type { Clock } from '../../platform/clock.ts';
 import type { Tunnel } from '../../host/peers/proxied-client-connection.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
-import type { SessionConnection } from '../connection-with-close-code.ts';
+import type { SessionConnection } from '../session-connection-type.ts';
 import { SlowReaderWatch } from '../slow-reader-detector.ts';
 
 export interface RelayOptions {

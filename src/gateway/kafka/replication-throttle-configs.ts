@@ -3,7 +3,7 @@
  * `kafka-reassign-partitions --throttle` sets them before a reassignment, and deletes them when it
  * verifies that the reassignment is complete.
  */
-import type { LocalBroker } from '../../broker/local-broker-interface.ts';
+import type { LocalBroker } from '../../broker/non-forwarding-broker-api.ts';
 import { SETTINGS } from '../../config/settings.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { BROKER } from './config-request-constants-and-checks.ts';

@@ -2,7 +2,7 @@
  * Helpers shared by the transactional handlers: routing to the coordinator, and mapping errors for
  * each request version.
  */
-import type { LocalBroker } from '../../broker/local-broker-interface.ts';
+import type { LocalBroker } from '../../broker/non-forwarding-broker-api.ts';
 import { BrokerError, ERRORS, type ErrorName } from '../../model/errors.ts';
 import type { AddRequest, RefusedPartition } from '../../api/transaction/requests.ts';
 import type { CallContext } from './handler-types.ts';

@@ -12,7 +12,7 @@ import {
   subscribeRequest,
   subscribeResponse,
 } from '../../api/wire/partition-subscription-codec.ts';
-import type { Continuity } from '../../model/skipped-or-truncated-offsets.ts';
+import type { Continuity } from '../../model/offset-gaps-in-fetch-results.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Offset } from '../../model/branded-id-and-offset-types.ts';
 import type { Clock } from '../../platform/clock.ts';

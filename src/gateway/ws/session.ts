@@ -64,9 +64,9 @@ import type { SharedViews } from '../shared-json-response-cache.ts';
 import type { PendingLogins } from '../unauthenticated-connection-limiter.ts';
 import { sizeOf, usedBy } from './request-quota-cost.ts';
 import { Subscriptions, type SubscriptionSession } from './round-robin-subscription-reads.ts';
-import { Watches, type WatchingSession } from './push-admin-api-changes.ts';
-import { connectionEndOf, type ConnectionEnd } from '../detect-disconnect-by-timeout.ts';
-import type { SessionConnection } from '../connection-with-close-code.ts';
+import { Watches, type WatchingSession } from './watch-http-api-endpoints.ts';
+import { connectionEndOf, type ConnectionEnd } from '../classify-disconnect-reason.ts';
+import type { SessionConnection } from '../session-connection-type.ts';
 
 export interface SessionModules {
   /**
@@ -86,7 +86,7 @@ export interface SessionModules {
   readonly budget: ByteBudget;
   readonly fanOut: FanOut;
   /**
-   * The JSON views that clients can subscribe to for live updates (push-admin-api-changes.ts), if there are
+   * The JSON views that clients can subscribe to for live updates (watch-http-api-endpoints.ts), if there are
    * any.
    */
   readonly views?: SharedViews | undefined;
@@ -292,7 +292,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   }
 
   // Sends the client an update of an HTTP API response that it has subscribed to (see
-  // push-admin-api-changes.ts).
+  // watch-http-api-endpoints.ts).
 
   sendView(frame: Answer): void {
     this.send(frame);

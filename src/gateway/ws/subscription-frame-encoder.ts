@@ -4,7 +4,7 @@
  */
 import type { FetchResult } from '../../api/broker-api.ts';
 import { recordsHeader, type ReadState } from '../../api/wire/partition-subscription-codec.ts';
-import type { Continuity } from '../../model/skipped-or-truncated-offsets.ts';
+import type { Continuity } from '../../model/offset-gaps-in-fetch-results.ts';
 import { subscribedRecordsEncoder } from '../../protocol/client-frame.ts';
 import type { Answer } from './execute-request.ts';
 

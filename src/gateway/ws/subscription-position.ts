@@ -12,7 +12,7 @@ import type {
   TopicDescription,
 } from '../../api/broker-api.ts';
 import type { SubscriptionFrom } from '../../api/wire/partition-subscription-codec.ts';
-import { CONTIGUOUS, type Continuity } from '../../model/skipped-or-truncated-offsets.ts';
+import { CONTIGUOUS, type Continuity } from '../../model/offset-gaps-in-fetch-results.ts';
 import { BrokerError, ERRORS, type ErrorName, type LogRange } from '../../model/errors.ts';
 import {
   offset,

@@ -22,10 +22,10 @@ import { rejectUpgrade } from './reject-upgrade.ts';
 import { Session, type SessionModules } from './session.ts';
 import { FanOut, SLICE_PUSHES } from './share-one-fetch-among-subscribers.ts';
 import { SharedViews, type ViewSource } from '../shared-json-response-cache.ts';
-import { withStreamViews } from '../serve-streams-to-web-console.ts';
+import { withStreamViews } from '../durable-streams-for-console.ts';
 import type { StreamService } from '../../broker/durable-streams/durable-streams-interface.ts';
 import { PendingLogins, pendingLoginsWithin } from '../unauthenticated-connection-limiter.ts';
-import { ServerConnection } from './broker-side-websocket-connection.ts';
+import { ServerConnection } from './connection-with-frame-cache.ts';
 import type { WsConnection } from './ws-connection.ts';
 
 export interface GatewayLimits extends AddressLimitsOptions {

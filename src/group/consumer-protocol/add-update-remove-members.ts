@@ -8,7 +8,7 @@ import { rejectHeld } from './long-poll-heartbeats.ts';
 import { grantedAt, topicIdIn } from './partition-set.ts';
 import type { Profile } from './consumer-offsets-record-codec.ts';
 import { hideForbidden, regexUsersChanged } from './resolve-regex-subscriptions.ts';
-import type { TopicFilter } from './topic-metadata-and-settings.ts';
+import type { TopicFilter } from './coordinator-context.ts';
 
 export interface Arrival {
   readonly memberId: string;

@@ -29,11 +29,11 @@ import {
   encodeAssignment,
   identified,
   named,
-} from './classic-subscription-assignment-codec.ts';
+} from './classic-consumer-protocol-codec.ts';
 import { ConsumerGroup, ConsumerMember } from './consumer-group-state.ts';
 import { grantedAt, NO_GRANTS } from './partition-set.ts';
 import { consumerRecord, type Profile } from './consumer-offsets-record-codec.ts';
-import type { ConsumerGroupContext } from './topic-metadata-and-settings.ts';
+import type { ConsumerGroupContext } from './coordinator-context.ts';
 import { assignIfDue } from './target-assignment.ts';
 
 /**

@@ -18,11 +18,7 @@ import type { GroupState, MemberIdentity, MemberSigns } from '../../api/group/re
 import { NO_GRANTS, NO_PARTITIONS, type Partitions } from './partition-set.ts';
 import type { Pattern } from './compile-subscription-regex.ts';
 import type { Profile, Progress, RecordValues } from './consumer-offsets-record-codec.ts';
-import type {
-  ConsumerGroupContext,
-  ConsumerTimes,
-  TopicFilter,
-} from './topic-metadata-and-settings.ts';
+import type { ConsumerGroupContext, ConsumerTimes, TopicFilter } from './coordinator-context.ts';
 
 export const JOIN_EPOCH = 0;
 /**

@@ -5,7 +5,7 @@
 import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';
 import type { PartitionKey } from '../../model/topic-partition.ts';
-import { compileStruct } from '../../protocol/kafka/compile-schema-codec.ts';
+import { compileStruct } from '../../protocol/kafka/compile-schema-to-codec.ts';
 import {
   bytes,
   int32,

@@ -9,7 +9,7 @@ import { invalid } from '../validate-requests.ts';
 import { isWellFormed } from '../../base/well-formed-unicode.ts';
 import { requireCapacity } from './size-limits.ts';
 import { setProgress } from './update-and-persist-group-state.ts';
-import { sortedNames } from './classic-subscription-assignment-codec.ts';
+import { sortedNames } from './classic-consumer-protocol-codec.ts';
 import {
   STATIC_LEAVE_EPOCH,
   JOIN_EPOCH,
@@ -31,7 +31,7 @@ import { compilePattern } from './compile-subscription-regex.ts';
 import { isDeleted, reconcile } from './reconcile-member-assignment.ts';
 import type { Profile } from './consumer-offsets-record-codec.ts';
 import { hideForbidden, resolveSome } from './resolve-regex-subscriptions.ts';
-import type { TopicFilter } from './topic-metadata-and-settings.ts';
+import type { TopicFilter } from './coordinator-context.ts';
 import { assignIfDue } from './target-assignment.ts';
 import { checkHeartbeat, isFull } from './validate-heartbeat.ts';
 

@@ -8,7 +8,7 @@ import { isStateFull, partBytesMax } from './size-limits.ts';
 import { raiseEpoch, setResolved } from './update-and-persist-group-state.ts';
 import type { ConsumerGroup, ConsumerMember, Resolution } from './consumer-group-state.ts';
 import { compilePattern } from './compile-subscription-regex.ts';
-import type { TopicFilter } from './topic-metadata-and-settings.ts';
+import type { TopicFilter } from './coordinator-context.ts';
 
 /**
  * The minimum time between two searches for the topics that match a regex, so that a burst of new

@@ -3,7 +3,7 @@ import { enter } from './update-and-persist-group-state.ts';
 import { ConsumerGroup, ConsumerMember, NO_PROGRESS } from './consumer-group-state.ts';
 import type { ConsumerImage } from './replay-consumer-group-records.ts';
 import { NO_PARTITIONS } from './partition-set.ts';
-import type { ConsumerGroupContext } from './topic-metadata-and-settings.ts';
+import type { ConsumerGroupContext } from './coordinator-context.ts';
 import { partitionCountsInUse, targetsAsAssignments } from './target-assignment.ts';
 
 /**

@@ -5,10 +5,10 @@ import type { CoordinatorStep } from '../coordinator-state-and-pending-changes.t
 import { ASSIGNORS, DEFAULT_ASSIGNOR, type Subscriber } from './assignors.ts';
 import { isStateFull, partitionsMax } from './size-limits.ts';
 import { raiseEpoch, setAssigned, setEpoch, setTarget } from './update-and-persist-group-state.ts';
-import { encodeAssignment, named } from './classic-subscription-assignment-codec.ts';
+import { encodeAssignment, named } from './classic-consumer-protocol-codec.ts';
 import type { ConsumerGroup, ConsumerMember } from './consumer-group-state.ts';
 import { areSamePartitions, numberIn, topicIdIn } from './partition-set.ts';
-import type { KnownTopic } from './topic-metadata-and-settings.ts';
+import type { KnownTopic } from './coordinator-context.ts';
 
 /**
  * How long the coordinator delays assigning a new partition that has no leader yet. A client that

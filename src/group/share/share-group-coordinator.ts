@@ -25,7 +25,7 @@ import {
   setOffsets,
   showOffsets,
   writeStates,
-} from './share-state-and-offset-handlers.ts';
+} from './store-and-alter-delivery-progress.ts';
 import { ShareStep, type ShareGroupContext } from './coordinator-request-context.ts';
 
 const NO_BYTES = new Uint8Array();

@@ -260,7 +260,7 @@ interface Owner {
   readonly topic?: string;
   /**
    * The replica generation, which distinguishes a re-created replica from earlier replicas of the
-   * partition on this broker (model/derive-id-for-recreated-replica.ts). It is 0 if an older release
+   * partition on this broker (model/directory-id-of-recreated-replica.ts). It is 0 if an older release
    * created the directory.
    */
   readonly generation: number;

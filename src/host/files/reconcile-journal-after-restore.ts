@@ -1,7 +1,7 @@
 /**
  * After a restore from backup, makes the journal (the write-ahead log that partitions share)
  * consistent with the partition logs. They might not match, because the backup copied the files one
- * by one while the broker was running (repair-journal-from-hot-backup.ts).
+ * by one while the broker was running (repair-journal-in-hot-backup.ts).
  */
 import { term } from '../../model/branded-id-and-offset-types.ts';
 import { ORIGIN } from '../../model/log-position.ts';
@@ -11,7 +11,7 @@ import { SILENT_LOGGER } from '../../platform/logger.ts';
 import {
   truncateAfterGaps,
   type FilesEnd,
-} from '../../storage/journal/repair-journal-from-hot-backup.ts';
+} from '../../storage/journal/repair-journal-in-hot-backup.ts';
 import { JOURNAL } from '../../storage/journal/shared-write-ahead-journal.ts';
 import { readBounds } from '../../storage/journal/detect-missing-journal-files.ts';
 import { LogDamage } from '../../storage/log.ts';

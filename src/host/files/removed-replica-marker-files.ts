@@ -22,7 +22,7 @@ import type { Disk } from '../../platform/disk.ts';
 export interface ReplicaMark {
   /**
    * The number that distinguishes successive replicas of a partition on the same broker (see
-   * model/derive-id-for-recreated-replica.ts).
+   * model/directory-id-of-recreated-replica.ts).
    */
   readonly generation: number;
   readonly isHere: boolean;

@@ -2,7 +2,10 @@
  * Manages the files of all replicas on a broker: prepares their directories and deletes those of
  * permanently removed replicas.
  */
-import { generationOf, replicaOfGeneration } from '../../model/derive-id-for-recreated-replica.ts';
+import {
+  generationOf,
+  replicaOfGeneration,
+} from '../../model/directory-id-of-recreated-replica.ts';
 import { partitionKey, type PartitionId, type PartitionKey } from '../../model/topic-partition.ts';
 import type { Logger } from '../../platform/logger.ts';
 import { DirectoryFormat } from '../../storage/data-directory-format-version.ts';

@@ -34,7 +34,7 @@ import { ForwardedRequests } from './pending-forwarded-requests.ts';
 import { askAt } from './detect-stale-or-duplicate-broker.ts';
 import { outdatedReason, type StartHistory } from '../files/broker-start-history.ts';
 import type { Tunnel } from './proxied-client-connection.ts';
-import { Tunnels } from './proxied-connection-registry.ts';
+import { Tunnels } from './client-connections-relayed-to-peers.ts';
 import { AddressDiscovery } from './address-discovery.ts';
 
 export interface PeerAddress {

@@ -3,7 +3,7 @@ import type { PartitionId } from '../../model/topic-partition.ts';
 import type { Term } from '../../model/branded-id-and-offset-types.ts';
 import type { Position } from '../../model/log-position.ts';
 import type { Message } from '../../raft/messages.ts';
-import type { CleanEndResponse, CleanEndRequest } from '../minimum-compacted-offset-of-replicas.ts';
+import type { CleanEndResponse, CleanEndRequest } from '../poll-replica-compaction-progress.ts';
 import type { Leadership } from '../leadership-table.ts';
 import type { Piece } from './snapshot-chunks.ts';
 import type { StartMark } from '../files/broker-start-history.ts';
@@ -33,7 +33,7 @@ export interface RaftItem {
   readonly message: Message;
   /**
    * The generation of the sending replica, which distinguishes a re-created replica from earlier
-   * ones on the same broker (model/derive-id-for-recreated-replica.ts). Defaults to 0.
+   * ones on the same broker (model/directory-id-of-recreated-replica.ts). Defaults to 0.
    */
   readonly generation?: number;
 }

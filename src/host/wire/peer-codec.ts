@@ -10,7 +10,7 @@ import type { OpenInBase } from '../../partition/transactions/keep-markers-durin
 import { flotilla } from '../../protocol/generated/peer.js';
 import { decodeHeader, joinFrame, openFrame, type PeerHeader } from '../../protocol/peer-frame.ts';
 import { checkIdleHeartbeats } from './idle-raft-group-heartbeat-codec.ts';
-import type { CleanEndResponse, CleanEndRequest } from '../minimum-compacted-offset-of-replicas.ts';
+import type { CleanEndResponse, CleanEndRequest } from '../poll-replica-compaction-progress.ts';
 import type { Leadership } from '../leadership-table.ts';
 import type {
   PeerItem,

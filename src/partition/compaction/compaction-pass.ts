@@ -12,7 +12,7 @@ import { offset } from '../../model/branded-id-and-offset-types.ts';
 import { earlier, isBefore, ORIGIN, type Position } from '../../model/log-position.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { baseOffsetAt } from '../../record/batch-header.ts';
-import { compactBatch, type CompactionRules } from '../../record/compact-record-batch.ts';
+import { compactBatch, type CompactionRules } from '../../record/apply-compaction-to-batch.ts';
 import { findKey, type KeyLocation } from '../../record/find-record-key.ts';
 import { isTransactionMarker } from '../../record/transaction-marker.ts';
 import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';

@@ -12,7 +12,7 @@
  *
  * A new replica can get its snapshot from one leader and its log from another. So each replica
  * keeps the markers that any replica's snapshot needs
- * (host/minimum-compacted-offset-of-replicas.ts).
+ * (host/poll-replica-compaction-progress.ts).
  */
 import type { ProducerTable } from '../idempotent-producer-state-table.ts';
 import type { TransactionTable } from './transaction-table.ts';

@@ -7,7 +7,7 @@
  * version of one API, and brokers no longer serve that version.
  */
 import type { Api } from './api-definition.ts';
-import { compileStruct } from './compile-schema-codec.ts';
+import { compileStruct } from './compile-schema-to-codec.ts';
 import {
   apiNameOf,
   APIS,

@@ -6,7 +6,7 @@ import { NoDuplicate, type Origin } from './no-duplicate-or-reordered-records.ts
 import { NoPhantomRead } from './no-phantom-read.ts';
 import { NoServeCorrupt } from './fetched-batches-have-valid-crc.ts';
 import { OffsetDense } from './no-offset-gaps.ts';
-import { OffsetStable } from './same-value-per-offset.ts';
+import { OffsetStable } from './value-at-offset-never-changes.ts';
 import type { Tallies } from './checker-coverage-counts.ts';
 
 export class HistoryCheckers {

@@ -8,7 +8,7 @@ import { JOURNAL } from '../../storage/journal/shared-write-ahead-journal.ts';
 import type { SimDisk } from '../disk.ts';
 import type { LogMatching } from './log-matching.ts';
 import { SyncedJournal } from './parse-synced-journal-entries.ts';
-import { SyncedLog } from './synced-partition-log-parser.ts';
+import { SyncedLog } from './parse-log-from-fsynced-bytes.ts';
 
 export interface WatchedPartition {
   readonly key: string;

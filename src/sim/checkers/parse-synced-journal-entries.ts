@@ -14,7 +14,7 @@ import type { JournalItem } from '../../storage/journal/journal-format.ts';
 import { decodePartitionIdentity } from '../../storage/segments/segment-block-header.ts';
 import type { FileNode } from '../file-tree-with-unsynced-changes.ts';
 import type { SimDisk } from '../disk.ts';
-import { cutSynced, nameOf, type SyncedEntry } from './synced-log-entry.ts';
+import { cutSynced, nameOf, type SyncedEntry } from './log-entry-parsed-from-disk.ts';
 
 interface FileRead {
   readonly name: JournalFileName & { readonly text: string };

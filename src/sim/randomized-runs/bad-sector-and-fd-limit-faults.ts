@@ -10,7 +10,7 @@ import { encodePartitionIdentity } from '../../storage/segments/segment-block-he
 import { DATA_DIRECTORY, hostOf } from '../cluster.ts';
 import { sealsOf } from './select-disk-bytes-to-corrupt.ts';
 import type { FaultContext } from './fault-injection-context-type.ts';
-import { TOPIC } from './run-plan-from-seed.ts';
+import { TOPIC } from './derive-plan-from-seed.ts';
 
 /**
  * A partition's offsets are divided into ranges of this size. Within each range, only one broker's

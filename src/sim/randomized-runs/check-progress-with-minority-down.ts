@@ -5,7 +5,7 @@
  */
 import { clearFaults } from './end-of-run-invariant-checks.ts';
 import { pause, type SwarmWorld } from './shared-simulation-state.ts';
-import { TOPIC } from './run-plan-from-seed.ts';
+import { TOPIC } from './derive-plan-from-seed.ts';
 
 /**
  * How long the minority stays down or cut off. This is effectively forever: only the final repair

@@ -29,8 +29,8 @@ import { LostLogs } from './track-replicas-with-lost-logs.ts';
 import { BROKERS_MAX } from './membership-change-counts.ts';
 import { originOf } from './unique-record-values.ts';
 import { PartitionHistory } from './client-response-recorder.ts';
-import type { SwarmPlan } from './run-plan-from-seed.ts';
-import { BALANCES, LETTERS, OUTPUTS, RECONFIGURED, TABLE, TOPIC } from './run-plan-from-seed.ts';
+import type { SwarmPlan } from './derive-plan-from-seed.ts';
+import { BALANCES, LETTERS, OUTPUTS, RECONFIGURED, TABLE, TOPIC } from './derive-plan-from-seed.ts';
 
 const REPLICAS = 3;
 

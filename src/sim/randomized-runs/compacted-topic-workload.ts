@@ -8,8 +8,8 @@ import { BrokerError } from '../../model/errors.ts';
 import { BatchBuilder } from '../../record/batch-builder.ts';
 import type { WatchedPartition } from '../checkers/fsynced-log-contents-tracker.ts';
 import type { SimRandom } from '../sim-random.ts';
-import { ShortLivedKeys, type TableRecord } from './generate-short-lived-keys.ts';
-import { TABLE } from './run-plan-from-seed.ts';
+import { ShortLivedKeys, type TableRecord } from './write-then-tombstone-record-keys.ts';
+import { TABLE } from './derive-plan-from-seed.ts';
 import { createTableWith } from './replication-with-compaction-workload.ts';
 import { checkRefusal, pause, within, type SwarmWorld } from './shared-simulation-state.ts';
 

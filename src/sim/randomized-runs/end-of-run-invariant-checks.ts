@@ -16,7 +16,7 @@ import { isSharedRackReason } from './scenarios/rack-failures.ts';
 import { catchUp } from './real-client-library-workload.ts';
 import { writeOnce } from './raw-produce-request-workload.ts';
 import { checkRefusal, pause, type SwarmWorld } from './shared-simulation-state.ts';
-import { TOPIC } from './run-plan-from-seed.ts';
+import { TOPIC } from './derive-plan-from-seed.ts';
 import { checkTables } from './replication-with-compaction-workload.ts';
 import { checkTransactions } from './transactions/end-of-run-outcome-checks.ts';
 

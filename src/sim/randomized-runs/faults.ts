@@ -8,9 +8,9 @@ import { hostOf } from '../cluster.ts';
 import type { SimDisk } from '../disk.ts';
 import { flipBit, loseWrite, misdirectWrite } from './corruption-faults.ts';
 import { cutOffLeader, loseVotes } from './election-faults.ts';
-import type { SwarmPlan } from './run-plan-from-seed.ts';
+import type { SwarmPlan } from './derive-plan-from-seed.ts';
 import { checkRefusal, noteBroken } from './shared-simulation-state.ts';
-import { TOPIC } from './run-plan-from-seed.ts';
+import { TOPIC } from './derive-plan-from-seed.ts';
 import { loseSectors, takeAllFiles } from './bad-sector-and-fd-limit-faults.ts';
 import type { FaultContext } from './fault-injection-context-type.ts';
 

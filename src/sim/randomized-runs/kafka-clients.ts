@@ -13,7 +13,7 @@ import { recordsOf } from './client-response-recorder.ts';
 import { batchOf } from './raw-produce-request-workload.ts';
 import { rawValue } from './unique-record-values.ts';
 import { pause, within, type SwarmWorld } from './shared-simulation-state.ts';
-import { TOPIC } from './run-plan-from-seed.ts';
+import { TOPIC } from './derive-plan-from-seed.ts';
 
 const HOST = 'kafka-client';
 /**

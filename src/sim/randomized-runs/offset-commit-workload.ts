@@ -5,7 +5,7 @@
 import type { BrokerError } from '../../model/errors.ts';
 import { CommitLedger } from '../checkers/committed-offset-never-decreases.ts';
 import { checkRefusal, pause, within, type SwarmWorld } from './shared-simulation-state.ts';
-import { TOPIC } from './run-plan-from-seed.ts';
+import { TOPIC } from './derive-plan-from-seed.ts';
 
 /**
  * How long to wait for a response. This is long enough for an offset commit to finish or fail, even

@@ -18,7 +18,7 @@ import { METADATA_TOPIC, type TopicPartition } from '../../model/topic-partition
 import { DATA_DIRECTORY, hostOf } from '../cluster.ts';
 import type { SimRandom } from '../sim-random.ts';
 import { BROKERS_MAX, type MemberChange } from './membership-change-counts.ts';
-import { TOPIC } from './run-plan-from-seed.ts';
+import { TOPIC } from './derive-plan-from-seed.ts';
 import {
   checkRefusal,
   noteBroken,

@@ -11,7 +11,7 @@ import {
   within,
   type SwarmWorld,
 } from './shared-simulation-state.ts';
-import { TOPIC } from './run-plan-from-seed.ts';
+import { TOPIC } from './derive-plan-from-seed.ts';
 
 /** Reads sequentially from its current offset, as a consumer does. */
 export class RawReader {

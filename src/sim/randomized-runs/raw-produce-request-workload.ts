@@ -14,7 +14,7 @@ import {
   within,
   type SwarmWorld,
 } from './shared-simulation-state.ts';
-import { hasOwnLoad, TOPIC, type SwarmPlan } from './run-plan-from-seed.ts';
+import { hasOwnLoad, TOPIC, type SwarmPlan } from './derive-plan-from-seed.ts';
 
 const PRODUCE_TIMEOUT_MS = 2000;
 const ANSWER_MS_MAX = 9000;

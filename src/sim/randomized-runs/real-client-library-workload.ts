@@ -12,7 +12,7 @@ import { hostOf } from '../cluster.ts';
 import { WEB_SOCKET_PORT } from '../simulated-client-listeners.ts';
 import { producerValue } from './unique-record-values.ts';
 import { noteBroken, pause, within, type SwarmWorld } from './shared-simulation-state.ts';
-import { TOPIC } from './run-plan-from-seed.ts';
+import { TOPIC } from './derive-plan-from-seed.ts';
 
 const GROUP = 'crowd';
 /** How many unanswered sends a producer may have. */

@@ -17,7 +17,7 @@ import { keyedRecordsOf, type KeyedRecord } from '../checkers/compaction-keeps-l
 import type { WatchedPartition } from '../checkers/fsynced-log-contents-tracker.ts';
 import type { SimRandom } from '../sim-random.ts';
 import { toleratedProblemsOf } from './expected-errors-after-corruption.ts';
-import { TABLE } from './run-plan-from-seed.ts';
+import { TABLE } from './derive-plan-from-seed.ts';
 import {
   checkRefusal,
   noteBroken,

@@ -24,7 +24,7 @@ import { groupSettings } from './share-and-consumer-group-settings.ts';
 import { consumerSettings, createConsumerTopic } from './groups/consumer-group-workload.ts';
 import { healMajority } from './check-progress-with-minority-down.ts';
 import { noChanges } from './membership-change-counts.ts';
-import { drawPlan, hasGroups, PACES, showPlan, type SwarmPlan } from './run-plan-from-seed.ts';
+import { drawPlan, hasGroups, PACES, showPlan, type SwarmPlan } from './derive-plan-from-seed.ts';
 import { isRaftFrame } from './is-raft-frame.ts';
 import { noScenarioFaults } from './scenarios/fault-scenario-interface.ts';
 import { createScenario, scenarioSettings } from './scenarios/create-scenario.ts';
@@ -39,7 +39,7 @@ import {
 } from './transactions/topic-and-broker-setup.ts';
 import { awaitHealth, checkAll, repair } from './end-of-run-invariant-checks.ts';
 import { noteBroken, pause, type SwarmWorld } from './shared-simulation-state.ts';
-import { TOPIC } from './run-plan-from-seed.ts';
+import { TOPIC } from './derive-plan-from-seed.ts';
 
 export interface SwarmOptions extends Pick<SimulationOptions, 'seed' | 'settle'> {
   /** Observes the run without changing it, so the seed still produces the same run. */

@@ -9,7 +9,7 @@ import type { WatchedPartition } from '../checkers/fsynced-log-contents-tracker.
 import type { SwarmChecks } from './checker-setup.ts';
 import type { PartitionHistory } from './client-response-recorder.ts';
 import type { MemberChanges } from './membership-change-counts.ts';
-import type { SwarmPlan } from './run-plan-from-seed.ts';
+import type { SwarmPlan } from './derive-plan-from-seed.ts';
 import type { Scenario, ScenarioFaults } from './scenarios/fault-scenario-interface.ts';
 
 export interface SwarmWorld {

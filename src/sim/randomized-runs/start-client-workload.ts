@@ -9,7 +9,7 @@ import { writeCompacted } from './compacted-topic-workload.ts';
 import { runConsumerGroup } from './groups/consumer-group-workload.ts';
 import { changeMembers } from './random-membership-changes.ts';
 import { changeTopics } from './topic-admin-workload.ts';
-import { hasOwnLoad } from './run-plan-from-seed.ts';
+import { hasOwnLoad } from './derive-plan-from-seed.ts';
 import { RawReader } from './raw-fetch-request-workload.ts';
 import { writeRaw } from './raw-produce-request-workload.ts';
 import { shareClients } from './shares/workload.ts';

@@ -4,7 +4,7 @@
  */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import type { SwarmSummary } from '../randomized-runs/run-statistics.ts';
-import type { CodeIdentity } from './commit-and-source-hash.ts';
+import type { CodeIdentity } from './git-revision-and-source-hash.ts';
 
 export interface SeedResult {
   readonly seed: number;

@@ -16,7 +16,7 @@ import type { FrameBuilder } from './encode-journal-write.ts';
 import { FRAME_HEADER_BYTES, type JournalSalt } from './journal-format.ts';
 import { BoundsFile } from './detect-missing-journal-files.ts';
 import { journalFileName, type FoundJournal, type JournalFileName } from './journal-reader.ts';
-import { NeededWrites } from './track-oldest-needed-write.ts';
+import { NeededWrites } from './oldest-write-needed-for-recovery.ts';
 
 /**
  * Callbacks for the start and the successful end of a journal write. `write` is the write's

@@ -43,7 +43,7 @@ import {
   type LogStart,
 } from '../log-checkpoint-and-marker-files.ts';
 import { LogDamage, NOT_COMPACTED, type Compacted } from '../log.ts';
-import type { LogOutline } from '../log-terms-and-raft-configurations.ts';
+import type { LogOutline } from '../raft-term-and-membership-history.ts';
 import { NewestSegment, newestSegmentIn } from '../segments/newest-segment-marker-file.ts';
 import {
   located,

@@ -25,7 +25,7 @@ import type { SegmentSummary } from '../segments/index-files.ts';
 import { LogDamage } from '../log.ts';
 import { decodeSeal, SEAL_BYTES, SEAL_MAGIC, type Seal } from '../segments/segment-block-header.ts';
 import { Segment, segmentName } from '../segments/segment.ts';
-import { LogOutline, type PlacedConfiguration } from '../log-terms-and-raft-configurations.ts';
+import { LogOutline, type PlacedConfiguration } from '../raft-term-and-membership-history.ts';
 
 export interface SegmentScan {
   /**

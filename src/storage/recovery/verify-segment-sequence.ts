@@ -25,7 +25,7 @@ import {
   type LogStart,
 } from '../log-checkpoint-and-marker-files.ts';
 import { LogDamage } from '../log.ts';
-import { LogOutline } from '../log-terms-and-raft-configurations.ts';
+import { LogOutline } from '../raft-term-and-membership-history.ts';
 import type { FilesEnd, JournalMember } from '../journal/partition-journal.ts';
 import type { Configuration } from '../../model/log-entry.ts';
 import type { Disk } from '../../platform/disk.ts';

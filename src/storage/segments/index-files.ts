@@ -22,7 +22,7 @@ import {
   type FrameKind,
 } from '../disk/checksummed-binary-file.ts';
 import { Segment } from './segment.ts';
-import type { PlacedConfiguration } from '../log-terms-and-raft-configurations.ts';
+import type { PlacedConfiguration } from '../raft-term-and-membership-history.ts';
 
 export const INDEX_FILE: FrameKind = { magic: 'FLIX', version: 1, name: 'the index' };
 export const TIME_INDEX_FILE: FrameKind = { magic: 'FLTX', version: 1, name: 'the time index' };

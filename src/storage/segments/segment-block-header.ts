@@ -82,7 +82,7 @@ export interface Seal {
  * shared write-ahead log).
  *
  * Suppose that a partition moves off this broker and later moves back. The new replica has a higher
- * `generation` (model/derive-id-for-recreated-replica.ts), so its tag is different. It therefore
+ * `generation` (model/directory-id-of-recreated-replica.ts), so its tag is different. It therefore
  * does not mistake the old replica's journal entries for its own.
  */
 export function sealedReplica(generation: number): number {

@@ -59,7 +59,7 @@ import {
   type SwapSource,
 } from './segment-swap-intent-file.ts';
 import { Segment } from './segment.ts';
-import { LogOutline } from '../log-terms-and-raft-configurations.ts';
+import { LogOutline } from '../raft-term-and-membership-history.ts';
 
 /** The dependencies of a log's segment files. */
 export interface SegmentFilesModules {

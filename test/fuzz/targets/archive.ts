@@ -3,7 +3,7 @@ import {
   decodeCatalog,
   encodeCatalog,
 } from '../../../src/archive/metadata-and-offsets-backup-format.ts';
-import { NewerFormat } from '../../../src/archive/manifest-and-catalog-file-format.ts';
+import { NewerFormat } from '../../../src/archive/metadata-file-format.ts';
 import {
   decodeHead,
   decodePage,

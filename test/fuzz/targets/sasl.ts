@@ -1,6 +1,6 @@
 /** Fuzzes what a Kafka client sends before it is authenticated. */
 import { FrameTooLong } from '../../../src/base/frame-assembler.ts';
-import type { LocalBroker } from '../../../src/broker/local-broker-interface.ts';
+import type { LocalBroker } from '../../../src/broker/non-forwarding-broker-api.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import type { Users } from '../../../src/model/scram-user-credentials.ts';
 import { encodeRequest } from '../../../src/protocol/kafka/request-response-frame-codec.ts';

@@ -21,7 +21,7 @@ import {
   showConfig,
 } from '../../../src/config/broker-config.ts';
 import { httpFailure } from '../../../src/gateway/http/response-builders.ts';
-import { findRoute } from '../../../src/gateway/http/read-only-operator-routes.ts';
+import { findRoute } from '../../../src/gateway/http/monitoring-routes.ts';
 import { isHostAllowed, mayConnect } from '../../../src/gateway/allowed-origins.ts';
 import { checkTopicConfigs } from '../../../src/metadata/topic-configs.ts';
 import { BrokerError } from '../../../src/model/errors.ts';

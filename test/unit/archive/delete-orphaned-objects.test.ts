@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { HeadUpdate } from '../../../src/archive/partition-manifest-update.ts';
 import { EMPTY_HEAD } from '../../../src/archive/partition-manifest.ts';
 import { ObjectBuilder } from '../../../src/archive/object-format.ts';
-import { StoredPartition } from '../../../src/archive/partition-object-io.ts';
+import { StoredPartition } from '../../../src/archive/read-and-write-archived-partitions.ts';
 import { sweep } from '../../../src/archive/delete-orphaned-objects.ts';
 import { uuid } from '../../../src/model/branded-id-and-offset-types.ts';
 import { SimRandom } from '../../../src/sim/sim-random.ts';

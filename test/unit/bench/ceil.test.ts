@@ -4,12 +4,12 @@
 // asserted.
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { majorityCount } from '../../../src/cli/bench/baseline/cumulative-acks.ts';
+import { majorityCount } from '../../../src/cli/bench/minimal-replicated-log/cumulative-acks.ts';
 import {
   FrameSplitter,
   makeFrame,
-} from '../../../src/cli/bench/baseline/length-crc-frame-codec.ts';
-import { measureCeil } from '../../../src/cli/bench/baseline/measure-baseline-throughput.ts';
+} from '../../../src/cli/bench/minimal-replicated-log/checksummed-frame-codec.ts';
+import { measureCeil } from '../../../src/cli/bench/minimal-replicated-log/measure-baseline-throughput.ts';
 import { NodeClock } from '../../../src/nodejs/clock.ts';
 
 test('frames are reassembled however the stream is split into chunks', () => {

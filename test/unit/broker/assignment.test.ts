@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { Assignment } from '../../../src/broker/replicas/replica-reconciler.ts';
 import type { PartitionSpec, Host } from '../../../src/host/multi-raft-host.ts';
 import { nodeId, type Uuid } from '../../../src/model/branded-id-and-offset-types.ts';
-import { replicaOfGeneration } from '../../../src/model/derive-id-for-recreated-replica.ts';
+import { replicaOfGeneration } from '../../../src/model/directory-id-of-recreated-replica.ts';
 import { partitionKey, type PartitionKey } from '../../../src/model/topic-partition.ts';
 import type { SimDisk } from '../../../src/sim/disk.ts';
 import { DATA, specOf, startHost } from '../../support/host-rig.ts';

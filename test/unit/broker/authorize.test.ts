@@ -8,7 +8,7 @@ import type {
   LocalBroker,
   OwnReplicas,
   ReadOutcome,
-} from '../../../src/broker/local-broker-interface.ts';
+} from '../../../src/broker/non-forwarding-broker-api.ts';
 import { listMoves } from '../../../src/broker/admin-operation-registry.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';

@@ -3,7 +3,10 @@
 // Method: a manual clock, and a simulated disk on which the next process finds what the previous
 // one stored.
 import { expect, test } from 'vitest';
-import { CLOCK_FILE, ClockJumps } from '../../../src/broker/replicas/retention-clock-jump-guard.ts';
+import {
+  CLOCK_FILE,
+  ClockJumps,
+} from '../../../src/broker/replicas/protect-retention-from-clock-jumps.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
 import { SILENT } from '../../support/log-entries.ts';
 import { settle } from '../../support/settle.ts';

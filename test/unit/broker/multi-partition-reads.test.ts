@@ -3,7 +3,7 @@
 // Method: two replicas that are their own majorities, in virtual time. The test completes the reads
 // of the second one manually.
 import { describe, expect, test } from 'vitest';
-import type { PartitionRead, ReadOutcome } from '../../../src/broker/local-broker-interface.ts';
+import type { PartitionRead, ReadOutcome } from '../../../src/broker/non-forwarding-broker-api.ts';
 import {
   isResult,
   readPartitions,

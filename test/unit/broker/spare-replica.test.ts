@@ -70,14 +70,11 @@ describe('a damaged replica', () => {
     ['lacks an offset', { match: [9, 1] }],
     ['lacks an entry without records', { match: [10, 0] }],
     ['does not vote', { isLearner: true }],
-  ] as const)(
-    'cannot be discarded if the other follower %s',
-    (_, changes) => {
-      const others = [follower(2, changes)];
-      if ('isLearner' in changes) others.push(follower(4, { lastContactMs: 60_000 }));
-      expect(canSpare(DAMAGED, described([damaged, ...others]))).toBe(false);
-    },
-  );
+  ] as const)('cannot be discarded if the other follower %s', (_, changes) => {
+    const others = [follower(2, changes)];
+    if ('isLearner' in changes) others.push(follower(4, { lastContactMs: 60_000 }));
+    expect(canSpare(DAMAGED, described([damaged, ...others]))).toBe(false);
+  });
 
   it('cannot be discarded while the partition has no leader', () => {
     expect(canSpare(DAMAGED, described([damaged, follower(2)], 'follower'))).toBe(false);

@@ -2,7 +2,7 @@
 // Method: random logs built in memory, compared with a simple model, and stored bytes written by hand.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { SpanPlanner } from '../../../src/broker/durable-streams/split-streams-into-offset-ranges.ts';
+import { SpanPlanner } from '../../../src/broker/durable-streams/index-records-by-offset-range.ts';
 import { SpanReader } from '../../../src/broker/durable-streams/find-stream-records-in-log.ts';
 import {
   checkName,

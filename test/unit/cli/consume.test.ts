@@ -177,13 +177,10 @@ test.each([
   [{ kind: 'last', count: 1000 }, 0],
   [{ kind: 'offset', offset: 17 }, 17],
   [{ kind: 'offset', offset: 50 }, 50],
-] as const)(
-  'the start option %j makes the reader start at offset %i',
-  async (startAt, start) => {
-    const broker = await filled(50);
-    expect(await resolveRange(broker.api(), DEMO, startAt)).toEqual({ start, end: 50 });
-  },
-);
+] as const)('the start option %j makes the reader start at offset %i', async (startAt, start) => {
+  const broker = await filled(50);
+  expect(await resolveRange(broker.api(), DEMO, startAt)).toEqual({ start, end: 50 });
+});
 
 test('an offset beyond the end is rejected with a clear error', async () => {
   const broker = await filled(5);

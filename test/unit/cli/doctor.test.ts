@@ -1,12 +1,9 @@
 // Goal: `doctor` reports real problems and nothing else. Method: sample broker self-descriptions.
 import { expect, test } from 'vitest';
 import type { SelfDescription } from '../../../src/broker/admin-operations/describe-local-broker.ts';
-import {
-  brokerChecks,
-  diskSpaceCheck,
-} from '../../../src/cli/doctor/broker-clock-disk-and-limit-checks.ts';
+import { brokerChecks, diskSpaceCheck } from '../../../src/cli/doctor/per-broker-checks.ts';
 import { type Check, renderChecks } from '../../../src/cli/doctor/check-result.ts';
-import { kafkaAddressesFor } from '../../../src/cli/doctor/running-cluster-checks.ts';
+import { kafkaAddressesFor } from '../../../src/cli/doctor/check-live-cluster.ts';
 import { markConsequences } from '../../../src/cli/doctor/deduplicate-failures.ts';
 import { groupChecks } from '../../../src/cli/doctor/group-checks.ts';
 import { agreementChecks } from '../../../src/cli/doctor/version-and-config-drift-checks.ts';

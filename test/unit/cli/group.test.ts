@@ -3,7 +3,7 @@
 // leave.
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { encodeMemberAssignment } from '../../../src/client/consumer/member-metadata-and-assignment-codec.ts';
-import type { FlotillaConnection } from '../../../src/client/connection/node-connect.ts';
+import type { FlotillaConnection } from '../../../src/client/connection/connect-from-nodejs.ts';
 import {
   mayReadAgain,
   retrying,

@@ -48,9 +48,12 @@ test('a null key or value prints nothing, and has size -1', () => {
   expect(show('%k|%v|%s', { ...RECORD, key: null, value: null })).toBe('||-1');
 });
 
-test.each(['%x', '%', 'a\\', '\\q', '%-5o'])('the output format %j is rejected as an invalid placeholder', (format) => {
-  expect(() => compileFormat(format)).toThrow('is not a placeholder');
-});
+test.each(['%x', '%', 'a\\', '\\q', '%-5o'])(
+  'the output format %j is rejected as an invalid placeholder',
+  (format) => {
+    expect(() => compileFormat(format)).toThrow('is not a placeholder');
+  },
+);
 
 test('keys and values are printed byte for byte, including binary data', () => {
   fc.assert(

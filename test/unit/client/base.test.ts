@@ -8,7 +8,7 @@ import { clientEvents, EventEmitter } from '../../../src/client/instrumentation-
 import { createLogger } from '../../../src/client/logger.ts';
 import { JitteredBackoff, retry } from '../../../src/client/retry.ts';
 import type { LogEntry } from '../../../src/client/types.ts';
-import { Utf8Bytes } from '../../../src/client/uint8array-with-utf8-to-string.ts';
+import { Utf8Bytes } from '../../../src/client/browser-buffer-substitute.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { Simulation } from '../../../src/sim/simulation.ts';
 import { settle } from '../../support/settle.ts';

@@ -1,7 +1,7 @@
 // A subscription that starts after the client has timed out must not keep running on the broker.
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { deferred } from '../../../src/client/deferred.ts';
-import { connect } from '../../../src/client/connection/node-connect.ts';
+import { connect } from '../../../src/client/connection/connect-from-nodejs.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';
 import { startHttpGateway, type HttpGateway } from '../../../src/gateway/http/server.ts';
 import { recordingLogger, silentMeter } from '../gateway/broker.ts';

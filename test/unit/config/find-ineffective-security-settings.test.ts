@@ -14,10 +14,7 @@ it.each([
   [{ ...ASKS, 'peer.ssl': 'required' }, ['ssl.client.auth']],
   [{ ...TLS, ...LOGINS, listeners: 'SSL://localhost:9092' }, ['sasl.enabled.mechanisms']],
   [{ ...LOGINS, listeners: 'SASL_PLAINTEXT://localhost:9092' }, []],
-])(
-  'the security settings that no listener uses are reported (config: %j)',
-  (settings, idle) => {
-    const config = resolveBrokerConfig([{ origin: 'broker.yaml', settings }]);
-    expect(idleProtection(config)).toEqual(idle);
-  },
-);
+])('the security settings that no listener uses are reported (config: %j)', (settings, idle) => {
+  const config = resolveBrokerConfig([{ origin: 'broker.yaml', settings }]);
+  expect(idleProtection(config)).toEqual(idle);
+});

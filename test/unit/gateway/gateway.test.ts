@@ -4,7 +4,7 @@ import { connect as connectTcp, type Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { WebSocket, type ClientOptions } from 'ws';
 import type { BrokerApi, ProduceReceipt } from '../../../src/api/broker-api.ts';
-import { connect } from '../../../src/client/connection/node-connect.ts';
+import { connect } from '../../../src/client/connection/connect-from-nodejs.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';
 import {
   startHttpGateway,

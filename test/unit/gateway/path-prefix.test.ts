@@ -3,7 +3,7 @@
 // forwards them.
 import { Kafka as KafkaJS, logLevel } from 'kafkajs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { connect } from '../../../src/client/connection/node-connect.ts';
+import { connect } from '../../../src/client/connection/connect-from-nodejs.ts';
 import { socketFactory } from '../../../src/client/kafkajs/index.ts';
 import { startCluster, type TestCluster } from '../../../src/testing/index.ts';
 

@@ -1,7 +1,7 @@
 // Goal: a client reaches a context of the registry only through a topic that it may read. Method: the route with a fake registry.
 import { expect, it } from 'vitest';
 import type { RouteModules } from '../../../src/gateway/http/route-types.ts';
-import { findRoute, queryThatCounts } from '../../../src/gateway/http/read-only-operator-routes.ts';
+import { findRoute, queryThatCounts } from '../../../src/gateway/http/monitoring-routes.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 
 function get(query: string) {

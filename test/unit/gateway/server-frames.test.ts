@@ -11,7 +11,7 @@ import {
   type ListenerContext,
 } from '../../../src/gateway/ws/upgrade-handler.ts';
 import { SLICE_PUSHES } from '../../../src/gateway/ws/share-one-fetch-among-subscribers.ts';
-import { ServerConnection } from '../../../src/gateway/ws/broker-side-websocket-connection.ts';
+import { ServerConnection } from '../../../src/gateway/ws/connection-with-frame-cache.ts';
 import { WsConnection } from '../../../src/gateway/ws/ws-connection.ts';
 import { SUBPROTOCOL } from '../../../src/protocol/client-frame.ts';
 import { brokerWith, recordingLogger } from './broker.ts';

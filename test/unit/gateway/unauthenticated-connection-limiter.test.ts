@@ -3,7 +3,7 @@
 // than that, and clients with a token.
 import { afterEach, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
-import { connect } from '../../../src/client/connection/node-connect.ts';
+import { connect } from '../../../src/client/connection/connect-from-nodejs.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';
 import { startHttpGateway, type HttpGateway } from '../../../src/gateway/http/server.ts';
 import { PendingLogins } from '../../../src/gateway/unauthenticated-connection-limiter.ts';

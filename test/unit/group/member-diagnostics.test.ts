@@ -91,27 +91,22 @@ describe('a coordinator', () => {
   it.each([
     ['sends again', 'member-returned'],
     ['loses its connection', 'connection-ended'],
-  ] as const)(
-    'emits only one diagnostic event when an expired member %s twice',
-    (_what, kind) => {
-      const rig = new GroupRig();
-      const { memberId, generationId } = join(rig);
-      rig.advance(20 * SECOND);
-      const lost = { groupId: 'g', memberId, clientId: 'c', clientHost: '/h', heardAtMs: START_MS };
-      const seen = kind === 'member-returned' ? {} : { connection: 'silent' };
-      for (let time = 0; time < 2; time += 1) {
-        if (kind === 'connection-ended') end(rig, memberId, 'silent');
-        else {
-          expect(rig.ask({ kind: 'heartbeat', groupId: 'g', memberId, generationId })).toBe(
-            'UNKNOWN_MEMBER_ID',
-          );
-        }
+  ] as const)('emits only one diagnostic event when an expired member %s twice', (_what, kind) => {
+    const rig = new GroupRig();
+    const { memberId, generationId } = join(rig);
+    rig.advance(20 * SECOND);
+    const lost = { groupId: 'g', memberId, clientId: 'c', clientHost: '/h', heardAtMs: START_MS };
+    const seen = kind === 'member-returned' ? {} : { connection: 'silent' };
+    for (let time = 0; time < 2; time += 1) {
+      if (kind === 'connection-ended') end(rig, memberId, 'silent');
+      else {
+        expect(rig.ask({ kind: 'heartbeat', groupId: 'g', memberId, generationId })).toBe(
+          'UNKNOWN_MEMBER_ID',
+        );
       }
-      expect(rig.events.filter((event) => event.kind === kind)).toEqual([
-        { kind, ...lost, ...seen },
-      ]);
-    },
-  );
+    }
+    expect(rig.events.filter((event) => event.kind === kind)).toEqual([{ kind, ...lost, ...seen }]);
+  });
 
   it('reports that the member holding up a rebalance has closed its connection', () => {
     const rig = new GroupRig();

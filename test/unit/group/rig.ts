@@ -1,7 +1,7 @@
 import { GroupCoordinator, type CoordinatorRequest } from '../../../src/group/coordinator.ts';
 import { fetchOffsets } from '../../../src/group/fetch-offsets.ts';
 import { GroupImage } from '../../../src/group/consumer-offsets-image.ts';
-import type { ConsumerGroupContext } from '../../../src/group/consumer-protocol/topic-metadata-and-settings.ts';
+import type { ConsumerGroupContext } from '../../../src/group/consumer-protocol/coordinator-context.ts';
 import type { GroupEvent, Outcome, Reply } from '../../../src/group/coordinator-result.ts';
 import type { GroupRecord } from '../../../src/group/consumer-offsets-record-codec.ts';
 import type {

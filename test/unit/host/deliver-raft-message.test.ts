@@ -8,7 +8,7 @@ import { ORIGIN } from '../../../src/model/log-position.ts';
 import {
   generationOf,
   replicaOfGeneration,
-} from '../../../src/model/derive-id-for-recreated-replica.ts';
+} from '../../../src/model/directory-id-of-recreated-replica.ts';
 import type { Replica } from '../../../src/partition/replica.ts';
 import type { Message } from '../../../src/raft/messages.ts';
 import { replicaIdOf, specOf } from '../../support/host-rig.ts';

@@ -15,7 +15,7 @@ import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
 import {
   generationOf,
   replicaOfGeneration,
-} from '../../../src/model/derive-id-for-recreated-replica.ts';
+} from '../../../src/model/directory-id-of-recreated-replica.ts';
 import { flotilla } from '../../../src/protocol/generated/metadata.js';
 import { brokerOf, contextOf, idOf, Metadata } from './samples.ts';
 

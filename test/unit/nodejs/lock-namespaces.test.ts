@@ -18,11 +18,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, describe, expect, it } from 'vitest';
 import { lockByAnnouncement } from '../../../src/nodejs/directory-lock.ts';
 import { NodeDisk } from '../../../src/nodejs/disk.ts';
-import {
-  isLongBefore,
-  touch,
-  type Touch,
-} from '../../../src/nodejs/lock-file-age.ts';
+import { isLongBefore, touch, type Touch } from '../../../src/nodejs/detect-stale-lock-file.ts';
 import { linuxProcesses, type Processes } from '../../../src/nodejs/process-start-time.ts';
 
 const root = mkdtempSync(`${tmpdir()}/flotilla-lock-`);
@@ -96,12 +92,9 @@ describe('the heartbeat of a lock holder', () => {
   it.each([
     ['came long ago', at(1e12 - 20_000, 1e12 - 20_000, 30_000), limits],
     ['is from before a restart', at(1e12 - 20_000, 1e12 - 20_000, 9e9), elsewhere],
-  ])(
-    'counts as expired once it is older than the time limit (case: it %s)',
-    (_, last, known) => {
-      expect(isLongBefore(last, now, known)).toBe(true);
-    },
-  );
+  ])('counts as expired once it is older than the time limit (case: it %s)', (_, last, known) => {
+    expect(isLongBefore(last, now, known)).toBe(true);
+  });
 
   it.each([
     ['the clock has since been set forward', at(1e12 - 1e9, 1e12 - 1e9, 49_500), limits],
@@ -113,12 +106,9 @@ describe('the heartbeat of a lock holder', () => {
     ],
     ['the clock of the other machine is behind', at(1e12 - 1e9, 1e12 - 500, 30_000), elsewhere],
     ['the clock of the file system is behind', at(1e12 - 500, 1e12 - 1e9, 30_000), elsewhere],
-  ])(
-    'is not considered expired if the lock file looks old only because %s',
-    (_, last, known) => {
-      expect(isLongBefore(last, now, known)).toBe(false);
-    },
-  );
+  ])('is not considered expired if the lock file looks old only because %s', (_, last, known) => {
+    expect(isLongBefore(last, now, known)).toBe(false);
+  });
 });
 
 it('at most one of two processes gets the data directory lock if both try to acquire it at the same time', async () => {

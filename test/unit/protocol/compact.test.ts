@@ -158,16 +158,13 @@ describe('when the table-driven decoder gets invalid or unusual input', () => {
   it.each([
     ['adds to the first', [0x08, 1, 0x92, 1, 2, 0x08, 1, 0x92, 1, 2, 0x10, 2]],
     ['of a oneof is the one', [0x08, 1, 0x3a, 2, 0x08, 1, 0x22, 0]],
-  ])(
-    'it matches the generated protobuf decoder on a field that occurs twice (%s)',
-    (_, bytes) => {
-      const source = Uint8Array.from(bytes);
-      const theirs = generatedFlotilla.v1.ClientFrame.decode(source);
-      const ours = compactFlotilla.v1['ClientFrame']!.decode(source);
-      const written = compactFlotilla.v1['ClientFrame']!.encode(ours).finish();
-      expect(hexOf(written)).toBe(hexOf(generatedFlotilla.v1.ClientFrame.encode(theirs).finish()));
-    },
-  );
+  ])('it matches the generated protobuf decoder on a field that occurs twice (%s)', (_, bytes) => {
+    const source = Uint8Array.from(bytes);
+    const theirs = generatedFlotilla.v1.ClientFrame.decode(source);
+    const ours = compactFlotilla.v1['ClientFrame']!.decode(source);
+    const written = compactFlotilla.v1['ClientFrame']!.encode(ours).finish();
+    expect(hexOf(written)).toBe(hexOf(generatedFlotilla.v1.ClientFrame.encode(theirs).finish()));
+  });
 
   it('a 64-bit number beyond 2^53 - 1 is rejected', () => {
     const bytes = compact.Writer.create().uint64(SAFE.max).finish();

@@ -103,11 +103,13 @@ describe.each(CODECS)('the $name codec', ({ name, compress, decompress }) => {
   it('either throws or respects the decompressed size limit when its input is corrupt', () => {
     const sound = compress(LONG_TEXT.subarray(0, 3000));
     const run = (bytes: Uint8Array): void => {
+      let length = 0;
       try {
-        expect(decompress(bytes, 200_000).length).toBeLessThanOrEqual(200_000);
+        length = decompress(bytes, 200_000).length;
       } catch (error) {
         expect(error).toBeInstanceOf(Error);
       }
+      expect(length).toBeLessThanOrEqual(200_000);
     };
     for (let at = 0; at < sound.length; at += 1) {
       run(sound.subarray(0, at));

@@ -51,6 +51,20 @@ describe('after a process crash', () => {
     await disk.lock('/data/lock');
     await expect(disk.lock('/data/lock')).rejects.toThrow('locked');
   });
+
+  it('a write that was still in flight may be applied fully, partly, or not at all', async () => {
+    const lengths = new Set<number>();
+    for (const seed of SEEDS) {
+      const simulation = new Simulation({ seed, settle });
+      const disk = simulation.disk('n1');
+      const file = await simulation.run(disk.open('/log', 'write'));
+      void file.write(0, [filled(100, 1)]);
+      simulation.killNode('n1');
+      lengths.add((await bytesOf(disk.clone('process'), '/log')).length);
+    }
+    expect(lengths.has(0)).toBe(true);
+    expect(lengths.size).toBeGreaterThan(20);
+  });
 });
 
 describe('after a power cut', () => {
@@ -167,20 +181,6 @@ describe('after a power cut', () => {
     const writing = file.write(10, [filled(10, 2)]);
     await simulation.run(Promise.all([syncing, writing]));
     expect((await bytesOf(disk.clone('power', { data: 'synced' }), '/log')).length).toBe(10);
-  });
-
-  it('a write that was still in flight may be applied fully, partly, or not at all', async () => {
-    const lengths = new Set<number>();
-    for (const seed of SEEDS) {
-      const simulation = new Simulation({ seed, settle });
-      const disk = simulation.disk('n1');
-      const file = await simulation.run(disk.open('/log', 'write'));
-      void file.write(0, [filled(100, 1)]);
-      simulation.killNode('n1');
-      lengths.add((await bytesOf(disk.clone('process'), '/log')).length);
-    }
-    expect(lengths.has(0)).toBe(true);
-    expect(lengths.size).toBeGreaterThan(20);
   });
 });
 

@@ -106,16 +106,16 @@ describe('a stalled link', () => {
     await simulation.runFor(300);
     expect(far.texts).toEqual(['a', 'b', 'c']);
   });
+});
 
-  it('delays a frame by the configured latency of 50 ms', async () => {
-    const { simulation, near, far } = await connected();
-    simulation.network.link('client', 'server').latencyUs = [50_000, 50_000];
-    near.connection.send([text('a')]);
-    await simulation.runFor(50);
-    expect(far.frames).toEqual([]);
-    await simulation.runFor(1);
-    expect(far.texts).toEqual(['a']);
-  });
+it('a simulated link delays a frame by the configured latency of 50 ms', async () => {
+  const { simulation, near, far } = await connected();
+  simulation.network.link('client', 'server').latencyUs = [50_000, 50_000];
+  near.connection.send([text('a')]);
+  await simulation.runFor(50);
+  expect(far.frames).toEqual([]);
+  await simulation.runFor(1);
+  expect(far.texts).toEqual(['a']);
 });
 
 describe('a killed node', () => {

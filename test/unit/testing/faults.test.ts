@@ -61,23 +61,23 @@ describe('crashing a broker in a test cluster', () => {
     expect(await read(cluster)).toEqual([]);
   });
 
-  it('a write is acknowledged late if slowDisk() has slowed down the disk of every broker', async () => {
-    for (const storage of ['memory', 'disk'] as const) {
-      await using cluster = await startCluster({ storage, topics: { orders: 1 } });
-      await write(cluster, 'fast');
-      for (const { id } of cluster.brokers) cluster.slowDisk(id, 100);
-      const startedAt = performance.now();
-      await write(cluster, 'slow');
-      expect(performance.now() - startedAt).toBeGreaterThanOrEqual(99);
-      for (const { id } of cluster.brokers) cluster.slowDisk(id, 0);
-    }
-  });
-
   it('is rejected if the cluster uses a real disk', async () => {
     await using cluster = await startCluster({ brokers: 1, storage: 'disk' });
     await expect(cluster.crash(1)).rejects.toThrow(/storage "memory"/);
     expect(cluster.brokers[0]!.isRunning).toBe(true);
   });
+});
+
+it('a write is acknowledged late if slowDisk() has slowed down the disk of every broker', async () => {
+  for (const storage of ['memory', 'disk'] as const) {
+    await using cluster = await startCluster({ storage, topics: { orders: 1 } });
+    await write(cluster, 'fast');
+    for (const { id } of cluster.brokers) cluster.slowDisk(id, 100);
+    const startedAt = performance.now();
+    await write(cluster, 'slow');
+    expect(performance.now() - startedAt).toBeGreaterThanOrEqual(99);
+    for (const { id } of cluster.brokers) cluster.slowDisk(id, 0);
+  }
 });
 
 describe('isolateLeader', () => {

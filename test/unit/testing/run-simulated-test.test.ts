@@ -170,7 +170,10 @@ describe('a failing test', () => {
     [{ seed: -1 }, /seed cannot be -1/],
     [{ runs: 0 }, /cannot be 0 runs/],
     [{ brokers: 99 }, /cannot have 99 brokers/],
-  ])('reports which option is invalid when the simulation options are %j', async (options, text) => {
-    await expect(simulate(options, async () => {})).rejects.toThrow(text);
-  });
+  ])(
+    'reports which option is invalid when the simulation options are %j',
+    async (options, text) => {
+      await expect(simulate(options, async () => {})).rejects.toThrow(text);
+    },
+  );
 });

@@ -9,7 +9,7 @@ import {
   ACL_RESOURCES,
   type Acl,
 } from '../../../model/acl.ts';
-import type { Entry } from '../../../metadata/key-value-entries.ts';
+import type { Entry } from '../../../metadata/generic-key-value-store.ts';
 
 export const ACL_KIND = 'acl';
 

@@ -1,5 +1,5 @@
 import { CLUSTER_NAME, type Acl } from '../../../model/acl.ts';
-import { KEY_LENGTH_MAX } from '../../../metadata/change-key-value-entries.ts';
+import { KEY_LENGTH_MAX } from '../../../metadata/update-key-value-store.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import { aclEntry } from './store-acls-in-metadata.ts';
 

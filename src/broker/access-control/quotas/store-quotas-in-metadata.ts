@@ -1,5 +1,5 @@
 /** Stores quotas as metadata entries. */
-import type { EntriesChange } from '../../../metadata/key-value-entries.ts';
+import type { EntriesChange } from '../../../metadata/generic-key-value-store.ts';
 import {
   isQuotaLimit,
   type Quota,

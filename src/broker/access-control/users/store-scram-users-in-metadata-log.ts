@@ -1,5 +1,5 @@
 /** Stores users as metadata entries, one per user and SCRAM mechanism. */
-import type { EntriesChange, Entry, EntryId } from '../../../metadata/key-value-entries.ts';
+import type { EntriesChange, Entry, EntryId } from '../../../metadata/generic-key-value-store.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import { ANONYMOUS } from '../../../model/principal.ts';

@@ -6,7 +6,7 @@ import type { TransactionView } from '../../../api/views/open-transaction-respon
 import { showDuration } from '../../../base/format-units.ts';
 import { GROUPS_TOPIC, showTopicPartition } from '../../../model/topic-partition.ts';
 import { OVERDUE_MS } from '../health/list-open-transactions.ts';
-import { adviceFor } from '../health/blocking-transaction-advice.ts';
+import { adviceFor } from '../health/advice-for-hanging-transactions.ts';
 import { showPartitions, type Finding } from '../../../api/views/group-diagnostic-finding.ts';
 import type { GroupView, PartitionView } from './describe-group-with-lag.ts';
 

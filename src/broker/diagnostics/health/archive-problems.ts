@@ -1,4 +1,4 @@
-import { hasArchive } from '../../../metadata/archive-and-restore-state.ts';
+import { hasArchive } from '../../../metadata/archive-owner-and-restore-status.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
 import type { NodeId } from '../../../model/branded-id-and-offset-types.ts';
 import type { Reason } from './unhealthy-partitions.ts';

@@ -19,7 +19,7 @@ import type {
   LocalMember,
   LocalMembers,
   MemberSession,
-} from '../../consumer-state-for-transactions.ts';
+} from '../../track-rebalances-in-transactions.ts';
 import type { Offsets } from '../../types/producer.ts';
 import type { CoordinatorLink } from './coordinator-client.ts';
 

@@ -9,10 +9,10 @@
  */
 import type { ProducerIdentity } from '../../../model/transaction-types.ts';
 import { FlotillaOutcomeUnknown, KafkaJSNonRetriableError } from '../../errors.ts';
-import type { LocalMembers } from '../../consumer-state-for-transactions.ts';
+import type { LocalMembers } from '../../track-rebalances-in-transactions.ts';
 import type { Transaction } from '../../types/producer.ts';
 import { CheckedSender, type CheckedSenderOptions } from '../validate-and-send-messages.ts';
-import type { RecordSender } from '../partition-and-enqueue-records.ts';
+import type { RecordSender } from '../route-records-to-partition-queues.ts';
 import type { CoordinatorLink } from './coordinator-client.ts';
 import { SentOffsets } from './consumer-offset-commits.ts';
 

@@ -3,7 +3,7 @@
  * to the end offsets that the partitions had when it began.
  */
 import { jsonLineOf } from '../../../record/format-record-as-json-line.ts';
-import type { Matches } from '../filter/match-filter.ts';
+import type { Matches } from '../filter/compile-to-predicate.ts';
 import { MergedReader, type Progress, type ReadOptions } from './merge-partitions-by-timestamp.ts';
 import { PartitionCursor, type Kept } from './partition-cursor.ts';
 import type { PartitionPosition } from './resolve-start-offsets.ts';

@@ -3,7 +3,7 @@
  * grows at one end and drops rows at the other. Dropped rows are read again if the user pages back
  * to them.
  */
-import type { Matches } from '../filter/match-filter.ts';
+import type { Matches } from '../filter/compile-to-predicate.ts';
 import { MergedReader, type Progress, type ReadOptions } from './merge-partitions-by-timestamp.ts';
 import { PartitionCursor, type Direction } from './partition-cursor.ts';
 import type { PartitionPosition } from './resolve-start-offsets.ts';

@@ -3,7 +3,7 @@
  */
 import { hexLines } from './hex-dump.ts';
 import { jsonLines } from './json-pretty-printer.ts';
-import type { ShownLines } from './lazy-text-lines.ts';
+import type { ShownLines } from './build-text-lines-on-demand.ts';
 import { textLines } from './wrap-plain-text-lines.ts';
 
 export type View = 'json' | 'text' | 'hex';

@@ -10,7 +10,7 @@ import {
   type ShownLines,
   type Span,
   type SpanKind,
-} from './lazy-text-lines.ts';
+} from './build-text-lines-on-demand.ts';
 import { withInvisibleCharacters } from './highlight-invisible-characters.ts';
 
 const INDENT = 2;

@@ -8,7 +8,7 @@
  * contain only changes. From v12 the response reports the diverging epoch and the current leader.
  * From v13 topics are identified by id.
  */
-import type { ReadLimits, ReadOutcome } from '../../../broker/local-broker-interface.ts';
+import type { ReadLimits, ReadOutcome } from '../../../broker/non-forwarding-broker-api.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { Isolation } from '../../../model/isolation-level.ts';
@@ -17,7 +17,7 @@ import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-reg
 import type { CallContext, Handler } from '../handler-types.ts';
 import { NO_ERROR, partitionError } from '../error-codes.ts';
 import { readOf, type FetchSession, type ResponseTopic } from '../fetch-session.ts';
-import { withSkippableEnd } from '../empty-batch-client-workarounds.ts';
+import { withSkippableEnd } from '../replace-empty-batches-in-fetch.ts';
 import { LeaderHints } from '../leader-hints.ts';
 import { isForwarded } from '../kafkajs-leader-change-workaround.ts';
 import { NoLeaderResponse } from '../fetch-read-ahead.ts';

@@ -2,7 +2,7 @@
  * IncrementalAlterConfigs v0-1: changes individual configs of a topic or group, or this broker's
  * replication throttles.
  */
-import type { TopicConfigDecision } from '../../../broker/local-broker-interface.ts';
+import type { TopicConfigDecision } from '../../../broker/non-forwarding-broker-api.ts';
 import { changeGroupConfigs } from '../../../broker/admin-operation-registry.ts';
 import { isGroupConfig } from '../../../metadata/group-configs.ts';
 import { isTopicConfig } from '../../../metadata/topic-configs.ts';

@@ -6,7 +6,10 @@
  * Kafka's special timestamps are -1 (latest), -2 (earliest), -3 (max timestamp), -4 (earliest
  * local), -5 (latest tiered) and -6 (earliest pending upload).
  */
-import type { OwnListOffsetsRequest, TierOffset } from '../../../broker/local-broker-interface.ts';
+import type {
+  OwnListOffsetsRequest,
+  TierOffset,
+} from '../../../broker/non-forwarding-broker-api.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';

@@ -6,7 +6,7 @@
  * rejects the write and names the current leader. From v12, a write adds its partition to the
  * transaction. From v13, topics are identified by id.
  */
-import { copyIfSmallView } from '../../../base/copy-to-release-large-buffer.ts';
+import { copyIfSmallView } from '../../../base/copy-small-view-of-large-buffer.ts';
 import type { Acks } from '../../../api/broker-api.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { TransactionClaim } from '../../../model/transaction-types.ts';

@@ -7,7 +7,7 @@
 import { nodeId } from '../../../model/branded-id-and-offset-types.ts';
 import { GROUPS_TOPIC, showTopicPartition } from '../../../model/topic-partition.ts';
 import type { SimRandom } from '../../sim-random.ts';
-import { TOPIC } from '../run-plan-from-seed.ts';
+import { TOPIC } from '../derive-plan-from-seed.ts';
 import {
   checkRefusal,
   noteBroken,

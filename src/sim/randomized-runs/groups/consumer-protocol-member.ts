@@ -5,7 +5,7 @@
  */
 import type { AssignedTopic, ConsumerHeartbeatRequest } from '../../../api/group/requests.ts';
 import { GuaranteeViolation } from '../../checkers/checker-base-class.ts';
-import { TOPIC } from '../run-plan-from-seed.ts';
+import { TOPIC } from '../derive-plan-from-seed.ts';
 import { pause } from '../shared-simulation-state.ts';
 import {
   HEARTBEAT_MS,

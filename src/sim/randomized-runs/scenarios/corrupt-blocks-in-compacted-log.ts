@@ -11,7 +11,7 @@ import type { SimRandom } from '../../sim-random.ts';
 import { toleratedProblemsOf } from '../expected-errors-after-corruption.ts';
 import { damageTargets, type DamageTarget } from '../select-disk-bytes-to-corrupt.ts';
 import type { DamagedBroker } from '../broker-with-disk-corruption.ts';
-import { TABLE } from '../run-plan-from-seed.ts';
+import { TABLE } from '../derive-plan-from-seed.ts';
 import { pause, type SwarmWorld } from '../shared-simulation-state.ts';
 import { attempt, moveLeader } from './ignore-timeouts-and-retriable-errors.ts';
 import type { Scenario } from './fault-scenario-interface.ts';

@@ -17,7 +17,7 @@ import type { RawKafkaClient } from '../../raw-kafka-client.ts';
 import type { SimRandom } from '../../sim-random.ts';
 import { OUTPUT_PARTITIONS, TRANSACTIONAL_IDS } from '../transactions/topic-and-broker-setup.ts';
 import { pause, type SwarmWorld } from '../shared-simulation-state.ts';
-import { DelayingConnections, type ClientProfile } from './request-delaying-connections.ts';
+import { DelayingConnections, type ClientProfile } from './connections-that-delay-requests.ts';
 import { attempt, moveLeader } from './ignore-timeouts-and-retriable-errors.ts';
 
 type DelayChances = Readonly<Partial<Record<ApiName, number>>>;

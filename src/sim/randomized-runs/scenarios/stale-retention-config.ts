@@ -8,7 +8,7 @@ import { BatchBuilder } from '../../../record/batch-builder.ts';
 import type { WatchedPartition } from '../../checkers/fsynced-log-contents-tracker.ts';
 import { hostOf } from '../../cluster.ts';
 import type { SimRandom } from '../../sim-random.ts';
-import { RECONFIGURED } from '../run-plan-from-seed.ts';
+import { RECONFIGURED } from '../derive-plan-from-seed.ts';
 import { readReplicas } from '../replication-with-compaction-workload.ts';
 import { pause, type SwarmWorld } from '../shared-simulation-state.ts';
 import { attempt, moveLeader } from './ignore-timeouts-and-retriable-errors.ts';

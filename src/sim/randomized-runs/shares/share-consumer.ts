@@ -18,7 +18,7 @@ import { GuaranteeViolation } from '../../checkers/checker-base-class.ts';
 import type { TimeAndTerm } from '../../checkers/shares/share-group-checkers.ts';
 import type { SimRandom } from '../../sim-random.ts';
 import { recordsOf } from '../client-response-recorder.ts';
-import { TOPIC } from '../run-plan-from-seed.ts';
+import { TOPIC } from '../derive-plan-from-seed.ts';
 import { checkRefusal, pause, within, type SwarmWorld } from '../shared-simulation-state.ts';
 import { ATTEMPTS_MAX, nameOf, QUEUE, type Terms } from './share-group-setup.ts';
 

@@ -7,7 +7,7 @@ import { GROUPS_TOPIC } from '../../../model/topic-partition.ts';
 import { iterateRecords, type RecordView } from '../../../record/iterate-records.ts';
 import { DEAD_LETTER_HEADERS, type PartitionProgress } from '../../../api/share/requests.ts';
 import type { Letter } from '../../checkers/shares/share-group-checkers.ts';
-import { LETTERS, TOPIC } from '../run-plan-from-seed.ts';
+import { LETTERS, TOPIC } from '../derive-plan-from-seed.ts';
 import {
   checkRefusal,
   noteBroken,

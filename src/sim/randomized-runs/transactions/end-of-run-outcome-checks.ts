@@ -9,7 +9,7 @@ import {
 } from '../../../model/topic-partition.ts';
 import type { Replica } from '../../../partition/replica.ts';
 import type { KeyedRecord } from '../../checkers/compaction-keeps-last-values.ts';
-import { BALANCES } from '../run-plan-from-seed.ts';
+import { BALANCES } from '../derive-plan-from-seed.ts';
 import { checkRefusal, pause, type SwarmWorld } from '../shared-simulation-state.ts';
 import { drawFetch, isStable, shown } from './read-committed-consumer-workload.ts';
 import { TRANSACTIONAL_IDS, writtenPartitions } from './topic-and-broker-setup.ts';

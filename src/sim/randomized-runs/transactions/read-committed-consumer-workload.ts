@@ -7,7 +7,7 @@ import { endOffsetOf } from '../../../storage/reading/find-record-by-timestamp.t
 import { keyedRecordsOf } from '../../checkers/compaction-keeps-last-values.ts';
 import type { CommittedRead } from '../../checkers/transactions/transaction-atomicity.ts';
 import type { SimRandom } from '../../sim-random.ts';
-import { BALANCES } from '../run-plan-from-seed.ts';
+import { BALANCES } from '../derive-plan-from-seed.ts';
 import {
   checkRefusal,
   noteBroken,

@@ -5,7 +5,7 @@
 import { partitionKey, type TopicPartition } from '../../../model/topic-partition.ts';
 import type { SimRandom } from '../../sim-random.ts';
 import { compactedConfigs } from '../compacted-topic-workload.ts';
-import { BALANCES, OUTPUTS, type SwarmPlan } from '../run-plan-from-seed.ts';
+import { BALANCES, OUTPUTS, type SwarmPlan } from '../derive-plan-from-seed.ts';
 import type { SwarmWorld } from '../shared-simulation-state.ts';
 
 /**

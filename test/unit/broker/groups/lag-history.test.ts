@@ -2,7 +2,7 @@
 // Method: the lag history with an image of committed offsets, and log ends and a clock that the
 // test controls.
 import { expect, it } from 'vitest';
-import type { GroupShard } from '../../../../src/broker/groups/offsets-partition-coordinator.ts';
+import type { GroupShard } from '../../../../src/broker/groups/group-coordinator-shard.ts';
 import { LagHistory } from '../../../../src/broker/groups/lag-history.ts';
 import type { ActiveGroupCoordinator } from '../../../../src/broker/groups/active-group-coordinator.ts';
 import type { LogEnd } from '../../../../src/broker/replicas/high-watermark-and-log-start-cache.ts';

@@ -7,7 +7,7 @@ import type { OperationContext } from '../../../../src/broker/admin-operations/o
 import type { Operation } from '../../../../src/broker/admin-operations/define-admin-operation.ts';
 import { administer } from '../../../../src/broker/admin-operations/decode-and-run-admin-operation.ts';
 import { definitionOf } from '../../../../src/broker/admin-operations/define-admin-operation.ts';
-import { applyEntries } from '../../../../src/metadata/key-value-entries.ts';
+import { applyEntries } from '../../../../src/metadata/generic-key-value-store.ts';
 import type { MetadataImage } from '../../../../src/metadata/image.ts';
 import type {
   ScramMechanism,

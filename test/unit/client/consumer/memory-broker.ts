@@ -11,7 +11,7 @@ import type {
 import { type CoordinatorRequest, GroupCoordinator } from '../../../../src/group/coordinator.ts';
 import { fetchOffsets } from '../../../../src/group/fetch-offsets.ts';
 import { GroupImage } from '../../../../src/group/consumer-offsets-image.ts';
-import type { ConsumerGroupContext } from '../../../../src/group/consumer-protocol/topic-metadata-and-settings.ts';
+import type { ConsumerGroupContext } from '../../../../src/group/consumer-protocol/coordinator-context.ts';
 import type { Outcome } from '../../../../src/group/coordinator-result.ts';
 import type { GroupRequest, GroupResponse } from '../../../../src/api/group/requests.ts';
 import { deferred, type Deferred } from '../../../../src/client/deferred.ts';

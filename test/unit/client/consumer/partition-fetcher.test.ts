@@ -10,7 +10,7 @@ import {
   PartitionFeed,
   type TakenBatches,
 } from '../../../../src/client/consumer/partition-fetcher.ts';
-import { CONTIGUOUS } from '../../../../src/model/skipped-or-truncated-offsets.ts';
+import { CONTIGUOUS } from '../../../../src/model/offset-gaps-in-fetch-results.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import { term } from '../../../../src/model/branded-id-and-offset-types.ts';
 import { iterateRecords } from '../../../../src/record/iterate-records.ts';

@@ -8,7 +8,7 @@ import type {
   Subscription,
 } from '../../../../src/client/connection/partition-subscription.ts';
 import { deferred } from '../../../../src/client/deferred.ts';
-import type { Continuity } from '../../../../src/model/skipped-or-truncated-offsets.ts';
+import type { Continuity } from '../../../../src/model/offset-gaps-in-fetch-results.ts';
 import { BrokerError, type ErrorName } from '../../../../src/model/errors.ts';
 import { offset, term, uuid } from '../../../../src/model/branded-id-and-offset-types.ts';
 import { BatchBuilder } from '../../../../src/record/batch-builder.ts';

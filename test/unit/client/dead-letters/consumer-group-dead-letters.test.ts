@@ -1,7 +1,7 @@
 // Goal: parked records are listed unchanged, are retried only by their own group, and disappear
 // when deleted. Method: a real consumer parks them in a test cluster.
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { FlotillaConnection } from '../../../../src/client/connection/node-connect.ts';
+import type { FlotillaConnection } from '../../../../src/client/connection/connect-from-nodejs.ts';
 import type { AttemptPayload } from '../../../../src/client/types.ts';
 import {
   deleteParked,

@@ -7,7 +7,7 @@ import {
   type Term,
 } from '../../../../src/console/messages/filter/parsed-filter-types.ts';
 import { valuesAt } from '../../../../src/console/messages/filter/json-path.ts';
-import { matcherOf } from '../../../../src/console/messages/filter/match-filter.ts';
+import { matcherOf } from '../../../../src/console/messages/filter/compile-to-predicate.ts';
 import { parseFilter } from '../../../../src/console/messages/filter/parse-filter.ts';
 
 const NOW = Date.parse('2026-03-04T12:00:00Z');

@@ -2,7 +2,7 @@
 // directions. Method: random in-memory topics, checked against a simple sort.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { matcherOf } from '../../../../src/console/messages/filter/match-filter.ts';
+import { matcherOf } from '../../../../src/console/messages/filter/compile-to-predicate.ts';
 import { parseFilter } from '../../../../src/console/messages/filter/parse-filter.ts';
 import type { Position } from '../../../../src/console/messages/parse-start-position.ts';
 import { exportLines } from '../../../../src/console/messages/reader/export-json-lines.ts';

@@ -1,7 +1,7 @@
 // Goal: the console decodes values, says why when it cannot, and still measures the original bytes. Method: a registry that
 // counts its lookups.
 import { expect, it } from 'vitest';
-import { matcherOf } from '../../../../src/console/messages/filter/match-filter.ts';
+import { matcherOf } from '../../../../src/console/messages/filter/compile-to-predicate.ts';
 import { parseFilter } from '../../../../src/console/messages/filter/parse-filter.ts';
 import { rowOf } from '../../../../src/console/messages/reader/decode-records-to-rows.ts';
 import { RegisteredValues } from '../../../../src/console/messages/reader/decode-with-schema.ts';

@@ -168,12 +168,9 @@ it.each([
   ['empty', 'kye=ann', '400 INVALID_REQUEST'],
   ['empty', 'key=a&key=b', '400 INVALID_REQUEST'],
   ['empty', 'key=a&keyPrefix=b', '400 INVALID_REQUEST'],
-])(
-  'a read of topic "%s" with the query ?%s fails with %s',
-  async (topic, query, failure) => {
-    expect(await failureOf(fetch(recordsUrl(topic, query)))).toBe(failure);
-  },
-);
+])('a read of topic "%s" with the query ?%s fails with %s', async (topic, query, failure) => {
+  expect(await failureOf(fetch(recordsUrl(topic, query)))).toBe(failure);
+});
 
 it.each([
   ['a line that is not JSON', '{"value":"a"}\n{', '400 INVALID_RECORD'],

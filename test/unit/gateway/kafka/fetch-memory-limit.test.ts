@@ -3,7 +3,7 @@
 // accounting operations.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { ReadOutcome, ReadRequest } from '../../../../src/broker/local-broker-interface.ts';
+import type { ReadOutcome, ReadRequest } from '../../../../src/broker/non-forwarding-broker-api.ts';
 import {
   ResponseMemory,
   ConnectionMemory,

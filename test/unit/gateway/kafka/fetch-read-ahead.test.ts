@@ -4,7 +4,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { FetchRequest } from '../../../../src/api/broker-api.ts';
-import type { ReadOutcome, ReadBudget } from '../../../../src/broker/local-broker-interface.ts';
+import type { ReadOutcome, ReadBudget } from '../../../../src/broker/non-forwarding-broker-api.ts';
 import { isResult } from '../../../../src/broker/replicas/multi-partition-reads.ts';
 import { ResponseMemory } from '../../../../src/gateway/kafka/fetch-memory-limit.ts';
 import { NoLeaderResponse, ReadAhead } from '../../../../src/gateway/kafka/fetch-read-ahead.ts';

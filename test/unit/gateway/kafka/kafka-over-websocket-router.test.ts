@@ -11,7 +11,7 @@ import {
 } from '../../../../src/gateway/kafka/kafka-over-websocket-router.ts';
 import type { PassedClient } from '../../../../src/host/peers/handshake-frame-codec.ts';
 import { Tunnel } from '../../../../src/host/peers/proxied-client-connection.ts';
-import type { AcceptTunnel } from '../../../../src/host/peers/proxied-connection-registry.ts';
+import type { AcceptTunnel } from '../../../../src/host/peers/client-connections-relayed-to-peers.ts';
 import { nodeId } from '../../../../src/model/branded-id-and-offset-types.ts';
 import {
   decodeResponse,

@@ -2,7 +2,7 @@
 // or as absent. Method: a session, and a broker whose metadata arrives when the test chooses.
 import { describe, expect, it } from 'vitest';
 import type { TopicDescription } from '../../../../src/api/broker-api.ts';
-import type { OwnReplicas } from '../../../../src/broker/local-broker-interface.ts';
+import type { OwnReplicas } from '../../../../src/broker/non-forwarding-broker-api.ts';
 import { BrokerError, ERRORS, type ErrorName } from '../../../../src/model/errors.ts';
 import type {
   ApiName,

@@ -2,7 +2,7 @@
 // fail the others. Method: a Kafka session, and a broker that knows one of two topics.
 import { expect, it } from 'vitest';
 import type { BrokerApi, ListedOffset } from '../../../../src/api/broker-api.ts';
-import type { OwnReplicas } from '../../../../src/broker/local-broker-interface.ts';
+import type { OwnReplicas } from '../../../../src/broker/non-forwarding-broker-api.ts';
 import type { CommitOffsetsRequest } from '../../../../src/api/group/requests.ts';
 import { BrokerError, ERRORS } from '../../../../src/model/errors.ts';
 import { settle } from '../recording-connection.ts';

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { Authentication } from '../../../../src/model/sasl-authentication-interfaces.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import type { ProduceReceipt } from '../../../../src/api/broker-api.ts';
-import type { LocalBroker } from '../../../../src/broker/local-broker-interface.ts';
+import type { LocalBroker } from '../../../../src/broker/non-forwarding-broker-api.ts';
 import { deferred } from '../../../../src/client/deferred.ts';
 import { SERVED } from '../../../../src/gateway/kafka/dispatch-request-to-api-handler.ts';
 import { byAddress } from '../../../../src/gateway/kafka/advertised-brokers.ts';

@@ -1,5 +1,5 @@
 /** A Kafka session under test, with a fake broker and a client that sends and receives frames. */
-import type { LocalBroker, OwnReplicas } from '../../../../src/broker/local-broker-interface.ts';
+import type { LocalBroker, OwnReplicas } from '../../../../src/broker/non-forwarding-broker-api.ts';
 import { ResponseMemory } from '../../../../src/gateway/kafka/fetch-memory-limit.ts';
 import { byAddress } from '../../../../src/gateway/kafka/advertised-brokers.ts';
 import { FetchSessions } from '../../../../src/gateway/kafka/fetch-session-cache.ts';

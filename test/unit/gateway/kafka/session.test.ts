@@ -3,7 +3,7 @@
 // manual clock.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { ReadOutcome, ReadRequest } from '../../../../src/broker/local-broker-interface.ts';
+import type { ReadOutcome, ReadRequest } from '../../../../src/broker/non-forwarding-broker-api.ts';
 import type { ProduceReceipt } from '../../../../src/api/broker-api.ts';
 import { deferred, type Deferred } from '../../../../src/client/deferred.ts';
 import { SERVED } from '../../../../src/gateway/kafka/dispatch-request-to-api-handler.ts';

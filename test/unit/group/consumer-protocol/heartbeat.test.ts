@@ -438,11 +438,14 @@ describe('bad input', () => {
     [{ topics: Array.from({ length: 9000 }, (_, at) => `topic-${at}`) }, 'INVALID_REQUEST'],
     [{ assignor: 'sticky' }, 'UNSUPPORTED_ASSIGNOR'],
     [{ sessionTimeoutMs: 1 }, 'INVALID_SESSION_TIMEOUT'],
-  ])('a heartbeat with an invalid field is rejected and leaves no state behind (case %#)', (fields, error) => {
-    const rig = new ModernRig();
-    expect(new Consumer(rig, 'a').beat(fields)).toBe(error);
-    expect([rig.log, rig.describe().state]).toEqual([[], 'Dead']);
-  });
+  ])(
+    'a heartbeat with an invalid field is rejected and leaves no state behind (case %#)',
+    (fields, error) => {
+      const rig = new ModernRig();
+      expect(new Consumer(rig, 'a').beat(fields)).toBe(error);
+      expect([rig.log, rig.describe().state]).toEqual([[], 'Dead']);
+    },
+  );
 
   test('a heartbeat that joins a group must include all required fields, but can have an empty member id', () => {
     const rig = new ModernRig();

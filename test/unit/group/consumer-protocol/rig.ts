@@ -4,7 +4,7 @@ import type {
   ConsumerGroupContext,
   KnownTopic,
   MigrationPolicy,
-} from '../../../../src/group/consumer-protocol/topic-metadata-and-settings.ts';
+} from '../../../../src/group/consumer-protocol/coordinator-context.ts';
 import type {
   AssignedTopic,
   GroupRequestOf,

@@ -16,7 +16,7 @@ import { NoDuplicate } from '../../../../src/sim/checkers/no-duplicate-or-reorde
 import { NoPhantomRead } from '../../../../src/sim/checkers/no-phantom-read.ts';
 import { NoServeCorrupt } from '../../../../src/sim/checkers/fetched-batches-have-valid-crc.ts';
 import { OffsetDense } from '../../../../src/sim/checkers/no-offset-gaps.ts';
-import { OffsetStable } from '../../../../src/sim/checkers/same-value-per-offset.ts';
+import { OffsetStable } from '../../../../src/sim/checkers/value-at-offset-never-changes.ts';
 import {
   addCheckCounts,
   unusedCheckers,

@@ -14,8 +14,8 @@ import {
   SyncedDisks,
   type WatchedPartition,
 } from '../../../../src/sim/checkers/fsynced-log-contents-tracker.ts';
-import type { SyncedEntry } from '../../../../src/sim/checkers/synced-log-entry.ts';
-import { SyncedLog } from '../../../../src/sim/checkers/synced-partition-log-parser.ts';
+import type { SyncedEntry } from '../../../../src/sim/checkers/log-entry-parsed-from-disk.ts';
+import { SyncedLog } from '../../../../src/sim/checkers/parse-log-from-fsynced-bytes.ts';
 import { SimDisk } from '../../../../src/sim/disk.ts';
 import { SimRandom } from '../../../../src/sim/sim-random.ts';
 import { FlushScheduler } from '../../../../src/storage/disk/flush-scheduler.ts';

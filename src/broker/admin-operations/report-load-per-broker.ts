@@ -1,0 +1,96 @@
+/** Reports the current load on each broker. */
+import type {
+  BrokerAtWork,
+  LeaderBlocker,
+  Load,
+  UncompactedPartition,
+} from '../../api/views/broker-status-and-traffic-types.ts';
+import type { Replica } from '../../partition/replica.ts';
+import type { BrokerApi } from '../../api/broker-api.ts';
+import type { RecentTraffic } from '../diagnostics/traffic/per-second-traffic-counters.ts';
+import type { BrokerQuery } from './operation-context.ts';
+import { resultsFromWire, resultsToWire } from './per-broker-query-result.ts';
+import { listBrokers } from './list-brokers.ts';
+import { operation } from './define-admin-operation.ts';
+import {
+  responseIn,
+  emptyIn,
+  readJson,
+  textIn,
+  type Empty,
+} from './request-response-protobuf-codecs.ts';
+
+export const ownLoad: BrokerQuery<Empty, Load> = {
+  isWatched: true,
+  asked: { toWire: () => ({ load: {} }), fromWire: ({ load }) => (load == null ? undefined : {}) },
+  own: textIn('load'),
+  answer: async ({ host, traffic, clock, program, archive }) => {
+    const space = program?.recentDiskSpace?.();
+    return {
+      ...loadOf(host.allReplicas(), traffic),
+      archive: archive()?.status(),
+      timeMs: clock.now(),
+      ...(program && { version: program.version }),
+      ...(space && { disk: { size: space.size, available: space.available } }),
+    };
+  },
+};
+
+export const listLoads = operation({
+  name: 'list-loads',
+  needs: 'describe',
+  request: emptyIn('listLoads'),
+  answer: responseIn(
+    'loads',
+    ({ brokers }) => resultsFromWire(brokers, ({ load }) => readJson<Load>(load)),
+    (responses) => ({
+      brokers: resultsToWire(responses, (load) => ({ load: JSON.stringify(load) })),
+    }),
+  ),
+  question: ownLoad,
+  execute: ({ queryEach }) => queryEach(ownLoad, {}),
+});
+
+function loadOf(
+  replicas: Iterable<Pick<Replica, 'isLeader' | 'role' | 'obstacle' | 'options' | 'compaction'>>,
+  traffic: Pick<RecentTraffic, 'latest'>,
+): Load {
+  let leads = 0;
+  let obstacle: LeaderBlocker | undefined;
+  let uncompacted: UncompactedPartition | undefined;
+  for (const replica of replicas) {
+    if (replica.isLeader) leads += 1;
+    const reason = replica.obstacle;
+    // Report the first replica that is blocked, with the reason. Skip a failed replica, because it
+    // is already reported as out of sync.
+    if (reason !== undefined && replica.role !== 'failed')
+      obstacle ??= { partition: replica.options.name, reason };
+    const why = replica.compaction.status?.obstacle;
+    if (why !== undefined) {
+      const others = uncompacted === undefined ? 0 : uncompacted.others + 1;
+      uncompacted = { partition: replica.options.name, reason: why, ...uncompacted, others };
+    }
+  }
+  const troubles = { ...(obstacle && { obstacle }), ...(uncompacted && { uncompacted }) };
+  return { leads, ...troubles, traffic: traffic.latest() };
+}
+
+export async function brokersAtWork(
+  broker: Pick<BrokerApi, 'ask' | 'describeCluster'>,
+): Promise<readonly BrokerAtWork[]> {
+  const [{ brokers }, entries, loads] = await Promise.all([
+    broker.describeCluster(),
+    broker.ask(listBrokers, {}),
+    broker.ask(listLoads, {}),
+  ]);
+  return brokers.map((one) => {
+    const entry = entries.brokers.find(({ nodeId }) => nodeId === one.nodeId);
+    const load = loads.find(({ nodeId }) => nodeId === one.nodeId);
+    return {
+      ...one,
+      state: entry?.state,
+      replicas: entry?.replicas,
+      ...(load && ('own' in load ? load.own : { problem: load.problem })),
+    };
+  });
+}

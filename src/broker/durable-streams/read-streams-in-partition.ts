@@ -1,0 +1,113 @@
+/**
+ * Serves reads of the streams in one partition, using the log and this broker's in-memory table of
+ * stream states.
+ */
+import { BrokerError } from '../../model/errors.ts';
+import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';
+import { SpanReader, type FoundData } from './find-stream-records-in-log.ts';
+import { joinData, notFound } from './client-input-validation.ts';
+import type { StreamPartition } from './apply-records-to-state-table.ts';
+import { NO_DATA } from './stream-record-format.ts';
+import { positionAt, type StreamRow } from './stream-state-transitions.ts';
+import { StreamError, type StreamPage } from './durable-streams-interface.ts';
+import { sendWrite } from './write-forwarding.ts';
+import { isTouchDue } from './stream-write-and-expiry-rules.ts';
+
+/**
+ * A read can trigger a write that extends the stream's TTL or deletes the expired stream. This is
+ * the longest that the read waits for that write, so that reads still work while writes are
+ * unavailable.
+ */
+const REFRESH_MS_MAX = 2000;
+const encoder = new TextEncoder();
+
+export class PartitionReads {
+  readonly partition: StreamPartition;
+  private spans: SpanReader | undefined;
+  private spansResets = 0;
+  /**
+   * The pending commands that extend a stream's TTL (`touch`) or delete an expired stream
+   * (`expire`). Concurrent readers share them.
+   */
+  private readonly refreshes = new Map<string, Promise<boolean>>();
+
+  constructor(partition: StreamPartition) {
+    this.partition = partition;
+  }
+
+  /** Returns the stream's state, which reflects every write that was committed before the call. */
+  async find(name: string, extendsTtl: boolean): Promise<StreamRow> {
+    await this.partition.catchUp();
+    await this.refresh(name, extendsTtl);
+    const row = this.partition.table.get(name);
+    if (row === undefined) throw notFound();
+    return row;
+  }
+
+  /**
+   * Asks the leader to extend the stream's TTL if an extension is due, or to delete the stream if
+   * it appears to have expired. The leader decides by its own clock, so all brokers agree on
+   * whether the stream exists.
+   */
+  async refresh(name: string, extendsTtl: boolean): Promise<void> {
+    const { partition } = this;
+    const row = partition.table.get(name);
+    if (row === undefined) return;
+    const isDue = extendsTtl && isTouchDue(row, partition.modules.clock.now());
+    if (!isDue && !partition.isExpired(row)) return;
+    const op = extendsTtl ? 'touch' : 'expire';
+    const key = `${op} ${name}`;
+    let refresh = this.refreshes.get(key);
+    if (refresh === undefined) {
+      const sent = sendWrite(partition, { name, change: { op }, data: NO_DATA }, 0);
+      refresh = sent.then(
+        ({ stream }) => stream === undefined,
+        () => false,
+      );
+      this.refreshes.set(key, refresh);
+      void refresh.then(() => this.refreshes.delete(key));
+    }
+    const isDeleted = await withTimeout(
+      partition.modules.clock,
+      REFRESH_MS_MAX,
+      refresh,
+      () => false,
+    );
+    if (isDeleted) throw notFound();
+  }
+
+  async readPage(
+    name: string,
+    row: StreamRow,
+    from: number,
+    bytesMax: number,
+  ): Promise<StreamPage> {
+    const { partition } = this;
+    // Create a new `SpanReader` if the table of stream states has been reset. After a reset, the
+    // log may have different records at the same offsets, so what the old reader has cached by
+    // offset could be wrong.
+    if (this.spans === undefined || this.spansResets !== partition.table.resets) {
+      this.spans = new SpanReader(async (at, bytes) => (await partition.fetch(at, bytes)).batches);
+      this.spansResets = partition.table.resets;
+    }
+    try {
+      return pageOf(row, from, await this.spans.read(encoder.encode(name), row, from, bytesMax));
+    } catch (error) {
+      if (!(error instanceof BrokerError) || error.errorName !== 'OFFSET_OUT_OF_RANGE') throw error;
+      throw new StreamError({ reason: 'gone' }, 'Retention has deleted the data at this offset.');
+    }
+  }
+}
+
+export function pageOf(row: StreamRow, from: number, found: FoundData): StreamPage {
+  const isUpToDate = found.nextOffset >= row.endOffset;
+  return {
+    contentType: row.contentType,
+    body: joinData(row.contentType, found.values),
+    isEmpty: found.values.length === 0,
+    start: positionAt(row, from),
+    next: positionAt(row, found.nextOffset),
+    isUpToDate,
+    isClosed: isUpToDate && row.closed !== '',
+  };
+}

@@ -1,0 +1,178 @@
+/**
+ * Checks a running cluster from this machine. It connects only to the URLs that the user gave and
+ * to the addresses that the cluster advertises.
+ */
+import type { BrokerDescription, ClusterDescription, ClusterHealth } from '../../api/broker-api.ts';
+import { messageOf } from '../../base/error-message.ts';
+import {
+  describeSelf,
+  type AdvertisedAddress,
+} from '../../broker/admin-operations/describe-local-broker.ts';
+import { brokerUrl, schemeOf } from '../../client/connection/broker-url.ts';
+import { systemClock } from '../../client/system-clock.ts';
+import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';
+import { resolveBrokerUrls, withCluster, type BrokerOption } from '../connect/broker-urls.ts';
+import { mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
+import type { Connector } from '../connect/connection-factory.ts';
+import { findKafkaPort } from '../detect-kafka-listener.ts';
+import { readUpgradeState } from '../rolling-upgrade-progress.ts';
+import { brokerChecks, NEEDED_METRICS, type QueriedBroker } from './per-broker-checks.ts';
+import { ok, problem, type Check } from './check-result.ts';
+import { agreementChecks } from './version-and-config-drift-checks.ts';
+import { markConsequences } from './deduplicate-failures.ts';
+import { groupChecks, groupsOf, stuckGroupChecks } from './group-checks.ts';
+import { transactionChecks, transactionsOf } from './transaction-checks.ts';
+
+const RESPONSE_MS_MAX = 5000;
+const CONCURRENT_REQUESTS_MAX = 16;
+
+export async function examineCluster(options: BrokerOption): Promise<Check[]> {
+  return await withCluster(options, async (client, connector) => {
+    const { cluster, health, self, groups, transactions, upgrade } = await retrying(
+      () =>
+        client.use(async (broker) => ({
+          cluster: await broker.describeCluster(),
+          health: await broker.clusterHealth(),
+          self: await broker.ask(describeSelf, { metrics: [] }),
+          groups: await groupsOf(broker),
+          transactions: await transactionsOf(broker),
+          upgrade: await readUpgradeState(broker).catch(() => undefined),
+        })),
+      retryingAtStart(mayReadAgain),
+    );
+    const scheme = schemeOf(resolveBrokerUrls(options).urls[0]!);
+    const asked = await some(inOrder(cluster.brokers), (broker) =>
+      examineBroker(broker, { cluster, scheme, connector }),
+    );
+    const kafka = await some(inOrder(kafkaAddressesFor(cluster, self.addresses)), examineKafkaPort);
+    const found = asked.flatMap(({ answer }) => (answer === undefined ? [] : [answer]));
+    const checks = [
+      ...healthChecks(health),
+      ...groupChecks(groups),
+      ...(await client.use((broker) => stuckGroupChecks(broker, groups)).catch(() => [])),
+      ...transactionChecks(transactions),
+      ...asked.map(({ check }) => check),
+      ...kafka,
+      ...found.flatMap(brokerChecks),
+      ...agreementChecks(
+        found.map((one) => one.self),
+        upgrade,
+      ),
+    ];
+    const away = cluster.brokers.filter((one) => !one.isConnected).map(({ nodeId }) => nodeId);
+    return markConsequences(checks, { away, reasons: health.reasons });
+  });
+}
+
+function healthChecks({ reasons, commands = [] }: ClusterHealth): Check[] {
+  const where = { name: 'health' };
+  if (reasons.length === 0) return [ok(where, 'The cluster is healthy.')];
+  return reasons.map((reason, at) => problem(where, reason, commands[at] || undefined));
+}
+
+interface ClusterContext {
+  readonly cluster: ClusterDescription;
+  readonly scheme: 'ws' | 'wss';
+  readonly connector: Connector;
+}
+
+/**
+ * Checks that a broker is reachable at its advertised WebSocket address. The result includes the
+ * broker's response as `answer`, if it responded.
+ */
+async function examineBroker(
+  broker: BrokerDescription,
+  { cluster, scheme, connector }: ClusterContext,
+): Promise<{ readonly check: Check; readonly answer?: QueriedBroker }> {
+  const { nodeId, httpPort } = broker;
+  const where = { name: 'websocket', broker: nodeId };
+  const settings = 'advertised.http.listeners or advertised.host';
+  if (httpPort === 0) {
+    const finding = `Broker ${nodeId} has no WebSocket listener for clients on this network.`;
+    return { check: problem(where, finding, `correct http.listeners of broker ${nodeId}.`) };
+  }
+  const url = brokerUrl(broker, cluster, scheme);
+  try {
+    const answer = await inTime(ask(url, connector));
+    if (answer.self.nodeId === nodeId) return { check: ok(where, `${url} is reachable.`), answer };
+    const finding = `${url} is advertised for broker ${nodeId}, but broker ${answer.self.nodeId} responds there.`;
+    return { check: problem(where, finding, `correct ${settings} of broker ${nodeId}.`), answer };
+  } catch (error) {
+    const finding = `Broker ${nodeId} advertises ${url}, which is not reachable from here: ${sentenceOf(error)}`;
+    const next = `start the broker if it is down; otherwise, set ${settings} of broker ${nodeId} to an address that this machine can reach, or open the firewall.`;
+    return { check: problem(where, finding, next) };
+  }
+}
+
+async function ask(url: string, connector: Connector): Promise<QueriedBroker> {
+  const connection = await connector.connect([url]);
+  try {
+    const askedMs = Date.now();
+    const self = await connection.ask(describeSelf, { metrics: NEEDED_METRICS });
+    return { self, askedMs, answeredMs: Date.now() };
+  } finally {
+    await connection.close();
+  }
+}
+
+/**
+ * Selects the Kafka addresses to check. If there are several Kafka listeners, it picks the one with
+ * the same name as the HTTP listener that this client is connected to.
+ */
+export function kafkaAddressesFor(
+  { brokers }: Pick<ClusterDescription, 'brokers'>,
+  addresses: readonly AdvertisedAddress[],
+): readonly AdvertisedAddress[] {
+  const kafka = addresses.filter(({ door }) => door === 'kafka');
+  if (new Set(kafka.map(({ listener }) => listener)).size <= 1) return kafka;
+  const own = addresses.find(
+    ({ door, host, port }) =>
+      door === 'http' && brokers.some((one) => one.host === host && one.httpPort === port),
+  );
+  return kafka.filter(({ listener }) => listener === own?.listener);
+}
+
+async function examineKafkaPort(address: AdvertisedAddress): Promise<Check> {
+  const { nodeId, host, port, listener, isEncrypted } = address;
+  const where = { name: 'kafka-port', broker: nodeId };
+  const url = brokerUrl({ host, httpPort: port }, {}, isEncrypted ? 'wss' : 'ws');
+  const place = url.replace(/^\w+:\/\//, '');
+  if ((await findKafkaPort([url], RESPONSE_MS_MAX)) !== undefined) {
+    return ok(where, `${place} accepts Kafka clients.`);
+  }
+  return problem(
+    where,
+    `Broker ${nodeId} advertises ${place} to Kafka clients (listener ${listener}), which is not reachable from here.`,
+    `start the broker if it is down; otherwise, correct advertised.listeners of broker ${nodeId}, or open the firewall.`,
+  );
+}
+
+function sentenceOf(error: unknown): string {
+  const message = messageOf(error);
+  return /[.?!]$/.test(message) ? message : `${message}.`;
+}
+
+function inTime<T>(work: Promise<T>): Promise<T> {
+  return withTimeout(systemClock, RESPONSE_MS_MAX, work, () => {
+    throw new Error(`no response within ${RESPONSE_MS_MAX / 1000} s`);
+  });
+}
+
+/** Sorts by node id, because the cluster lists brokers in registration order. */
+function inOrder<T extends { readonly nodeId: number }>(brokers: readonly T[]): T[] {
+  return brokers.toSorted((a, b) => a.nodeId - b.nodeId);
+}
+
+/** Runs `examine` on a few items at a time and returns the results in order. */
+async function some<T, Result>(
+  items: readonly T[],
+  examine: (item: T) => Promise<Result>,
+): Promise<Result[]> {
+  const results: Result[] = [];
+  for (let at = 0; at < items.length; at += CONCURRENT_REQUESTS_MAX) {
+    results.push(
+      ...(await Promise.all(items.slice(at, at + CONCURRENT_REQUESTS_MAX).map(examine))),
+    );
+  }
+  return results;
+}

@@ -1,0 +1,281 @@
+/**
+ * The path from `send` to the partition queues: chooses each message's partition, reserves buffer
+ * space, and enqueues the records. Sends to a topic keep their call order, even while its
+ * partitions are being looked up.
+ */
+import type { ProducerIdentity } from '../../model/transaction-types.ts';
+import type { NewRecord } from '../../record/batch-builder.ts';
+import type { Cluster } from '../cluster/broker-connections-and-metadata.ts';
+import { compressBatch, decompressBatch } from '../codecs/batch-compression.ts';
+import { KafkaJSNonRetriableError, KafkaJSStaleTopicMetadataAssignment } from '../errors.ts';
+import { wholeNumber } from '../parse-numbers.ts';
+import { retry, throwIfAborted, unlessAborted } from '../retry.ts';
+import type { Message, PartitionMetadata, RecordMetadata } from '../types/producer.ts';
+import { bytesMaxOf } from './unsent-batch-queue.ts';
+import { Delivery } from './pending-send.ts';
+import { encodeMessage } from './convert-message-to-record.ts';
+import { RecordAccumulator, type RecordAccumulatorOptions } from './record-accumulator.ts';
+import type { SendOptions } from './producer-batch.ts';
+import type { Partitioner } from './partitioners.ts';
+import type { ProducerSettings } from './producer-settings.ts';
+import { SendBuffer } from './buffer-memory-limiter.ts';
+import { type Queued, SendQueue } from './per-topic-send-queue.ts';
+
+type Assignment = ReadonlyMap<number, readonly NewRecord[]>;
+
+interface Sending extends Queued {
+  readonly topic: string;
+  readonly messages: readonly Message[];
+  readonly records: readonly NewRecord[];
+  readonly options: SendOptions;
+}
+
+/** Constructor options for a `RecordSender` that sends the records of one transaction. */
+interface Given {
+  readonly buffer: SendBuffer;
+  readonly accumulator: Pick<RecordAccumulatorOptions, 'identify'>;
+}
+
+/** The retry limit for a topic that does not exist, or does not exist yet. */
+const TOPIC_RETRIES_MAX = 5;
+
+export class RecordSender {
+  readonly buffer: SendBuffer;
+  private readonly cluster: Cluster;
+  private readonly settings: ProducerSettings;
+  readonly partitioner: Partitioner;
+  private readonly accumulator: RecordAccumulator;
+  /** A queue for each topic that has waiting sends. */
+  private readonly queues = new Map<string, SendQueue<Sending>>();
+  private readonly deliveries = new Set<Delivery>();
+  /** Aborted by `close`. */
+  private lifetime = new AbortController();
+
+  constructor(
+    cluster: Cluster,
+    settings: ProducerSettings,
+    partitioner: Partitioner,
+    given?: Given,
+  ) {
+    this.cluster = cluster;
+    this.settings = settings;
+    this.partitioner = partitioner;
+    const { clock, toBytes } = cluster.options.platform;
+    const { bufferBytesMax, bufferWaitMsMax } = settings;
+    this.buffer =
+      given?.buffer ??
+      new SendBuffer({ clock, bytesMax: bufferBytesMax, waitMsMax: bufferWaitMsMax });
+    this.accumulator = new RecordAccumulator({
+      ...settings,
+      ...given?.accumulator,
+      cluster,
+      compress: (type, batch) => compressBatch(type, batch, toBytes),
+      decompress: (batch) => decompressBatch(batch, toBytes),
+      refreshTopic: (topic) => {
+        cluster.topics.forget(topic);
+        return this.partitionsOf(topic);
+      },
+    });
+  }
+
+  /**
+   * Creates a sender for one transaction. It shares this sender's buffer, but its sequence numbers
+   * start at 0. It calls `writes` before its first batch to each partition, to tell the caller that
+   * the transaction has started writing.
+   */
+  inEpoch(identity: ProducerIdentity, writes: () => void): RecordSender {
+    const { cluster, settings, partitioner, buffer } = this;
+    const identify = async (spentId: number | undefined): Promise<ProducerIdentity> => {
+      writes();
+      if (spentId === undefined) return identity;
+      throw new KafkaJSNonRetriableError(
+        'Earlier records of this transaction have failed; abort it.',
+      );
+    };
+    return new RecordSender(cluster, settings, partitioner, { buffer, accumulator: { identify } });
+  }
+
+  /**
+   * Resolves with one entry per partition, in the order in which the partitions first appear in
+   * `messages`. Errors are returned as a rejected promise, never thrown. The method is not declared
+   * `async`, because the overhead of `async` is as large as the cost of sending a single record.
+   */
+  send(
+    topic: string,
+    messages: readonly Message[],
+    options: SendOptions,
+    signal?: AbortSignal,
+  ): Promise<RecordMetadata[]> {
+    try {
+      return this.sendPrepared(this.prepare(topic, messages, options), signal);
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  /** Encodes the messages for a send. Throws if a message is invalid. */
+  prepare(topic: string, messages: readonly Message[], options: SendOptions): Sending {
+    const { clock } = this.cluster.options.platform;
+    const nowMs = clock.now();
+    const records = messages.map((message) => encodeMessage(message, nowMs));
+    const bytes = bytesMaxOf(records);
+    const bufferDeadlineMs = clock.monotonic() + this.settings.bufferWaitMsMax;
+    return { topic, messages, records, bytes, options, bufferDeadlineMs };
+  }
+
+  sendPrepared(sending: Sending, signal?: AbortSignal): Promise<RecordMetadata[]> {
+    const { topic, messages } = sending;
+    if (messages.length === 0) return Promise.resolve([]);
+    try {
+      throwIfAborted(signal);
+      const delivery = this.sendAtOnce(sending);
+      if (delivery !== undefined && signal === undefined) return delivery.promise;
+      return this.sendAbortable(delivery ?? this.queue(topic).add(sending, signal), signal);
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  private sendAbortable(
+    delivery: Delivery | Promise<Delivery>,
+    signal?: AbortSignal,
+  ): Promise<RecordMetadata[]> {
+    const sent = Promise.resolve(delivery).then(({ promise }) => promise);
+    return unlessAborted(sent, signal);
+  }
+
+  /**
+   * Accepts records again after `close`. If the sender is already open, the abort controller is
+   * kept, because waiting sends are listening to its signal.
+   */
+  open(): void {
+    if (this.lifetime.signal.aborted) this.lifetime = new AbortController();
+  }
+
+  /** Resolves when all earlier sends have succeeded or failed. */
+  async flush(): Promise<void> {
+    this.accumulator.flush();
+    await Promise.all([...this.queues.values()].map((queue) => queue.left()));
+    this.accumulator.flush();
+    await Promise.all([...this.deliveries].map((delivery) => delivery.end()));
+  }
+
+  /**
+   * Fails all records that have not been written yet. New records are accepted again after `open`.
+   */
+  close(error: Error): void {
+    this.lifetime.abort(error);
+    this.accumulator.close(error);
+  }
+
+  /**
+   * Enqueues the records immediately if possible. Returns undefined if the send has to wait for
+   * earlier sends, topic metadata or buffer space.
+   */
+  private sendAtOnce(sending: Sending): Delivery | undefined {
+    const { topic, bytes } = sending;
+    if (this.queues.has(topic)) return undefined;
+    const partitions = this.cluster.topics.fresh(topic);
+    if (partitions === undefined) return undefined;
+    const assignment = this.assign(sending, partitions);
+    if (!isKnown(assignment, partitions) || !this.buffer.tryReserve(bytes)) return undefined;
+    return this.dispatch(sending, assignment);
+  }
+
+  private queue(topic: string): SendQueue<Sending> {
+    const known = this.queues.get(topic);
+    if (known !== undefined) return known;
+    const queue = new SendQueue<Sending>({
+      clock: this.cluster.options.platform.clock,
+      buffer: this.buffer,
+      findPartitions: () => this.partitionsOf(topic),
+      dispatch: (sending, partitions) => this.dispatchTo(sending, partitions),
+      emptied: () => this.queues.delete(topic),
+    });
+    this.queues.set(topic, queue);
+    return queue;
+  }
+
+  private async dispatchTo(sending: Sending, known: PartitionMetadata[]): Promise<Delivery> {
+    const { topic } = sending;
+    let partitions = known;
+    let assignment = this.assign(sending, partitions);
+    if (!isKnown(assignment, partitions)) {
+      // A record has a partition that is not in the cached metadata. Refresh the metadata, because
+      // partitions may have been added to the topic since it was cached.
+      this.cluster.topics.forget(topic);
+      partitions = await this.partitionsOf(topic);
+      assignment = this.assign(sending, partitions);
+    }
+    if (!isKnown(assignment, partitions)) throw unknownPartitions(topic, assignment, partitions);
+    throwIfAborted(this.lifetime.signal);
+    return this.dispatch(sending, assignment);
+  }
+
+  partitionsOf(topic: string): Promise<PartitionMetadata[]> {
+    const { allowAutoTopicCreation: create, retry: options } = this.settings;
+    const retries = Math.min(options.retries, TOPIC_RETRIES_MAX);
+    const { signal } = this.lifetime;
+    const requested = retry(
+      this.cluster.options.platform,
+      { ...options, retries },
+      () => this.cluster.topics.partitionsOf(topic, { create }),
+      signal,
+    );
+    return unlessAborted(requested, signal);
+  }
+
+  private assign(sending: Sending, partitionMetadata: PartitionMetadata[]): Assignment {
+    const { topic, messages, records } = sending;
+    const assignment = new Map<number, NewRecord[]>();
+    for (const [i, message] of messages.entries()) {
+      const chosen = this.partitioner({ topic, partitionMetadata, message });
+      const partition = wholeNumber('partition', chosen, 0);
+      const assigned = assignment.get(partition);
+      if (assigned === undefined) assignment.set(partition, [records[i]!]);
+      else assigned.push(records[i]!);
+    }
+    return assignment;
+  }
+
+  private dispatch({ topic, bytes, options }: Sending, assignment: Assignment): Delivery {
+    const delivery = new Delivery({ topic, bytes, isTraced: options.isTraced === true }, this);
+    this.deliveries.add(delivery);
+    for (const [partition, records] of assignment) {
+      this.accumulator.to(topic, partition).add(records, options, delivery);
+    }
+    return delivery;
+  }
+
+  /** Called when a delivery has succeeded or failed, to release its buffer space. */
+  ended(delivery: Delivery): void {
+    this.deliveries.delete(delivery);
+    this.buffer.release(delivery.options.bytes);
+  }
+}
+
+function isKnown(assignment: Assignment, partitions: readonly PartitionMetadata[]): boolean {
+  return [...assignment.keys()].every((partition) => has(partitions, partition));
+}
+
+/**
+ * True if the list contains the partition. This runs for every record, and a topic can have
+ * thousands of partitions. The list is usually sorted by id, so try `partitions[partition]` before
+ * scanning it.
+ */
+function has(partitions: readonly PartitionMetadata[], partition: number): boolean {
+  if (partitions[partition]?.partitionId === partition) return true;
+  return partitions.some(({ partitionId }) => partitionId === partition);
+}
+
+function unknownPartitions(
+  topic: string,
+  assignment: Assignment,
+  partitions: readonly PartitionMetadata[],
+): KafkaJSStaleTopicMetadataAssignment {
+  const unknown = [...assignment.keys()].filter((partition) => !has(partitions, partition));
+  return new KafkaJSStaleTopicMetadataAssignment(
+    `Topic ${topic} has ${partitions.length} partitions, numbered from 0; there is no partition ${unknown.join(', ')}.`,
+    { topic, unknownPartitions: unknown },
+  );
+}

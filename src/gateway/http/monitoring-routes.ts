@@ -1,0 +1,276 @@
+/**
+ * The HTTP routes for operators and scripts. All of them are read-only, and none of them serves
+ * files from disk.
+ */
+import type { BrokerApi } from '../../api/broker-api.ts';
+import type { Access } from '../../broker/access-control/authorizer-types.ts';
+import { BrokerError } from '../../model/errors.ts';
+import { groupHistory } from '../../broker/admin-operations/describe-group-history.ts';
+import { partitionHistory } from '../../broker/admin-operations/describe-partition-event-history.ts';
+import { leaderMap } from '../../broker/leaders/build-partition-leader-map.ts';
+import { raftGroup } from '../../broker/admin-operations/describe-raft-group.ts';
+import { movesNow } from '../../broker/reassignments/list-reassignments-with-progress.ts';
+import { brokersAtWork } from '../../broker/admin-operations/report-load-per-broker.ts';
+import { timeOf } from '../../model/parse-time.ts';
+import { brokerThrough, clusterThrough } from '../advertised-broker-addresses.ts';
+import { ADMINISTRATION, allowedOn, OF_ONE_BROKER } from './acl-user-quota-and-broker-routes.ts';
+import { json, type HttpResponse } from './response-builders.ts';
+import { consoleFile, frontPage } from './console-index-html.ts';
+import { showTopic, showTopicSummaries } from '../../broker/diagnostics/topic-http-responses.ts';
+import { explain, showGroup } from './consumer-group-response.ts';
+import type { NamedRoute, Route, RouteModules } from './route-types.ts';
+import { SCHEDULED_ROUTE } from './scheduled-records-route.ts';
+import { SCHEMA_ROUTE } from './schema-registry-lookup-route.ts';
+import { showTransactions } from './open-transactions-response.ts';
+
+const TEXT = 'text/plain; charset=utf-8';
+/** The content type that Prometheus expects. */
+const METRICS = 'text/plain; version=0.0.4; charset=utf-8';
+
+const ROUTES: ReadonlyMap<string, Route> = new Map<string, Route>([
+  ['/', ({ way }) => frontPage(way)],
+  ['/livez', () => ({ status: 200, type: TEXT, body: 'ok\n' })],
+  ['/readyz', ({ readiness }) => readinessResponse(readiness())],
+  [
+    '/readyz/broker',
+    async ({ readiness, brokerReadiness }) =>
+      readinessResponse(await (brokerReadiness ?? readiness)()),
+  ],
+  [
+    '/metrics',
+    async ({ access, metricsText }) => {
+      access.check('describe', { kind: 'cluster' });
+      return { status: 200, type: METRICS, body: await metricsText() };
+    },
+  ],
+  [
+    '/v1/cluster',
+    async ({ broker, way }) => {
+      const [cluster, health] = await Promise.all([
+        broker.describeCluster(),
+        broker.clusterHealth(),
+      ]);
+      return json(200, { ...clusterThrough(cluster, way), health });
+    },
+  ],
+  [
+    '/v1/topics',
+    async ({ broker, query }) => {
+      const isSummary = new URLSearchParams(query).has('summary');
+      return json(
+        200,
+        isSummary ? await showTopicSummaries(broker) : { topics: await broker.describeTopics() },
+      );
+    },
+  ],
+  [
+    '/v1/partitions',
+    async ({ broker }) => {
+      const topics = await broker.describeTopics();
+      const partitions = topics.flatMap(({ name, topicId, partitions }) =>
+        partitions.map((partition) => ({ topic: name, topicId, ...partition })),
+      );
+      return json(200, { partitions });
+    },
+  ],
+  [
+    '/v1/leaders',
+    async ({ broker }) => {
+      // Use plain `JSON.stringify`, which is four times as fast as the `json` helper. The response
+      // can have 10,000 rows, and already uses null for missing values.
+      const body = JSON.stringify(await leaderMap(broker));
+      return { ...json(200, {}), body: `${body}\n` };
+    },
+  ],
+  [
+    '/v1/brokers',
+    async ({ broker, way }) => {
+      const brokers = await brokersAtWork(broker);
+      return json(200, { brokers: brokers.map((one) => ({ ...one, ...brokerThrough(one, way) })) });
+    },
+  ],
+  ['/v1/moves', async ({ broker }) => json(200, await movesNow(broker))],
+  ['/v1/groups', async ({ broker }) => json(200, await listGroups(broker))],
+  ['/v1/transactions', async (modules) => json(200, await showTransactions(modules))],
+  ...ADMINISTRATION,
+]);
+
+const CONSOLE = '/console/';
+
+/**
+ * True for the paths that need no login: the health probes, and the console, which contains the
+ * login page.
+ */
+export function isPublic(path: string): boolean {
+  return ['/', '/livez', '/readyz', '/readyz/broker'].includes(path) || path.startsWith(CONSOLE);
+}
+
+const NAMED_ROUTES: readonly NamedRoute[] = [
+  {
+    shown: '/v1/topics/TOPIC',
+    path: /^\/v1\/topics\/([a-zA-Z0-9._-]{1,249})$/,
+    routeTo:
+      (topic) =>
+      async ({ broker, access }) =>
+        json(200, {
+          ...(await showTopic(broker, topic)),
+          allowed: allowedOn(access, { kind: 'topic', name: topic }),
+        }),
+  },
+  {
+    shown: '/v1/topics/TOPIC/groups',
+    path: /^\/v1\/topics\/([a-zA-Z0-9._-]{1,249})\/groups$/,
+    routeTo:
+      (topic) =>
+      async ({ broker }) => {
+        const { groups } = await broker.group({ kind: 'list', withLag: true, topic });
+        return json(200, { groups });
+      },
+  },
+  {
+    shown: '/v1/topics/TOPIC/transactions',
+    path: /^\/v1\/topics\/([a-zA-Z0-9._-]{1,249})\/transactions$/,
+    routeTo: (topic) => async (modules) => json(200, await showTransactions(modules, topic)),
+  },
+  SCHEDULED_ROUTE,
+  ...OF_ONE_BROKER,
+  SCHEMA_ROUTE,
+  {
+    shown: `${CONSOLE}FILE`,
+    path: /^\/console\/([\w.-]{1,100})$/,
+    routeTo:
+      (name) =>
+      ({ acceptsGzip = false }) =>
+        consoleFile(name, acceptsGzip),
+  },
+  {
+    shown: '/v1/partitions/TOPIC/0',
+    path: /^\/v1\/partitions\/([a-zA-Z0-9._-]{1,249})\/(\d{1,10})$/,
+    routeTo:
+      (topic, partition) =>
+      async ({ broker }) =>
+        json(200, await broker.describePartition({ topic, partition: Number(partition) })),
+  },
+  {
+    shown: '/v1/partitions/TOPIC/0/raft',
+    path: /^\/v1\/partitions\/([a-zA-Z0-9._-]{1,249})\/(\d{1,10})\/raft$/,
+    routeTo:
+      (topic, partition) =>
+      async ({ broker }) =>
+        json(200, await raftGroup(broker, { topic, partition: Number(partition) })),
+  },
+  {
+    shown: '/v1/partitions/TOPIC/0/history',
+    path: /^\/v1\/partitions\/([a-zA-Z0-9._-]{1,249})\/(\d{1,10})\/history$/,
+    routeTo: (topic, partition) => (modules) =>
+      showHistory(modules, (broker, atMs) =>
+        partitionHistory(broker, { topic, partition: Number(partition) }, atMs),
+      ),
+  },
+  {
+    shown: '/v1/groups/GROUP',
+    path: /^\/v1\/groups\/([^/]+)$/,
+    routeTo: (encoded) => {
+      const groupId = decoded(encoded);
+      if (groupId === undefined) return undefined;
+      return async ({ broker, access }) => {
+        checkGroup(access, groupId);
+        const allowed = allowedOn(access, { kind: 'group', name: groupId });
+        return json(200, { ...(await showGroup(broker, groupId)), allowed });
+      };
+    },
+  },
+  {
+    shown: '/v1/groups/GROUP/explain',
+    path: /^\/v1\/groups\/([^/]+)\/explain$/,
+    routeTo: (encoded) => {
+      const groupId = decoded(encoded);
+      if (groupId === undefined) return undefined;
+      return async ({ broker, access }) => {
+        checkGroup(access, groupId);
+        return json(200, await explain(broker, groupId));
+      };
+    },
+  },
+  {
+    shown: '/v1/groups/GROUP/history',
+    path: /^\/v1\/groups\/([^/]+)\/history$/,
+    routeTo: (encoded) => {
+      const groupId = decoded(encoded);
+      if (groupId === undefined) return undefined;
+      return (modules) =>
+        showHistory(modules, (broker, atMs) => groupHistory(broker, groupId, atMs));
+    },
+  },
+];
+
+/**
+ * Throws if the client lacks permission to describe the group. The broker's describe call checks
+ * the same permission, but it returns only an error code. Checking here first gives the client a
+ * helpful message.
+ */
+function checkGroup(access: Access, name: string): void {
+  access.check('describe', { kind: 'group', name });
+}
+
+/** All paths that `findRoute` recognizes. */
+export const PATHS: readonly string[] = [
+  ...ROUTES.keys(),
+  ...NAMED_ROUTES.map(({ shown }) => shown),
+];
+
+/** Undefined if there is no such path. */
+export function findRoute(path: string): Route | undefined {
+  const route = ROUTES.get(path);
+  if (route !== undefined) return route;
+  for (const named of NAMED_ROUTES) {
+    const match = named.path.exec(path);
+    if (match !== null) return named.routeTo(match[1]!, match[2] ?? '');
+  }
+  return undefined;
+}
+
+/** Reduces a query string to the parameters that affect the response. */
+export function queryThatCounts(path: string, query: string): string {
+  const requested = new URLSearchParams(query);
+  if (path === '/v1/topics' && requested.has('summary')) return 'summary';
+  const subject = path.startsWith('/v1/schemas/') ? requested.get('subject') : null;
+  if (subject !== null) return `subject=${encodeURIComponent(subject)}`;
+  const at = path.endsWith('/history') ? requested.get('at') : null;
+  return at === null ? '' : `at=${encodeURIComponent(at)}`;
+}
+
+/** `?at=TIME` shows what happened around this time; without it, the latest events are shown. */
+async function showHistory(
+  { broker, query }: RouteModules,
+  ask: (broker: BrokerApi, atMs: number | undefined) => Promise<object>,
+): Promise<HttpResponse> {
+  const at = new URLSearchParams(query).get('at');
+  const atMs = at === null ? undefined : timeOf(at);
+  if (at !== null && atMs === undefined) {
+    throw new BrokerError(
+      'INVALID_REQUEST',
+      'The time in "at" must be a date, such as 2026-01-31T08:00:00Z, or milliseconds since 1970.',
+    );
+  }
+  return json(200, await ask(broker, atMs));
+}
+
+/** URL-decodes the text. Returns undefined if the text is missing or its encoding is invalid. */
+function decoded(text: string | undefined): string | undefined {
+  if (text === undefined) return undefined;
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return undefined;
+  }
+}
+
+async function listGroups(broker: BrokerApi): Promise<object> {
+  const { groups } = await broker.group({ kind: 'list', withLag: true });
+  return { groups };
+}
+
+function readinessResponse(reasons: readonly string[]): HttpResponse {
+  return json(reasons.length === 0 ? 200 : 503, { ready: reasons.length === 0, reasons });
+}
