@@ -211,7 +211,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
         replace: 'seenMs < dateMs',
       },
     ],
-    finders: [traps('was idle for longer')],
+    finders: [traps('even if the open transaction has been')],
   },
   'pending-offset-expires': {
     what: 'an expiring offset also removes the pending offset of its partition',
