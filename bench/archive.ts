@@ -1,10 +1,13 @@
 /**
- * What the archive costs and how fast it is: `npx tsx bench/archive.ts [MEGABYTES] [BROKERS] [SYNC_MS]`.
- * With SYNC_MS, each sync takes that much longer, and the producer has the batch size and in-flight
- * limit of Kafka's Java client, so the disk is the limit instead of the CPU.
+ * Measures the overhead and throughput of archiving to an object store:
+ * `npx tsx bench/archive.ts [MEGABYTES] [BROKERS] [SYNC_MS]`.
  *
- * It uses MinIO on loopback if it is installed, and otherwise a directory. The server shares the machine's
- * cores and disk with the brokers, so the cost of a backup is higher here than with a remote bucket.
+ * SYNC_MS adds a delay to each disk sync. It also gives the producer the batch size and in-flight
+ * limit of Kafka's Java client. The bottleneck is then the disk instead of the CPU.
+ *
+ * The archive is a local MinIO server if MinIO is installed, and otherwise a directory. MinIO
+ * shares the CPU and disk with the brokers, so the overhead is higher here than with a remote
+ * bucket.
  */
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -101,7 +104,11 @@ async function measureProduce(cluster: ClusterProcesses, topic: string, hasBacku
   return { rate, cpuMs: (1000 * cpuSeconds) / MEGABYTES };
 }
 
-/** The clusters take turns, so a machine that changes its speed affects both. The first round warms up. */
+/**
+ * Compares produce performance with and without a backup. The two clusters are measured
+ * alternately, so that changes in the machine's speed affect both. The first round is a warm-up and
+ * is not counted.
+ */
 async function compareProduce(plain: ClusterProcesses, backedUp: ClusterProcesses): Promise<void> {
   const systems = [plain, backedUp].map((cluster) => ({
     name: cluster === backedUp ? 'with a backup' : 'without a backup',

@@ -1,8 +1,11 @@
 /**
- * Compares the CPU time that the brokers of several builds need for the same work:
- * `npx tsx bench/builds.ts OLD/dist/command/main.js NEW/dist/command/main.js [--rounds 5] [--seconds 2] [--loads small,read]`.
- * A cluster of three brokers of each build runs at the same time, and a round measures one after the other. So a busy machine
- * disturbs all alike, and CPU time depends on it less than throughput does.
+ * Compares how much broker CPU time several builds need for the same work:
+ * `npx tsx bench/builds.ts OLD/dist/command/main.js NEW/dist/command/main.js [--rounds 5]
+ * [--seconds 2] [--loads small,read]`
+ *
+ * Each build gets its own three-broker cluster. All clusters stay up, and every round measures them
+ * in turn, so background load on the machine affects all builds equally. CPU time is also less
+ * sensitive to such load than throughput is.
  */
 import { Command } from 'commander';
 import { readFileSync } from 'node:fs';
@@ -21,7 +24,7 @@ const READ_BYTES = 100 * MIB;
 const SETTLE_MS = 3000;
 /** Linux counts CPU time in hundredths of a second. */
 const TICK_MICROS = 10_000;
-/** For a thousand partitions on a busy machine. */
+/** Long enough for a cluster with a thousand partitions on a busy machine. */
 const WAIT_MS_MAX = 300_000;
 
 const signal = interruption();
@@ -34,7 +37,10 @@ interface Flags {
   readonly partitions: number;
 }
 
-/** Returns the CPU time of all brokers together, in microseconds per batch, per MiB or per second. */
+/**
+ * Runs one workload, and returns the total CPU time of the brokers in microseconds. The time is per
+ * batch for produce workloads, per MiB for read workloads, and per second for the idle workload.
+ */
 type Measure = (cluster: ClusterProcesses, flags: Flags) => Promise<number>;
 
 interface Load {
@@ -89,7 +95,7 @@ async function main(builds: readonly string[], flags: Flags): Promise<void> {
   }
 }
 
-/** By load, build and round. */
+/** Returns the measurements, indexed as `[load][build][round]`. */
 async function measureAll(
   clusters: readonly ClusterProcesses[],
   loads: readonly Load[],
@@ -169,7 +175,10 @@ async function idle(cluster: ClusterProcesses, { seconds }: Flags): Promise<numb
   return (processMicros(cluster) - start) / seconds;
 }
 
-/** Not from /metrics, whose thousands of lines would cost more than what is measured. */
+/**
+ * Returns the total CPU time of the brokers, read from /proc. Scraping /metrics would distort the
+ * result, because rendering its thousands of lines costs more CPU than an idle broker uses.
+ */
 function processMicros(cluster: ClusterProcesses): number {
   let ticks = 0;
   for (const nodeId of cluster.nodeIds) {
@@ -180,7 +189,10 @@ function processMicros(cluster: ClusterProcesses): number {
   return ticks * TICK_MICROS;
 }
 
-/** The machine is not measured again for each run. */
+/**
+ * Returns benchmark dependencies that print no progress and skip measuring the machine, which would
+ * otherwise be repeated for every run.
+ */
 async function quietModules() {
   const modules = await nodeModules();
   const machine = {} as Awaited<ReturnType<typeof modules.describeMachine>>;

@@ -87,7 +87,8 @@ async function startCluster(simulation: Simulation, threads: number): Promise<Si
   const cluster = new SimCluster(simulation, {
     brokers: BROKERS,
     settings: { 'flush.concurrency': concurrency },
-    // A clone has the formatted directory, but not the latencies of the simulation's own disk.
+    // Clone the simulated disk to keep its formatted data directory but drop its built-in
+    // latencies. `pooledDisk` then adds the latencies of a cloud disk.
     diskOf: (id) => pooledDisk(simulation.disk(hostOf(id)).clone('process'), simulation, volume),
   });
   for (const from of cluster.ids) {

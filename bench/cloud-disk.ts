@@ -1,7 +1,10 @@
 /**
- * Compares builds on a disk with slow syncs, on Linux with a C compiler:
- * `npx tsx bench/cloud-disk.ts OLD/dist/command/main.js NEW/dist/command/main.js [--sync-ms 3] [--brokers 3]`.
- * With `--sync-ms 0` it measures the machine's own disk. If the CPU is the limit, use cloud-disk-simulated.ts.
+ * Compares the performance of Flotilla builds when fsync is slow. Requires Linux and a C compiler.
+ *
+ *   npx tsx bench/cloud-disk.ts OLD/dist/command/main.js NEW/dist/command/main.js [--sync-ms 3] [--brokers 3]
+ *
+ * `--sync-ms` is the delay added to each sync, so 0 measures the machine's own disk. If the
+ * benchmark is CPU-bound on your machine, use cloud-disk-simulated.ts.
  */
 import { Command } from 'commander';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';

@@ -1,7 +1,10 @@
 /**
- * Whether compaction keeps up with 20 MB/s into segments of 1 MiB, and what a pass costs the producer:
- * `npx tsx bench/compaction.ts [SECONDS] [BROKERS]`. One producer writes at a fixed rate to one partition, which has a replica on
- * each broker. The brokers have their default settings. Latency during passes is compared with latency between passes.
+ * Measures whether compaction keeps up with a producer, and how much it increases produce latency.
+ * Usage: `npx tsx bench/compaction.ts [SECONDS] [BROKERS]`.
+ *
+ * One producer writes 20 MB/s to one partition, which has 1 MiB segments and a replica on every
+ * broker. The brokers use their default settings. The latency during compaction passes is compared
+ * with the latency between passes.
  */
 import { randomBytes, randomInt } from 'node:crypto';
 import { availableParallelism, loadavg } from 'node:os';
@@ -18,7 +21,10 @@ const RECORDS_PER_BATCH = 64;
 const KEYS = 20_000;
 /** Built in advance and sent in a loop, so that the producer takes little CPU from the brokers. */
 const BATCHES = 1000;
-/** V8 is still compiling, and the first pass runs. */
+/**
+ * The initial period that is excluded from the results, because V8 is still compiling hot code and
+ * the first compaction pass is running.
+ */
 const WARM_UP_MS = 25_000;
 const P99_RATIO_MAX = 1.5;
 const ATTEMPTS = 50;
@@ -163,7 +169,8 @@ async function measure(seconds: number, brokers: number): Promise<boolean> {
   return keepsUp && ratio <= P99_RATIO_MAX;
 }
 
-// With less than a core for each broker, the run would measure how brokers compete for CPU.
+// Default to a single broker on machines with three cores or fewer. Otherwise the benchmark would
+// measure contention for the CPU.
 const defaultBrokers = availableParallelism() > 3 ? 3 : 1;
 const [seconds = 100, brokers = defaultBrokers] = process.argv.slice(2).map(Number);
 process.exit((await measure(seconds, brokers)) ? 0 : 1);

@@ -1,7 +1,14 @@
 /**
- * How throughput grows with `broker start --brokers N`: `npx tsx bench/cores.ts [--share 0.25]`, as root on Linux.
- * Three supervisors stand for three machines, and topics have three replicas. Each broker is limited to the same share of a core,
- * so a small machine shows what more cores would bring. All shares and the load generator must fit on the machine's cores.
+ * Measures how throughput scales with the number of brokers per machine (`broker start --brokers
+ * N`). Run it as root on Linux:
+ *
+ *   npx tsx bench/cores.ts [--share 0.25]
+ *
+ * Three supervisor processes simulate three machines, and the topic has three replicas. Each broker
+ * is limited to the same fraction of a core (`--share`). Adding brokers therefore adds CPU, as it
+ * would on a machine with more cores.
+ *
+ * This machine must have enough cores for all the brokers and the load generator.
  */
 import { Command, Option } from 'commander';
 import { availableParallelism } from 'node:os';
@@ -84,7 +91,8 @@ async function main(): Promise<void> {
     console.log(renderTable(setups));
   } finally {
     await Promise.all(setups.map(({ cluster }) => cluster.stop()));
-    // The kernel keeps a group until its process has ended.
+    // Remove the cgroups only after the brokers have stopped, because a cgroup that still has a
+    // process cannot be removed.
     for (const limit of limits) limit[Symbol.dispose]();
   }
 }

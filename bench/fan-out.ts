@@ -1,11 +1,14 @@
 /**
- * What it costs to push records to many WebSocket subscribers of one partition, for several builds in turn. Needs Linux.
+ * Measures the cost of pushing records to many WebSocket subscribers of one partition. Requires
+ * Linux.
  *
  *   npx tsx bench/fan-out.ts [--subscribers 1000] [--connections N] [--rate 10] [--seconds 5] [--rounds 3] [CHECKOUT...]
  *
- * Each CHECKOUT is a built checkout of Flotilla; the default is this one. Three brokers run, and the producer and all
- * subscribers connect to the leader. The producer sends `--rate` records of 100 bytes a second with acks=all. A subscriber that
- * is behind gets several records in one push.
+ * To compare builds, pass the path of each built Flotilla checkout. The default is this checkout.
+ *
+ * The cluster has three brokers, and the producer and all subscribers connect to the partition
+ * leader. The producer sends `--rate` records per second with acks=all, each of 100 bytes. A
+ * subscriber that is behind gets several records in one push.
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';

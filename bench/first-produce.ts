@@ -1,6 +1,8 @@
 /**
- * A single broker for tests: from its start to the first record that kafkajs has written, median of 20, with `startCluster`
- * in this process and as a process of its own: `npx tsx bench/first-produce.ts` (10 runs: `-- 10`).
+ * Measures the time from starting a single broker until kafkajs has produced its first record. It
+ * compares an in-process broker (`startCluster`) with a broker in a separate process.
+ *
+ * Usage: `npx tsx bench/first-produce.ts [RUNS]`. It prints the median of 20 runs by default.
  */
 import { Kafka, logLevel } from 'kafkajs';
 import { startCluster } from '../src/testing/index.ts';
@@ -11,7 +13,7 @@ const RUNS = Number(process.argv[2] ?? 20);
 const TOPIC = 'first';
 const SETTINGS = { 'auto.create.topics.enable': true, 'default.replication.factor': 1 };
 
-/** With kafkajs's own defaults; the topic is made by writing to it. */
+/** Produces one record with the default kafkajs settings. The topic is created automatically. */
 async function produceFirst(address: string): Promise<void> {
   const kafka = new Kafka({ brokers: [address], logLevel: logLevel.NOTHING });
   const producer = kafka.producer();
@@ -27,7 +29,10 @@ async function inProcess(): Promise<number> {
   return performance.now() - startedAtMs;
 }
 
-/** Formatted before; from `node main.js broker start` on. */
+/**
+ * Measures the time from launching a broker process until the first record is produced. The data
+ * directory is formatted before the measurement starts.
+ */
 async function ownProcess(): Promise<number> {
   await using cluster = await ClusterProcesses.format({ brokers: 1, settings: SETTINGS });
   const startedAtMs = performance.now();

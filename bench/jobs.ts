@@ -1,6 +1,12 @@
 /**
- * Jobs of 20 ms with 1,000 keys, by how many are handled at the same time, beside BullMQ with Redis; and how punctual retries are
- * under load. `npx tsx bench/jobs.ts [jobs|delays]`. BullMQ comes with `npm run bench -- --install`, Redis from Debian.
+ * Two job queue benchmarks. Run them with `npx tsx bench/jobs.ts [jobs|delays]`.
+ *
+ * `jobs` compares the throughput of Flotilla and BullMQ at several concurrency levels. Each job
+ * takes 20 ms and has one of 1,000 keys.
+ *
+ * `delays` measures how late retries are delivered under load.
+ *
+ * Install BullMQ with `npm run bench -- --install`, and Redis from its Debian package.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, type Message } from '../src/client/index.ts';
@@ -11,7 +17,9 @@ import { BullMqOnRedis } from './systems/bullmq.ts';
 const JOB_MS = 20;
 const KEYS = 1000;
 const CONCURRENCIES = [1, 10, 100];
-/** One after the other, 10,000 jobs would take minutes. */
+/**
+ * Runs with low concurrency get fewer jobs, because 10,000 jobs would take minutes one at a time.
+ */
 const jobsFor = (concurrency: number): number => Math.min(10_000, concurrency * 500);
 const DELAYS = ['1s', '5s', '30s'] as const;
 const DELAYS_MS = [1000, 5000, 30_000];
@@ -19,7 +27,7 @@ const LOAD_MS = 75_000;
 
 interface JobSystem {
   readonly name: string;
-  /** Handles `count` jobs, and calls `handle` with the number and the key of each. */
+  /** Processes `count` jobs, by calling `handle` with each job's index and key. */
   run(count: number, concurrency: number, handle: JobHandler): Promise<void>;
 }
 
@@ -103,7 +111,9 @@ async function measureJobs(system: JobSystem): Promise<void> {
   }
 }
 
-/** How late retries are while there is always more to do than the worker can handle. */
+/**
+ * Measures how long after their due time retries start, while the consumer has a constant backlog.
+ */
 async function measureDelays({ cluster, kafka }: Flotilla): Promise<void> {
   await cluster.createTopic('orders', 3);
   const lateMs: number[][] = DELAYS.map(() => []);

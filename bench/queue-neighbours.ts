@@ -1,7 +1,11 @@
 /**
- * What the acknowledgements of a queue cost a consumer group in the same partition of `__consumer_offsets`:
- * `npx tsx bench/queue-neighbours.ts [ROUNDS]`. The group commits again and again: alone, beside a queue at full speed in its own
- * partition, and beside one in another partition with the same leader. The last two differ only in the log that they share.
+ * Measures how much a busy share group slows down the offset commits of a consumer group, when both
+ * groups use the same partition of `__consumer_offsets`. Usage: `npx tsx bench/queue-neighbours.ts
+ * [ROUNDS]`.
+ *
+ * Commit latency is measured in three cases: with no share group, with a share group in the same
+ * partition, and with a share group in another partition that has the same leader. Comparing the
+ * last two cases shows the cost of sharing a log.
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -27,7 +31,10 @@ interface Round {
   readonly recordsPerJob: number;
 }
 
-/** In a process of its own, so that the commits do not wait for its event loop. */
+/**
+ * Runs the share consumers. They run in a child process, so that their load on the event loop does
+ * not delay the offset commits that are being measured.
+ */
 async function work(brokers: string[], groupId: string): Promise<void> {
   let done = 0;
   for (let n = 0; n < WORKERS; n += 1) {

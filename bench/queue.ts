@@ -1,7 +1,14 @@
 /**
- * A share group beside BullMQ with Redis: `npx tsx bench/queue.ts [ROUNDS] [JOBS]`. Jobs do nothing, so only the queue counts. They are
- * added one by one, 100 at a time, and then handled until the last acknowledgement is stored. Then delayed jobs show how
- * late an idle worker starts them. The systems take turns in each round, so a machine that changes its speed changes no ratio much. The first round only warms up.
+ * Compares a Flotilla share group with BullMQ on Redis.
+ * Usage: `npx tsx bench/queue.ts [ROUNDS] [JOBS]`.
+ *
+ * The benchmark measures three things:
+ * - How fast jobs are added, with one job per call and 100 calls in flight.
+ * - How fast jobs are processed, until the last acknowledgement is stored.
+ * - How late an idle worker starts delayed jobs.
+ *
+ * The jobs do no work, so only the queue is measured. Every round runs all systems in turn, so a
+ * change in the machine's speed affects them about equally. The first round is a warm-up.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka } from '../src/client/index.ts';
@@ -30,13 +37,15 @@ interface Load {
 interface Queue extends AsyncDisposable {
   add(job: number): Promise<unknown>;
   addFor(job: number, dueMs: number): Promise<unknown>;
-  /** Resolves when the queue knows that all are done. */
+  /**
+   * Processes `load.count` jobs, and resolves once the queue has recorded all of them as completed.
+   */
   work(load: Load, handle: (job: number) => Promise<void>): Promise<void>;
 }
 
 interface System {
   readonly name: string;
-  /** What is left after a power cut. */
+  /** The system's durability guarantee: a description of the data that survives a power failure. */
   readonly promise: string;
   open(name: string): Promise<Queue>;
 }
@@ -52,7 +61,8 @@ function flotilla(name: string, promise: string, cluster: ClusterProcesses): Sys
       addFor: (job, dueMs) =>
         producer.schedule({ topic, at: new Date(dueMs), messages: [{ value: String(job) }] }),
       work: async ({ concurrency, count }, handle) => {
-        // Its end waits for the acknowledgements.
+        // Disposing of the worker at the end of this function waits until its acknowledgements are
+        // stored.
         await using worker = kafka.shareConsumer({ groupId: topic, concurrency });
         await worker.subscribe({ topics: [topic] });
         const left = new Set(Array.from({ length: count }, (_, job) => job));
@@ -100,7 +110,9 @@ async function measureLateness(system: System, round: number): Promise<number[]>
   return lateMs.toSorted((a, b) => a - b);
 }
 
-/** The figures of one round, by what was measured. */
+/**
+ * Runs one round of the benchmark. Returns a map from the name of each measurement to its value.
+ */
 async function measure(system: System, round: number): Promise<Map<string, number>> {
   const rates = new Map<string, number>();
   for (const load of LOADS) {

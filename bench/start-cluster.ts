@@ -1,6 +1,8 @@
 /**
- * How long `startCluster` takes (median of 20), and the same small test suite on it and on a cluster of processes:
- * `npx tsx bench/start-cluster.ts`.
+ * Measures how long `startCluster` takes (the median of 20 runs). Also times a small test suite
+ * twice: with `startCluster`, and with brokers in separate processes.
+ *
+ * Run it with `npx tsx bench/start-cluster.ts`.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FlotillaConnection } from '../src/client/connection/connect-from-nodejs.ts';
@@ -14,13 +16,16 @@ const WARM_UP_RUNS = 2;
 const TOPIC = 'orders';
 const PARTITIONS = 3;
 
-/** A three-broker cluster, as one test of the suite sees it. */
+/**
+ * The operations that the benchmark's tests perform on a three-broker cluster. There is one
+ * implementation for in-process brokers and one for broker processes.
+ */
 interface Bed extends AsyncDisposable {
   client(): Promise<FlotillaConnection>;
   leader(): Promise<number>;
   kill(id: number): Promise<void>;
   restart(id: number): Promise<void>;
-  /** The broker neither hears nor is heard by the others, until `rejoin`. */
+  /** Cuts the broker off from the other brokers, in both directions, until `rejoin` is called. */
   cutOff(id: number): void;
   rejoin(id: number): void;
 }
@@ -40,7 +45,10 @@ async function inProcess(): Promise<Bed> {
   };
 }
 
-/** Links between processes cannot be cut without root, so a broker that is cut off is one that stands still. */
+/**
+ * Starts a cluster of real broker processes. `cutOff` suspends a broker with SIGSTOP, because
+ * cutting its network links would require root.
+ */
 async function inProcesses(): Promise<Bed> {
   const cluster = await ClusterProcesses.start();
   await cluster.createTopic(TOPIC, PARTITIONS);
@@ -71,7 +79,10 @@ async function inProcesses(): Promise<Bed> {
   };
 }
 
-/** Each test has a cluster of its own, as in most suites. */
+/**
+ * The sample test suite that the benchmark times. Each test starts its own cluster, as is typical
+ * in real test suites.
+ */
 const TESTS: readonly ((bed: Bed) => Promise<void>)[] = [
   async (bed) => {
     const client = await bed.client();
@@ -126,7 +137,8 @@ async function startTime(options: ClusterOptions): Promise<number> {
   const cluster = await startCluster(options);
   const ms = performance.now() - startedAt;
   await cluster[Symbol.asyncDispose]();
-  // The next one does not begin in the middle of what this one leaves to the collector.
+  // Give the garbage collector time to clean up this cluster, so that it does not slow down the
+  // next measurement.
   await sleep(20);
   return ms;
 }

@@ -28,14 +28,23 @@ const [PART = '', SCALE = '1'] = process.argv.slice(2);
 const scaled = (count: number): number => Math.max(1, Math.round(count * Number(SCALE)));
 const BODY = 'x'.repeat(200);
 const STREAMS = scaled(1000);
-/** With concurrent appends to many more streams, the file-backed reference server responds with 404. */
+/**
+ * The number of streams in the comparison with the reference server. It is small because that
+ * server, with file storage, responds with 404 when many more streams are appended to concurrently.
+ */
 const COMPARED_STREAMS = 100;
 const IN_FLIGHT = 200;
 /** The brokers' JIT compilers share the machine's cores, so more brokers take longer to warm up. */
 const WARM_UP_MS_PER_BROKER = 12_000;
-/** The small batches of a fixed rate run code that the large batches of a full load do not. */
+/**
+ * How long to warm up at the fixed rate, after the warm-up at full load. A fixed rate produces
+ * smaller batches, which take code paths that the first warm-up does not reach.
+ */
 const FIXED_RATE_WARM_UP_SECONDS = 5;
-/** Lets the benchmark trigger a garbage collection before it reads a broker's memory. */
+/**
+ * An environment variable that makes a broker run a garbage collection on SIGUSR2. The benchmark
+ * sends that signal before it measures the broker's memory.
+ */
 const GC_ON_SIGNAL =
   "NODE_OPTIONS=--expose-gc --import=data:text/javascript,process.on('SIGUSR2',()=>gc())";
 
@@ -161,7 +170,10 @@ async function startReferenceServer(url: string, isDurable: boolean) {
   };
 }
 
-/** The systems take turns, so a machine that changes its speed affects all of them. The first round warms up. */
+/**
+ * Measures appends per second. Each round measures every system in turn, so that a change in the
+ * machine's speed affects all of them. The first round is only a warm-up.
+ */
 async function throughput(): Promise<void> {
   const url = durableStreamsServerUrl();
   if (url === undefined)
@@ -225,7 +237,10 @@ async function readers(): Promise<void> {
   console.log(`${showCount(count)} SSE readers, each: ${live} KB live, ${resident} KB resident`);
 }
 
-/** One broker is enough, because every broker of a cluster holds the whole table. */
+/**
+ * Measures the memory use and restart time with 500,000 streams. One broker is enough, because
+ * every broker in a cluster keeps the state of all streams in memory.
+ */
 async function many(): Promise<void> {
   await using cluster = await startCluster(1);
   const nameOf = (at: number): string => `runs/${String(at).padStart(26, '0')}`;
@@ -245,7 +260,7 @@ async function many(): Promise<void> {
   await cluster.stopBroker(1);
   const startedMs = performance.now();
   cluster.startBroker(1);
-  // These names cover all partitions.
+  // Read the last 100 streams, which is enough to reach every partition of the streams topic.
   for (let at = Math.max(count - 100, 0); at < count; at += 1) {
     const url = urlOf(cluster, 1, `/v1/stream/${nameOf(at)}`);
     await cluster.until('it is served', async () => (await (await fetch(url)).text()) === 'hello');

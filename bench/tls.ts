@@ -1,7 +1,13 @@
 /**
- * What TLS costs: `npx tsx bench/tls.ts [--rounds 5] [--seconds 3]` on a quiet machine. Two clusters of three brokers, one with
- * TLS between the brokers, take the same load from clients with and without TLS. A round goes over all of them, so that a bad
- * minute touches all alike, and the ratios are taken within a round.
+ * Measures the cost of TLS. Run it on an idle machine:
+ *
+ *   npx tsx bench/tls.ts [--rounds 5] [--seconds 3]
+ *
+ * It starts two clusters of three brokers, one with TLS between the brokers and one without. Each
+ * cluster is measured with TLS clients and with plaintext clients.
+ *
+ * Each round measures all four combinations, and results are compared only within a round. That
+ * way, a temporary slowdown of the machine affects all four alike.
  */
 import { Command } from 'commander';
 import { nodeModules } from '../src/cli/bench/run-bench-subcommands.ts';
@@ -34,7 +40,10 @@ interface Figures {
   /** Microseconds per batch. */
   readonly brokerCpu: number;
   readonly clientCpu: number;
-  /** The three above, divided by those without TLS in the same round. */
+  /**
+   * Throughput, broker CPU and client CPU, each divided by the same measurement without TLS in the
+   * same round.
+   */
   readonly ratios: readonly number[];
 }
 
@@ -65,7 +74,8 @@ async function main(): Promise<void> {
     'clients and brokers': secured.secureUrls,
   };
   const measured: Figures[] = [];
-  // V8 compiles during the first round, and for longer in the cluster that gets less of the load at first.
+  // Warm up first, and discard the results. Otherwise V8 would still be compiling during the first
+  // round, especially in the cluster that initially gets less load.
   for (const load of LOADS.slice(0, 2)) await measureLoad(load, urls);
   for (let round = 1; round <= rounds; round += 1) {
     for (const load of LOADS) {

@@ -2,7 +2,7 @@
 export interface DiskLoad {
   readonly name: string;
   readonly partitions: number;
-  /** 1 puts each record into a batch of its own. */
+  /** The batch size in bytes. With a value of 1, each record gets its own batch. */
   readonly batchBytes: number;
   readonly inFlight: number;
 }
@@ -10,7 +10,10 @@ export interface DiskLoad {
 export const RECORD_BYTES = 950;
 const KIB = 1024;
 
-/** A Java producer keeps at most five requests in flight, each with one batch per partition. */
+/**
+ * The workloads to benchmark. The loads with 16 KiB and 256 KiB batches imitate a Java producer,
+ * which has at most five batches in flight per partition.
+ */
 export const LOADS: Readonly<Record<string, DiskLoad>> = {
   many: { name: '100 partitions, 16 KiB', partitions: 100, batchBytes: 16 * KIB, inFlight: 500 },
   small: { name: '100 partitions, 1 KiB', partitions: 100, batchBytes: 1, inFlight: 256 },

@@ -8,7 +8,7 @@ export interface Volume {
   readonly megabytesPerSecond: number;
 }
 
-/** For operations that only reach the page cache. */
+/** The latency of an operation that only touches the page cache. */
 const CACHED_MS = 0.02;
 
 /** `disk` holds the contents and must have no latency of its own. */

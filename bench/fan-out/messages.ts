@@ -3,7 +3,10 @@ import { BatchBuilder } from '../../src/record/batch-builder.ts';
 
 export const TP = { topic: 'feed', partition: 0 };
 const VALUE_BYTES = 100;
-/** The stamp ends the value, and the record's header count follows it. */
+/**
+ * The distance in bytes from the send timestamp to the end of the batch. The timestamp is the last
+ * 8 bytes of the record's value, and only the 1-byte header count follows it.
+ */
 const STAMP_FROM_END = 9;
 
 export type SubscriberCommand =
@@ -16,7 +19,10 @@ export type SubscriberCommand =
   /** Responds when every subscriber has reached the offset. */
   | { readonly kind: 'await'; readonly offset: number };
 
-/** Since the previous response. The percentiles are milliseconds from the send to the delivery. */
+/**
+ * Statistics on the records that the subscribers have received since the previous report. `p50` and
+ * `p99` are latencies from send to delivery, in milliseconds.
+ */
 export interface Deliveries {
   readonly pushes: number;
   readonly p50: number;

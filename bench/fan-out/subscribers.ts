@@ -6,7 +6,10 @@ import { fromBuild } from '../run/from-build.ts';
 import { ageMsOf, percentiles, TP, type Deliveries, type SubscriberCommand } from './messages.ts';
 
 const CONNECTED_AT_ONCE = 100;
-/** Enough for a whole run, as for a consumer that returns its credit in large steps. */
+/**
+ * The flow-control credit of each subscription. It is large enough for a whole run, so the
+ * subscribers never have to grant more.
+ */
 const CREDIT = { creditBytes: 1 << 24, creditRecords: 100_000 };
 
 const { connect } = await fromBuild<

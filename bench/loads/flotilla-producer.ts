@@ -1,4 +1,7 @@
-/** `flotilla bench produce` with ready-made batches: what the brokers do with them, and what it costs them. */
+/**
+ * Runs `flotilla bench produce` with prebuilt batches, and reports the throughput, the latency and
+ * the brokers' CPU time per batch.
+ */
 import { describeMachine, type MachineReport } from '../../src/cli/bench/machine-info.ts';
 import type { BenchOptions } from '../../src/cli/bench/run-benchmark.ts';
 import { CliError } from '../../src/cli/cli-error.ts';
@@ -7,7 +10,7 @@ import { fromBuild } from '../run/from-build.ts';
 export interface BatchLoad {
   readonly name: string;
   readonly recordBytes: number;
-  /** One record a batch, when this is no more than a record. */
+  /** The batch size. If it is no larger than `recordBytes`, each batch has one record. */
   readonly batchBytes: number;
   readonly inFlight?: number;
   readonly partitions?: number;
@@ -22,7 +25,7 @@ type Figures = Readonly<
   Partial<Record<'recordsPerSecond' | 'p50Ms' | 'p99Ms' | 'brokersCpuMicrosPerBatch', number>>
 >;
 
-/** Describing the machine takes over a second, so it is done once. */
+/** The hardware report is cached, because collecting it takes over a second. */
 let machine: Promise<MachineReport> | undefined;
 
 export async function produceBatches(

@@ -1,4 +1,7 @@
-/** What the check of a compressed batch costs the leader, beside that of the same records as they are. `npx tsx bench/micro/compressed-batch.ts` */
+/**
+ * Measures how long the leader takes to validate a compressed batch, compared with an uncompressed
+ * batch of the same records. Run it with `npx tsx bench/micro/compressed-batch.ts`.
+ */
 import { crc32c } from '@node-rs/crc32';
 import { installNativeCrc32c } from '../../src/base/crc32c.ts';
 import { compressBatch } from '../../src/client/codecs/batch-compression.ts';
@@ -17,7 +20,7 @@ installCodecs();
 
 const LIMITS = { bytesMax: 1 << 22, nowMs: 0 };
 
-/** JSON that becomes a quarter to a seventh as large. */
+/** Builds a batch of about `kib` KiB of JSON records. The data compresses by a factor of 4 to 7. */
 function recordsOf(kib: number): Uint8Array {
   const builder = new BatchBuilder();
   for (let i = 0; i < kib; i += 1) {

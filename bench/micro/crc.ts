@@ -1,4 +1,7 @@
-/** The checksum, native and pure. `npx tsx bench/micro/crc.ts` */
+/**
+ * Benchmarks the native and the JavaScript implementations of CRC-32C. Run it with `npx tsx
+ * bench/micro/crc.ts`.
+ */
 import { crc32c as native } from '@node-rs/crc32';
 import { crc32cPure } from '../../src/base/crc32c.ts';
 import { measure } from './measure.ts';

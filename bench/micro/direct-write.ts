@@ -1,7 +1,11 @@
 /**
- * What a synced append costs through the page cache, and past it with O_DIRECT: `npx tsx bench/micro/direct-write.ts` on Linux.
- * Only whole blocks can go past the cache. To keep the format of segments, the bytes before and behind them go through it.
- * docs/internals/storage.md says what follows from the figures.
+ * Compares the CPU cost of a synced append through the page cache with the cost of one that uses
+ * O_DIRECT. Run it on Linux with `npx tsx bench/micro/direct-write.ts`.
+ *
+ * O_DIRECT can write only whole blocks, and padding would change the segment format. So the partial
+ * blocks at the start and end of an append still go through the page cache.
+ *
+ * docs/internals/storage.md discusses the results.
  */
 import { constants, mkdtempSync, rmSync } from 'node:fs';
 import { open, type FileHandle } from 'node:fs/promises';
@@ -16,7 +20,10 @@ const SIZES = [65_000, 260_000, 1_048_000];
 const ROUNDS = 5;
 
 declare const WebAssembly: { Memory: new (pages: { initial: number }) => { buffer: ArrayBuffer } };
-/** O_DIRECT needs memory that begins at a block, and only WebAssembly gives that. */
+/**
+ * O_DIRECT requires a block-aligned buffer. The only way to get one in Node is to allocate
+ * WebAssembly memory.
+ */
 const aligned = new Uint8Array(new WebAssembly.Memory({ initial: 32 }).buffer);
 const directory = mkdtempSync(join(tmpdir(), 'flotilla-direct-'));
 const path = join(directory, 'segment');
@@ -60,7 +67,12 @@ async function write(file: FileHandle, bytes: Uint8Array, at: number): Promise<v
   await file.write(bytes, 0, bytes.length, at);
 }
 
-/** The file is deleted afterwards, so later rounds get pages that were used before, as in a broker that has run for a while. */
+/**
+ * Returns the CPU time per append, in microseconds.
+ *
+ * The file is deleted at the end. Later rounds therefore reuse its memory pages, as a long-running
+ * broker would.
+ */
 async function microsEach(
   size: number,
   append: (bytes: Uint8Array, at: number) => Promise<void>,

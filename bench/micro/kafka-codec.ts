@@ -1,4 +1,7 @@
-/** What a Kafka frame costs, around its records. `npx tsx bench/micro/kafka-codec.ts` */
+/**
+ * Measures the time to encode and decode Kafka requests and responses, without parsing the record
+ * batches in them. Run it with `npx tsx bench/micro/kafka-codec.ts`.
+ */
 import { uuid } from '../../src/model/branded-id-and-offset-types.ts';
 import {
   decodeRequest,

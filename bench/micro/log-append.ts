@@ -1,4 +1,7 @@
-/** One segmented log on the real disk, without Raft: append, write, sync. `npx tsx bench/micro/log-append.ts [directory]` */
+/**
+ * Measures how fast one log appends and syncs batches on a real disk, without Raft.
+ * Usage: `npx tsx bench/micro/log-append.ts [directory]`.
+ */
 import { remove } from 'fs-extra/esm';
 import { crc32c } from '@node-rs/crc32';
 import { mkdtemp } from 'node:fs/promises';
@@ -35,7 +38,8 @@ for (const batchBytes of [1024, 16_384, 65_536, 1_048_576]) {
   const isSyncedTo = watch(log);
   await measureAsync(`append and sync ${rounds} batches of ${size} B`, rounds * size, async () => {
     for (let i = 0; i < rounds; i += 1) {
-      // A copy, as a batch that arrives from a socket is one: the log keeps the bytes.
+      // Copy the batch, because the log keeps a reference to the bytes. In a real broker, each
+      // batch that arrives from a socket is a fresh copy too.
       const bytes = Uint8Array.from(batches[i % batches.length]!);
       appendBatch(log, bytes, recordsPerBatch);
       await isSyncedTo(log.lastPosition.nextOffset - window);
@@ -69,7 +73,7 @@ function appendBatch(log: SegmentedLog, bytes: Uint8Array, records: number): voi
   log.append([entry]);
 }
 
-/** Resolves when everything before an offset is synced. */
+/** Returns a function that waits until the log is synced up to a given offset. */
 function watch(log: SegmentedLog): (offset: number) => Promise<void> {
   let synced = 0;
   let wake = (): void => undefined;

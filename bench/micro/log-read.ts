@@ -35,7 +35,10 @@ for (const batchBytes of [1024, 16_384, MIB]) {
 await remove(directory);
 process.exit();
 
-/** Nothing stays in memory. */
+/**
+ * Creates a log and fills it with batches. Its cache is disabled, so every read goes to the segment
+ * files.
+ */
 async function fill(path: string, batchBytes: number): Promise<SegmentedLog> {
   const log = await SegmentedLog.open({
     disk: new NodeDisk(),

@@ -3,7 +3,10 @@ import { median } from '../../src/cli/bench/throughput-latency-summary.ts';
 const ROUNDS = 7;
 const ROUND_MS = 100;
 
-/** Prints the median of some rounds. `call` gives back something that depends on its work, so that none is skipped. */
+/**
+ * Benchmarks `call` for several rounds, and prints the median time per call. `call` must return a
+ * number that depends on its work, so that V8 cannot optimize the work away.
+ */
 export function measure(name: string, bytesPerCall: number, call: () => number): void {
   let calls = 1;
   let sum = 0;
@@ -18,7 +21,9 @@ export function measure(name: string, bytesPerCall: number, call: () => number):
   print(name, nanos, bytesPerCall);
 }
 
-/** For work that goes on by itself; one call a round. */
+/**
+ * Measures an asynchronous function. Calls `round` `ROUNDS` times, and prints the median duration.
+ */
 export async function measureAsync(
   name: string,
   bytesPerRound: number,

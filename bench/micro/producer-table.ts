@@ -1,4 +1,8 @@
-/** What idempotence costs the leader for each batch, beside the check of the batch itself. `npx tsx bench/micro/producer-table.ts` */
+/**
+ * Measures the time that a leader spends on idempotent producer state for each batch. For
+ * comparison, it also measures the validation of a batch. Usage: `npx tsx
+ * bench/micro/producer-table.ts`
+ */
 import { crc32c } from '@node-rs/crc32';
 import { installNativeCrc32c } from '../../src/base/crc32c.ts';
 import { offset } from '../../src/model/branded-id-and-offset-types.ts';

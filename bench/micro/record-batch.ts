@@ -1,4 +1,8 @@
-/** What a batch costs besides its checksum: header fields, stamping, building, iterating. `npx tsx bench/micro/record-batch.ts` */
+/**
+ * Measures the cost of record batch operations: reading the header, setting the base offset and
+ * leader epoch, verifying the checksum, building a batch, and iterating over its records.
+ * Run it with `npx tsx bench/micro/record-batch.ts`.
+ */
 import { crc32c } from '@node-rs/crc32';
 import { installNativeCrc32c } from '../../src/base/crc32c.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';

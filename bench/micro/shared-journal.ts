@@ -54,7 +54,7 @@ interface Load {
   readonly hasJournal: boolean;
 }
 
-/** Each log has one batch under way at a time. */
+/** Appends to all logs concurrently. Each log has only one batch in flight at a time. */
 async function measure(load: Load): Promise<{ readonly commits: number; readonly cpuUs: number }> {
   const flush = new FlushScheduler(4);
   const data = join(directory, String((runs += 1)));
@@ -91,7 +91,8 @@ async function measure(load: Load): Promise<{ readonly commits: number; readonly
       });
       const next = (): void => {
         if (isOver) return;
-        // A copy, as a batch that arrives from a socket is one: the log keeps the bytes.
+        // Copy the batch, because the log keeps a reference to its bytes. In a real broker, each
+        // batch that is read from a socket has its own bytes too.
         const bytes = Uint8Array.from(batches[commits % batches.length]!);
         stampBatch(bytes, log.lastPosition.nextOffset, 1);
         const prev = log.lastPosition;

@@ -1,4 +1,7 @@
-/** Zigzag varints as record fields have them. `npx tsx bench/micro/varint.ts` */
+/**
+ * Benchmarks writing and reading the zigzag varints that record fields use. Run it with `npx tsx
+ * bench/micro/varint.ts`.
+ */
 import { ByteReader } from '../../src/base/byte-reader.ts';
 import { ByteWriter } from '../../src/base/byte-writer.ts';
 import { measure } from './measure.ts';

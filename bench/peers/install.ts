@@ -52,7 +52,7 @@ export async function installPeers(tell: (line: string) => void): Promise<void> 
   await runSteps(STEPS, tell);
 }
 
-/** For `java -cp`. */
+/** Returns the class path of Apache Kafka, for use with `java -cp`. */
 export function kafkaClassPath(): string {
   return readFileSync(JAVA_CLASS_PATH, 'utf8').trim();
 }
@@ -66,7 +66,7 @@ export function missingKafka(): string | undefined {
   return 'Apache Kafka is not installed. Install it with: npm run bench -- --install';
 }
 
-/** Undefined when it is not installed. */
+/** Returns the path of BullMQ's package.json, or undefined if BullMQ is not installed. */
 export function bullMqPath(): string | undefined {
   const path = join(BULLMQ, 'node_modules', 'bullmq', 'package.json');
   return existsSync(path) ? path : undefined;

@@ -1,4 +1,7 @@
-/** The chart of the README: two bars per row, on a linear scale of that row, with the range over the rounds. */
+/**
+ * Draws the benchmark chart for the README. Each row has its own linear scale and one bar per
+ * system. A bar shows the median of all rounds, and its whiskers show the range.
+ */
 import type { Results, Side } from '../run/results.ts';
 import { selectRows } from '../run/rows.ts';
 import { formatNumber, formatRange, UNITS } from './format.ts';
@@ -14,7 +17,10 @@ const ROW_HEIGHT = 42;
 const BAR = { x: 256, widthMax: 150, height: 13, pitch: 16 };
 const SIDES: readonly Side[] = ['ours', 'theirs'];
 
-/** The chart has its own background, because a page's theme may differ from the system's color scheme. */
+/**
+ * The chart's colors follow the system's light or dark mode, but the web page around it might use
+ * the opposite theme. So the chart draws its own background to stay readable.
+ */
 const STYLE = `
   text { font: 13px system-ui, sans-serif; fill: #1f2328 }
   .title { font-size: 16px; font-weight: 600 }

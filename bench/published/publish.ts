@@ -1,4 +1,7 @@
-/** Writes the table into docs/reference/benchmarks.md and the chart into the README, unless the run could mislead. */
+/**
+ * Writes the benchmark results to docs/reference/benchmarks.md and the chart to the README. Throws
+ * if the run is unfit to publish, for example because it is incomplete or the machine was busy.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CliError } from '../../src/cli/cli-error.ts';
@@ -11,7 +14,10 @@ import { DISTURBANCE_PERCENT_MAX, isDisturbed, renderMarkdown } from './table.ts
 const CHART = join('docs', 'benchmarks.svg');
 const MARKERS = ['<!-- bench -->', '<!-- end of bench -->'] as const;
 export const ROUNDS_MIN = 5;
-/** Medians tolerate a few disturbed measurements. */
+/**
+ * The largest fraction of measurements that may be affected by background CPU load. The published
+ * results are medians, so a few such measurements do no harm.
+ */
 const DISTURBED_SHARE_MAX = 0.2;
 
 export function publish(results: Results, root: string): void {
@@ -30,7 +36,10 @@ export function publish(results: Results, root: string): void {
   for (const { path, content } of files) writeFileSync(path, content);
 }
 
-/** These checks need no measurement, so `--write` can fail before the run starts. */
+/**
+ * Throws if the benchmark's setup rules out publishing its results. The check needs no
+ * measurements, so `--write` can call it before the benchmark starts.
+ */
 export function assertPublishableSetup({ settings, machine }: Results): void {
   if (ROWS.some(({ name }) => !settings.rows.includes(name))) {
     refuse('the run does not include every row', 'omit --rows.');

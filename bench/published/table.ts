@@ -6,7 +6,10 @@ import { compilerShare } from '../run/warm-up.ts';
 import { formatNumber, formatPercent, formatRange, UNITS, type Spread } from './format.ts';
 import { judge } from './verdict.ts';
 
-/** In percent of a core, for other programs and for the idle system. */
+/**
+ * A measurement counts as disturbed if background CPU usage exceeds this percentage of one core.
+ * The limit applies separately to unrelated programs and to the cluster that is not being measured.
+ */
 export const DISTURBANCE_PERCENT_MAX = 20;
 
 export function isDisturbed({ cpu }: Measurement): boolean {

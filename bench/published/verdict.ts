@@ -1,4 +1,7 @@
-/** Reduces the measurements of a row to medians, ranges and a winner. */
+/**
+ * Summarizes one benchmark. It computes the median and range of the results for Flotilla and for
+ * Kafka, and decides which system won.
+ */
 import { median } from '../../src/cli/bench/throughput-latency-summary.ts';
 import type { Results, Side } from '../run/results.ts';
 import type { Row } from '../run/rows.ts';
@@ -9,7 +12,10 @@ export interface Verdict {
   readonly rounds: number;
   readonly ours: Spread;
   readonly theirs: Spread;
-  /** Ours divided by theirs within each round, which cancels slow drift of the machine. */
+  /**
+   * Flotilla's result divided by Kafka's, computed separately for each round. That way, a gradual
+   * change in the machine's speed does not distort the ratio.
+   */
   readonly ratio: Spread;
   /** It is a tie if the ranges of the two systems overlap. */
   readonly winner: Side | 'tie';
@@ -19,7 +25,10 @@ export function isLatency({ figure }: Row): boolean {
   return figure === 'p50Ms' || figure === 'p99Ms';
 }
 
-/** Only rounds that measured both systems count. Returns undefined if there is none. */
+/**
+ * Compares the two systems on one benchmark, using only the rounds in which both were measured.
+ * Returns undefined if there is no such round.
+ */
 export function judge(row: Row, { measurements }: Results): Verdict | undefined {
   const own = measurements.filter(({ load }) => load === row.load.name);
   const valueOf = (round: number, side: Side): number | undefined =>

@@ -4,10 +4,16 @@ import { join } from 'node:path';
 import { CliError } from '../../src/cli/cli-error.ts';
 
 const ROOT = '/sys/fs/cgroup';
-/** The least that the kernel takes is a millisecond of each period. */
+/**
+ * The cgroup's CPU period. The kernel requires a quota of at least 1 ms per period, so the lowest
+ * possible limit is 10% of a core.
+ */
 const PERIOD_MICROS = 10_000;
 
-/** `share`: of a core, from 0.1. The limit ends with what this returns, after the process. */
+/**
+ * Limits the process to a fraction of one core. `share` must be at least 0.1. After the process has
+ * exited, dispose of the returned object to remove the cgroup.
+ */
 export function limitCpu(pid: number, share: number): Disposable {
   const quota = String(Math.round(PERIOD_MICROS * share));
   const isFirstVersion = existsSync(join(ROOT, 'cpu', 'cgroup.procs'));

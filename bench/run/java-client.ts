@@ -1,4 +1,7 @@
-/** The JVM that drives both systems: bench/peers/kafka/BenchClient.java. It runs one command at a time. */
+/**
+ * Runs the Java benchmark client (bench/peers/kafka/BenchClient.java) in a child process, and sends
+ * it one command at a time. The same client generates the load for Kafka and for Flotilla.
+ */
 import { execFile, spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +14,10 @@ import type { ClientOptions, Figures } from './rows.ts';
 
 const SOURCES = fileURLToPath(new URL('../peers/kafka/', import.meta.url));
 const JVM_OPTIONS = ['-Xms2G', '-Xmx2G', '-XX:+UseParallelGC'];
-/** Added to the duration of a load. It exceeds the Kafka client's own timeouts, which give better errors. */
+/**
+ * A command times out this long after its measurement should have ended. The value is longer than
+ * the Kafka client's own timeouts, so that those fire first and give a more useful error.
+ */
 const TIMEOUT_MS = 180_000;
 
 export class JavaClient implements Disposable {
@@ -25,7 +31,8 @@ export class JavaClient implements Disposable {
     createInterface({ input: child.stderr }).on('line', (line) => {
       if (!/^(?:SLF4J|\s)/.test(line)) this.lastError = line;
     });
-    // `send` reports a client that has exited.
+    // Ignore write errors. They mean that the Java process has exited, and `send` reports that
+    // itself.
     child.stdin.on('error', () => undefined);
   }
 

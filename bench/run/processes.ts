@@ -12,14 +12,20 @@ export interface ProcessTimes {
   readonly cpuMs: number;
 }
 
-/** Parses /proc/PID/stat. The program's name may contain anything, so the last parenthesis ends it. */
+/**
+ * Parses /proc/PID/stat. The program's name is in parentheses and can itself contain spaces and
+ * parentheses, so the fields are counted from the last `)`.
+ */
 export function parseTimes(stat: string): ProcessTimes {
   const fields = fieldsOf(stat);
   const cpuMs = ticksToMs(fields.slice(11, 15));
   return { pid: Number.parseInt(stat, 10), parent: Number(fields[1]), cpuMs };
 }
 
-/** The CPU time in a line of /proc/PID/task/TID/stat if it is one of HotSpot's compiler threads, and otherwise 0. */
+/**
+ * Returns a thread's CPU time, given the contents of its /proc/PID/task/TID/stat file. Returns 0
+ * unless the thread is one of the JVM's JIT compiler threads.
+ */
 export function parseJvmCompilerMs(stat: string): number {
   return /^\d+ \(C[12] Compiler/.test(stat) ? ticksToMs(fieldsOf(stat).slice(11, 13)) : 0;
 }
@@ -56,17 +62,23 @@ export class CpuSnapshot {
     .flatMap((pid) => read(`/proc/${pid}/stat`) ?? [])
     .map(parseTimes);
 
-  /** Of these processes and their descendants. */
+  /** Returns the total CPU time of these processes and their descendants, in milliseconds. */
   of(pids: readonly number[]): number {
     return pids.flatMap((pid) => treeOf(this.all, pid)).reduce((sum, { cpuMs }) => sum + cpuMs, 0);
   }
 
-  /** Kernel threads do not count as other programs, because they do the I/O of the measured system. */
+  /**
+   * The CPU time used by programs other than the benchmark. Kernel threads are excluded, because
+   * they perform I/O for the system being measured.
+   */
   ofOthers(): number {
     return this.machine.busyMs - this.of([process.pid, KTHREADD]);
   }
 
-  /** The time for which the hypervisor withheld a core. A guest's own disk I/O can cause it. */
+  /**
+   * The CPU steal time: how long the hypervisor kept this virtual machine waiting for a core. The
+   * machine's own disk I/O can cause steal time.
+   */
   stolen(): number {
     return this.machine.stolenMs;
   }

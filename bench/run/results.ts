@@ -23,9 +23,12 @@ export interface CpuUse {
   /** The part of `brokersMs` that JIT compilers used. */
   readonly compilersMs: number;
   readonly clientMs: number;
-  /** The brokers of the system that was not under load. */
+  /**
+   * A run compares two clusters, and puts load on one at a time. This is the CPU time that the
+   * brokers of the idle cluster used.
+   */
   readonly idleSystemMs: number;
-  /** Programs that are not part of the benchmark. */
+  /** The CPU time used by programs that are not part of the benchmark. */
   readonly othersMs: number;
   readonly stolenMs: number;
 }
@@ -45,7 +48,10 @@ export interface WarmUp {
   readonly side: Side;
   readonly seconds: number;
   readonly isWarm: boolean;
-  /** The compilers' share of the brokers' CPU at the end; absent if the warm-up was skipped. */
+  /**
+   * The fraction of the brokers' CPU time that went to JIT compilation at the end of the warm-up.
+   * Absent if the warm-up was skipped.
+   */
   readonly compilerShare?: number;
 }
 
@@ -53,7 +59,10 @@ export interface Settings {
   readonly rows: readonly string[];
   readonly rounds: number;
   readonly seconds: number;
-  /** Paths of main.js, in place of this checkout and in place of Kafka. */
+  /**
+   * `build` and `against` are each the path of a Flotilla build's main.js. `build` is measured
+   * instead of this checkout. `against` replaces Kafka as the system to compare with.
+   */
   readonly build?: string | undefined;
   readonly against?: string | undefined;
   readonly profileDirectory?: string | undefined;
@@ -64,9 +73,9 @@ export interface Results {
   readonly settings: Settings;
   readonly machine: MachineReport;
   readonly names: Readonly<Record<Side, string>>;
-  /** Why a row cannot be measured on this machine, by row name. */
+  /** The benchmarks that cannot run on this machine. Maps each benchmark's name to the reason. */
   readonly skipped: Readonly<Record<string, string>>;
-  /** Measured with the network delay on. */
+  /** The network round-trip time that was measured with the emulated cloud delay turned on. */
   readonly cloudRoundTripMs?: number;
   /** One per system for each time that the run was started or continued. */
   readonly warmUps: readonly WarmUp[];

@@ -97,7 +97,9 @@ export const ROWS: readonly Row[] = [
       options: { partitions: 1, recordBytes: 1024, subscribers: 1000, rate: 5, 'linger.ms': 0 },
     },
   },
-  // Kafka handles one request per connection at a time. Without the default linger, requests would queue at this rate.
+  // These rows add the network and disk latency of a cloud. Their latency tests keep Kafka's
+  // default linger of 5 ms. Kafka handles one request per connection at a time, so with no linger
+  // the requests would queue up at this send rate.
   ...[ONE, HUNDRED, latency('p50', 5), latency('p99', 5)].map(inCloud),
 ];
 

@@ -1,15 +1,21 @@
-/** Warms both systems up, runs the rounds, and saves the results after every measurement. */
+/**
+ * Runs the benchmark: warms up Kafka and Flotilla, and then measures both in several rounds. The
+ * results are saved after every measurement.
+ */
 import { CliError } from '../../src/cli/cli-error.ts';
 import { formatPercent, formatSample } from '../published/format.ts';
 import type { Results, Sample, Side } from './results.ts';
 import { loadsOf, selectRows, type Load } from './rows.ts';
 import { warmUp } from './warm-up.ts';
 
-/** Kafka warms up first. It takes longer, and the client is then warm enough to saturate Flotilla. */
+/**
+ * Kafka (`theirs`) is warmed up before Flotilla (`ours`). Kafka's warm-up takes longer and also
+ * warms up the benchmark client, which is then fast enough to saturate Flotilla.
+ */
 const WARM_UP_ORDER: readonly Side[] = ['theirs', 'ours'];
 const ATTEMPTS = 2;
 
-/** Both systems, running. */
+/** The two running systems that are being compared, Flotilla and Kafka. */
 export interface Testbed {
   run(side: Side, load: Load, phase: 'warm-up' | `round-${number}`): Promise<Sample>;
   /** Throws if a broker or the client has exited, after which nothing can be measured. */
@@ -26,7 +32,7 @@ export interface SuiteOptions {
   readonly log: (line: string) => void;
 }
 
-/** One load on both systems, back to back. */
+/** Two consecutive measurements of the same workload, one on Flotilla and one on Kafka. */
 export interface Pair {
   readonly round: number;
   readonly load: Load;
@@ -37,7 +43,10 @@ export function loadsToMeasure({ settings, skipped }: Results): Load[] {
   return loadsOf(selectRows(settings.rows).filter(({ name }) => skipped[name] === undefined));
 }
 
-/** A pair of which only one half was measured is repeated whole. */
+/**
+ * Returns the measurements that still have to run. In each round, every load runs on both systems
+ * back to back (a pair). If only one of the two results exists, both systems are measured again.
+ */
 export function remainingPairs(results: Results): Pair[] {
   const pairs: Pair[] = [];
   for (let round = 1; round <= results.settings.rounds; round += 1) {

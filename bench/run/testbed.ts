@@ -1,4 +1,8 @@
-/** Starts both systems and the client once, and runs loads so that none leaves work behind for the next. */
+/**
+ * Starts the two clusters under comparison and the client once for the whole benchmark. After each
+ * measurement, it waits for the cluster to become idle, so that leftover work does not affect the
+ * next measurement.
+ */
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -21,7 +25,11 @@ import type { Testbed } from './suite.ts';
 /** Long enough for a producer to connect and fill its buffer. */
 const RAMP_MS = 1000;
 const DELETION_MS_MAX = 60_000;
-/** A system has settled when it uses at most `cpuMs` in an interval. One that does not shows up as a disturbance. */
+/**
+ * How to wait for a system to become idle. It counts as idle once it uses at most `cpuMs` of CPU
+ * time in one interval. After `intervalsMax` intervals the benchmark continues anyway, and the
+ * system's remaining activity shows up as a disturbance of the next measurement.
+ */
 const SETTLE = { intervalMs: 150, cpuMs: 30, intervalsMax: 20 };
 
 interface Parts {
@@ -63,7 +71,10 @@ export async function withTestbed<T>(
 
 class ProcessTestbed implements Testbed {
   private readonly parts: Parts;
-  /** The topics that consumers read are written once and kept. */
+  /**
+   * The names of the topics that the consume benchmarks read, keyed by system and load. Each topic
+   * is filled once and reused by later runs.
+   */
   private readonly filledTopics = new Map<string, string>();
   private topicCount = 0;
 
@@ -81,7 +92,10 @@ class ProcessTestbed implements Testbed {
     }
   }
 
-  /** Also verifies that the delay is in effect. */
+  /**
+   * Measures the median round-trip time with the simulated cloud network delay turned on. Throws if
+   * the delay has no effect.
+   */
   async measureCloudRoundTripMs(): Promise<number> {
     const { p50Ms = 0 } = await this.parts.cloud!.withDelays(() => this.send('ours', 'ping', {}));
     if (p50Ms >= CLOUD.roundTripMs) return p50Ms;
@@ -126,7 +140,9 @@ class ProcessTestbed implements Testbed {
       edges.push(await this.cpu(side));
     });
     const [start, end] = edges as [CpuUse, CpuUse];
-    // Every system compiles something early on. Without this check, it would count as warm from the start.
+    // Every broker spends some time on JIT compilation at startup, so a total of 0 means that the
+    // measurement is broken. Warm-up ends when the JIT time is low, so without this check the
+    // brokers would wrongly count as warmed up.
     if (end.compilersMs === 0) throw new CliError('The time of the JIT compilers cannot be read.');
     const used = (key: keyof CpuUse): number => Math.max(0, Math.round(end[key] - start[key]));
     const cpu = {

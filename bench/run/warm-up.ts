@@ -3,7 +3,10 @@ import type { CpuUse, WarmUp } from './results.ts';
 import type { Load } from './rows.ts';
 
 export const COMPILER_SHARE_MAX = 0.05;
-/** With few loads, a single quiet sample could be a pause between two bursts of compilation. */
+/**
+ * The minimum number of CPU samples needed to decide that the brokers are warmed up. A single
+ * sample with little JIT activity could be just a pause between two bursts of compilation.
+ */
 const SAMPLES_MIN = 3;
 
 export function compilerShare(samples: readonly CpuUse[]): number {
@@ -20,7 +23,11 @@ export interface WarmUpOptions {
   readonly nowMs: () => number;
 }
 
-/** Cycles through the loads. The decision always covers the latest run of every load. */
+/**
+ * Runs the loads in rotation until the brokers are warm or `secondsMax` has passed. The brokers are
+ * warm when JIT compilation took only a small share of their CPU time in the recent runs, which
+ * include every load at least once.
+ */
 export async function warmUp(options: WarmUpOptions): Promise<Omit<WarmUp, 'side'>> {
   const { loads, secondsMax, run, nowMs } = options;
   const needed = Math.max(SAMPLES_MIN, loads.length);

@@ -10,7 +10,10 @@ interface Connection {
   respond: ((status: number) => void) | undefined;
 }
 
-/** Further requests wait, so that an overloaded server is not also flooded with connections. */
+/**
+ * The maximum number of requests in flight. Further requests are queued, so that an overloaded
+ * server is not flooded with new connections.
+ */
 const REQUESTS_MAX = 256;
 
 export class HttpPool implements Disposable {

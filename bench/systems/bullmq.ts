@@ -1,4 +1,7 @@
-/** BullMQ on a Redis of its own. BullMQ comes with `npm run bench -- --install`, Redis from Debian. */
+/**
+ * Runs BullMQ with a dedicated Redis server. Install BullMQ with `npm run bench -- --install`, and
+ * Redis from the Debian package.
+ */
 import { mkdtempSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -8,7 +11,10 @@ import { removeSync } from 'fs-extra/esm';
 import { freePorts, HOST } from '../../test/support/free-ports.ts';
 import { ServerProcess } from './server-process.ts';
 
-/** What this needs of BullMQ, which is no dependency of the project. */
+/**
+ * The parts of BullMQ's API that the benchmark uses. They are declared here because BullMQ is not a
+ * dependency of this project.
+ */
 interface BullMq {
   readonly Queue: new (name: string, options: object) => BullQueue;
   readonly Worker: new (
@@ -25,7 +31,10 @@ interface BullQueue {
   close(): Promise<void>;
 }
 
-/** `snapshots` is the default of Redis: no append-only file. */
+/**
+ * How Redis persists its data. `snapshots` is the Redis default, which has no append-only file. The
+ * other values enable that file and set `appendfsync`.
+ */
 type Persistence = 'snapshots' | 'everysec' | 'always';
 
 export class BullMqOnRedis implements AsyncDisposable {
@@ -53,13 +62,19 @@ export class BullMqOnRedis implements AsyncDisposable {
     return system;
   }
 
-  /** It keeps no finished jobs, so that later rounds find Redis as the first did. */
+  /**
+   * Creates a queue that removes completed jobs, so that earlier rounds of the benchmark leave no
+   * jobs in Redis.
+   */
   queue(name: string): BullQueue {
     const defaultJobOptions = { removeOnComplete: true };
     return new this.library.Queue(name, { connection: this.connection, defaultJobOptions });
   }
 
-  /** Resolves when Redis knows that `count` jobs are done. */
+  /**
+   * Runs a BullMQ worker on the queue, and resolves once `count` jobs have been marked as completed
+   * in Redis.
+   */
   async work(
     { name }: BullQueue,
     { count, concurrency }: { readonly count: number; readonly concurrency: number },

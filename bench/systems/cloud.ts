@@ -1,6 +1,7 @@
 /**
- * Emulates a cloud network and cloud disks for all processes that are started with `wrapper`. Both delays can be switched
- * while the brokers run, so the cloud rows use the same warm brokers as the others.
+ * Emulates the network and disk latency of a cloud for every process that is started through the
+ * `wrapper` command. The latency can be turned on and off while the brokers run. So the same
+ * warmed-up brokers can be benchmarked both with and without it.
  */
 import { execFile, spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -14,7 +15,11 @@ import { CLOUD } from '../run/rows.ts';
 const run = promisify(execFile);
 const SOURCES = fileURLToPath(new URL('../peers/cloud/', import.meta.url));
 
-/** The rule for local addresses moves down, so that `DELAY_RULE` can take precedence for outgoing packets. */
+/**
+ * Sets up routing through the `delay0` device. Linux normally checks its rule for local addresses
+ * first. This script moves that rule to priority 100, so that `DELAY_RULE` (priority 10) is checked
+ * before it.
+ */
 const NETWORK_SETUP = `
   ip link set lo mtu 65535 up
   ip link set delay0 mtu 65535 txqueuelen 10000 up
@@ -28,7 +33,7 @@ const NETWORK_SETUP = `
   ip route add 127.0.0.1 dev delay0 src 127.0.0.1 table 10`;
 const DELAY_RULE = 'pref 10 iif lo lookup 10';
 
-/** Returns why the emulation cannot run on this machine, if it cannot. */
+/** Returns the reason why this machine cannot run the emulation, or undefined if it can. */
 export function missingForCloud(): string | undefined {
   const tool = ['gcc', 'ip', 'nsenter', 'unshare'].find((name) => spawnSync(name, ['-V']).error);
   if (tool !== undefined) return `${tool} is not installed.`;
@@ -57,7 +62,8 @@ export class Cloud implements Disposable {
     await run('gcc', ['-O2', '-o', program, `${SOURCES}delay-link.c`]);
     const oneWayMicros = String((CLOUD.roundTripMs * 1000) / 2);
     const link = spawn(program, [oneWayMicros], { stdio: ['pipe', 'pipe', 'inherit'] });
-    // Until it prints "ready", the program may still be in the host's namespace, which must not be changed.
+    // Wait for the program to print "ready", which means that it has created its own network
+    // namespace. If the network setup below ran earlier, it could reconfigure the host's network.
     const isReady = await Promise.race([
       once(link.stdout, 'data').then(() => true),
       once(link, 'exit').then(() => false),
@@ -88,7 +94,9 @@ export class Cloud implements Disposable {
     this.link.kill('SIGKILL');
   }
 
-  /** Writes in place, because the brokers have mapped the file. */
+  /**
+   * Overwrites the control file without truncating it, because the brokers have it memory-mapped.
+   */
   private setSyncMicros(micros: number): void {
     writeFileSync(this.controlPath, Uint32Array.of(micros), { flag: 'r+' });
   }

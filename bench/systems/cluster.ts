@@ -13,6 +13,9 @@ export interface Cluster extends AsyncDisposable {
 export interface ClusterOptions {
   /** An existing directory for configs, logs and data. The caller removes it. */
   readonly directory: string;
-  /** A command that executes its arguments in the same process, such as `nsenter` with its options. */
+  /**
+   * A prefix for each broker's command line, such as `nsenter` and its options. The prefix command
+   * must exec the broker, so that the broker keeps the same pid.
+   */
   readonly wrapper: readonly string[];
 }

@@ -4,7 +4,10 @@ import { ClusterProcesses } from '../../test/support/cluster-processes.ts';
 import type { Cluster, ClusterOptions } from './cluster.ts';
 import { V8CompilerClock } from './v8-compiler.ts';
 
-/** `main` is the main.js of another build. The brokers may not be ready yet when this resolves. */
+/**
+ * Starts the brokers without waiting for them to become ready. To benchmark a different build, pass
+ * the path of its main.js as `main`.
+ */
 export async function startFlotilla(
   { directory, wrapper }: ClusterOptions,
   main: string | undefined,

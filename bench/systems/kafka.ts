@@ -23,7 +23,8 @@ const JVM_OPTIONS = [
   '-XX:+ExplicitGCInvokesConcurrent',
   '-XX:MaxInlineLevel=15',
   '-Djava.awt.headless=true',
-  // A compiler thread that exits takes its CPU time out of /proc.
+  // Keep the JIT compiler threads alive. The benchmark reads their CPU time from /proc, which lists
+  // only running threads.
   '-XX:-UseDynamicNumberOfCompilerThreads',
 ];
 const BROKER_CONFIG = {

@@ -36,7 +36,7 @@ export class ServerProcess {
     });
   }
 
-  /** None once it has ended. */
+  /** Returns the process id, or an empty list once the process has exited. */
   pids(): number[] {
     return this.isOver || this.child.pid === undefined ? [] : [this.child.pid];
   }

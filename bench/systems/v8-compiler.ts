@@ -11,7 +11,10 @@ import { CliError } from '../../src/cli/cli-error.ts';
 
 const HOOK = fileURLToPath(new URL('compiler-hook.cjs', import.meta.url));
 const FLUSH_MS_MAX = 30_000;
-/** These events do not contain each other. `tdur` is the thread's CPU time in microseconds. */
+/**
+ * Matches the trace events for compilation. These events are never nested, so their times can be
+ * summed. `tdur` is the thread's CPU time in microseconds.
+ */
 const COMPILATION =
   /"name":"V8\.(?:Optimize(?:Background|ConcurrentPrepare|ConcurrentFinalize|NonConcurrent)|MaglevTask)","dur":\d+,"tdur":(\d+)/g;
 

@@ -23,9 +23,9 @@ const CONTENT = z.object({
    * The high watermark of each partition of the archived topics, or null if the partition had no
    * leader.
    *
-   * They are read after the group offsets. A restore prefers a catalog for which the archive has
-   * all records up to these high watermarks. That way, no group offset points beyond the restored
-   * records.
+   * A restore uses these to avoid group offsets that point past the restored records. It prefers a
+   * snapshot whose high watermarks the archive has reached. This works because the high watermarks
+   * are read after the group offsets.
    */
   ends: z.array(z.object({ topicId: z.string(), offsets: z.array(count.nullable()) })),
 });

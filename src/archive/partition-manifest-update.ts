@@ -71,7 +71,7 @@ export class HeadUpdate {
     this.entries.push(ref);
   }
 
-  /** Removes all objects, so that the log can be uploaded again from `start`. */
+  /** Removes all objects from the manifest, so that the log can be uploaded again from `start`. */
   clear(start: number): void {
     // Mark only the manifest's own entries for deletion. Some entries are pages, which are files
     // that list more objects. A page might be damaged, so it is not read here. The periodic cleanup

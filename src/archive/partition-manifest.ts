@@ -57,7 +57,10 @@ const HEAD = z
     end: count,
     /** The Raft term at `end`, or 0 if it is not known. */
     term: count,
-    /** The archive has every record that was readable at this time. */
+    /**
+     * The time up to which the archive is complete. Every record that consumers could read by then
+     * has been archived.
+     */
     completeAtMs: count,
     /**
      * True once the replicas may delete their local copies of archived records. It is cleared only

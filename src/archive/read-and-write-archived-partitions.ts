@@ -1,4 +1,7 @@
-/** Reads and writes the objects of one partition, and verifies everything that it reads. */
+/**
+ * Reads and writes one partition's archived data in object storage. Everything that is read is
+ * verified.
+ */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import type { PartitionId } from '../model/topic-partition.ts';
 import { listAll, type ByteRange, type ObjectStore } from '../platform/object-store.ts';
@@ -82,8 +85,9 @@ export class StoredPartition {
    * Replaces the partition's manifest (the "head") with an empty one, even if the current manifest
    * is missing or corrupt.
    *
-   * The next cleanup should then delete all of the partition's archived objects. Cleanup skips any
-   * object with a higher version than the manifest, so the new manifest gets the highest version.
+   * The new manifest gets a higher version than any archived object of the partition. This lets the
+   * next cleanup delete all of those objects, because cleanup skips objects that are newer than the
+   * manifest.
    */
   async resetHead(versionMin: number): Promise<StoredHead | undefined> {
     const found = await this.store.get(this.prefix + HEAD);

@@ -34,8 +34,8 @@ export function voterHostOf(config: BrokerConfig, meta: MetaProperties): string 
 }
 
 /**
- * Returns the addresses that this broker advertises. `voterHost` is this broker's host in the voter
- * list. The other brokers used that host when they first connected to this broker.
+ * Returns the addresses that this broker advertises. `voterHost` is this broker's host name in the
+ * voter list, which the other brokers used for their first connection to it.
  */
 export function endpointOf(config: BrokerConfig, ports: BoundPorts, voterHost: string): Endpoint {
   const advertised = config.advertisedHost?.replaceAll(/[[\]]/g, '');

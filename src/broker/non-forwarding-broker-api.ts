@@ -243,7 +243,10 @@ export interface ReaderRights {
 }
 
 export interface PartitionRead extends TopicPartition, LeaderCheck, Isolation {
-  /** Restricts the read to this topic id, even if the name now belongs to another topic. */
+  /**
+   * If set, the read fails with UNKNOWN_TOPIC_ID unless the topic has this id. This prevents
+   * reading from a topic that was re-created with the same name.
+   */
   readonly topicId?: Uuid;
   readonly offset: number;
   readonly bytesMax: number;

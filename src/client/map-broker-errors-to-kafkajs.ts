@@ -26,8 +26,8 @@ export function toKafkaJSError(error: unknown, broker = ''): Error {
   if (isLoginRejected(error))
     return new KafkaJSSASLAuthenticationError(error.message, { cause: error });
   if (error instanceof BrokerError) {
-    // Either this connection failed, or the one over which the broker forwarded the request. The
-    // outcome is unknown in both cases.
+    // NETWORK_EXCEPTION means that a connection failed: either the client's own, or the one that
+    // the broker used to forward the request. In both cases, the outcome of the request is unknown.
     if (error.errorName === 'NETWORK_EXCEPTION') {
       return new KafkaJSConnectionClosedError(error.message, { broker, cause: error });
     }

@@ -53,12 +53,12 @@ export interface MemberSession {
   readonly positions: Pick<Positions, 'lend' | 'takeBack'>;
   readonly committer: Pick<Committer, 'settled' | 'soon'>;
   /**
-   * Set on a copy of the session that records a revocation. In that copy, `owns` returns true only
-   * for the revoked partitions.
+   * True if a revocation affects only the revoked partitions, because the member had committed
+   * every record that it processed from them. An open transaction can then still send offsets for
+   * the member's other partitions.
    *
-   * The flag is true if the member had committed every record that it processed from those
-   * partitions. An open transaction can then still send offsets for the partitions that the member
-   * keeps.
+   * This field is set only on the copy of the session that is made at each revocation. In that
+   * copy, `owns` returns true only for the revoked partitions.
    */
   readonly isPartialRevocation?: boolean;
   owns(tp: TopicPartition): boolean;
@@ -73,12 +73,12 @@ export interface MemberSession {
 }
 
 /**
- * Returns the message handlers that this client's consumers in the group are still running on the
- * partition.
+ * Returns the message handlers that are still running for this partition, in any of this client's
+ * consumers in the group.
  *
- * After a rebalance, the partition's new owner must wait for these handlers to finish. A
- * transaction cannot tell which handler calls `sendOffsets`. So while an old handler is running,
- * the transaction rejects every call for the partition, even from the new owner.
+ * After a rebalance, the partition's new owner must wait for these handlers to finish. While an old
+ * handler is running, a transaction cannot tell whether a `sendOffsets` call comes from that
+ * handler or from the new owner. So it would reject the new owner's calls too.
  */
 export function handlersInGroup(
   { running, hasTransactions }: LocalMembers,

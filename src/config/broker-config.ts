@@ -135,9 +135,11 @@ function refuseUnknownPeers({ peerHost, peerSsl, allowUnauthenticated, origins }
 }
 
 /**
- * Returns the name of the frame size setting that limits the size of a batch. A batch must fit in a
- * client frame and in a broker-to-broker frame, so the smaller of those two limits applies.
- * WebSocket and Kafka clients have separate limits, and the larger one counts as the client limit.
+ * Returns the name of the setting that caps the size of a batch. There are three candidates: the
+ * frame size limits for WebSocket clients, for Kafka clients, and between brokers.
+ *
+ * A batch can arrive through either kind of client, so the larger client limit applies. But the
+ * batch must also be replicated, so the inter-broker limit applies if it is lower than that.
  */
 export function batchFrameSetting(config: BrokerConfig): SettingName {
   const { frameMaxBytes, socketRequestMaxBytes, peerFrameMaxBytes } = config;

@@ -1,7 +1,7 @@
 /**
- * Finds listeners that request a client certificate but also accept clients without one. Those
- * clients get only the permissions of `User:ANONYMOUS`, which may be none, so an operator who
- * expects more needs a warning.
+ * Finds listeners on which a client certificate is optional, so that the operator can be warned. A
+ * client without a certificate gets only the permissions of `User:ANONYMOUS`, and that user might
+ * have no permissions at all.
  */
 import { showUser } from '../model/acl.ts';
 import { ANONYMOUS } from '../model/principal.ts';

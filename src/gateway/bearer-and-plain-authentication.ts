@@ -19,7 +19,10 @@ export interface Credentials {
 const TOKEN = /^[\w.~+/-]+=*$/;
 const encoder = new TextEncoder();
 
-/** The first message of OAUTHBEARER (RFC 7628). Throws a BrokerError. */
+/**
+ * Builds the credentials for SASL OAUTHBEARER (RFC 7628). Throws a BrokerError if the token
+ * contains invalid characters.
+ */
 export function bearer(token: string): Credentials {
   if (!TOKEN.test(token)) throw rejected('The token contains invalid characters.');
   const message = encoder.encode(`n,,\u0001auth=Bearer ${token}\u0001\u0001`);

@@ -4,8 +4,8 @@ export class ByteBudget {
   private used = 0;
   private waiting = new Set<() => void>();
   /**
-   * The callbacks that notify the sessions holding bytes when the budget is exhausted and another
-   * session starts to wait.
+   * One callback for each session that holds bytes. All of them are called when the budget is
+   * exhausted and the first session starts to wait for bytes.
    */
   private readonly holders = new Set<() => void>();
 

@@ -1,6 +1,6 @@
 /**
- * One client's view of the broker, with permission checks. The principal can change during the
- * session.
+ * Wraps the broker with permission checks for one client session. The session's principal can
+ * change, for example when the client logs in.
  */
 import type { BrokerApi } from '../api/broker-api.ts';
 import {

@@ -20,9 +20,9 @@ import { recordBytes, type CoordinatorStep } from './coordinator-state-and-pendi
 
 const INT32_MAX = 0x7fff_ffff;
 /**
- * How far the coordinator's state can grow, as a multiple of its size limit. Above the limit, only
- * existing offsets can be updated. Above this multiple, an update is also rejected if it makes the
- * offset's metadata longer.
+ * Once the coordinator's state reaches `stateBytesMax`, new offsets are rejected, but existing
+ * offsets can still be updated. An update with longer metadata makes the state grow, so it is
+ * accepted only until the state reaches this multiple of `stateBytesMax`.
  */
 const GROWTH_MAX = 2;
 /**

@@ -49,9 +49,7 @@ export interface RecordedMember {
   readonly subscription: Uint8Array;
   /**
    * The member's encoded assignment. It is empty until the group leader has sent the assignments.
-   *
-   * The leader can also send an empty assignment for every member. To distinguish that case, the
-   * generation is then stored without its `leader` field.
+   * It can also be empty because the leader assigned nothing (see `RecordedGeneration.leader`).
    */
   readonly assignment: Uint8Array;
 }

@@ -1,4 +1,7 @@
-/** The settings of a coordinator, with Kafka's names if Kafka has them. */
+/**
+ * The settings of a group coordinator. If Kafka has an equivalent config, the field's comment names
+ * it.
+ */
 export interface GroupSettings {
   /** group.min.session.timeout.ms. Kafka's default is 6,000. */
   readonly sessionTimeoutMinMs: number;

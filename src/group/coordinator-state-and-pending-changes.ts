@@ -71,7 +71,10 @@ export interface CoordinatorState {
   readonly shares: OtherGroups;
 }
 
-/** The coordinator's share groups. The methods are documented in share/share-group-coordinator.ts. */
+/**
+ * The interface through which the group coordinator manages its share groups. See
+ * share/share-group-coordinator.ts for the documentation of each method.
+ */
 export interface OtherGroups {
   readonly nextDeadlineMs: number;
   answer(step: CoordinatorStep, groupId: string, call: Uint8Array): Uint8Array;
@@ -182,7 +185,10 @@ export class CoordinatorStep implements Outcome {
     return group;
   }
 
-  /** `groupCount` is the number of existing groups of the same kind as the new one. */
+  /**
+   * Throws if the coordinator has no room for another group. `groupCount` is the current number of
+   * groups of the new group's kind. Share groups are counted separately from other groups.
+   */
   requireCapacityForGroup(groupCount: number): void {
     if (groupCount >= this.settings.groupsMax) {
       throw new BrokerError(

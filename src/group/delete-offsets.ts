@@ -41,8 +41,9 @@ function deleteOffset(
 }
 
 /**
- * Collects the topics from every protocol of every member, so that no offset that may be in use is
- * deleted.
+ * Returns every topic that any member subscribes to. The offsets of these topics might be in use,
+ * so they must not be deleted. A classic member sends one subscription for each assignor that it
+ * supports, and all of them count.
  */
 function subscribedTopics(group: Group): ReadonlySet<string> | 'unknown' {
   const all = new Set<string>();

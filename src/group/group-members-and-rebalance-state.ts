@@ -335,9 +335,12 @@ export class Group {
   }
 
   /**
-   * Whether this member's JoinGroup can be answered without waiting for the others. The group
-   * leader's response must list every member's subscription. So the leader has to wait if the
-   * coordinator is missing a subscription, which it gets only when that member rejoins.
+   * Whether the coordinator can respond to this member's JoinGroup without waiting for the other
+   * members.
+   *
+   * The response to the group leader must list every member's subscription. If the coordinator is
+   * missing a member's subscription, the group leader has to wait until that member rejoins and
+   * sends it again.
    */
   canRespondImmediately(member: Member): boolean {
     return this.leader !== member.memberId || !this.members.some((one) => one.lacksSubscription);

@@ -17,9 +17,9 @@ import {
 const { GroupSnapshot } = flotilla.group.v1;
 
 /**
- * The format version of a snapshot that has only classic groups and no transaction state. Older
- * brokers can read only this version. That is safe, because a cluster with such a broker has no
- * transactions.
+ * The oldest snapshot format, which holds only classic groups and no transaction state. A snapshot
+ * is written in this format whenever its content allows, because older brokers cannot read the
+ * newer formats.
  */
 const PLAIN_VERSION = 1;
 const TRANSACTIONS_VERSION = 2;

@@ -75,7 +75,7 @@ function joinAsNew(
 
 /**
  * Issues a member id to a new client, which must then send JoinGroup again with that id (KIP-394).
- * Until it does, the client is not a member, and a rebalance does not wait for it.
+ * Until it does, the client is not a member. Its id stays pending for at most the session timeout.
  */
 export function issueMemberId(
   step: CoordinatorStep,

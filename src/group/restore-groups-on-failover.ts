@@ -68,12 +68,11 @@ function pastAssignmentOf(
     return { assignments: members.map(({ assignment }) => assignment), atMs, isOver: false };
   }
   if (members.length === 0) return { atMs, isOver: true };
-  // The group is between JoinGroup and SyncGroup, so the log does not contain its previous
-  // assignment. The coordinator compares each new assignment with the previous one to detect added
-  // partitions (start-new-partitions-at-earliest.ts).
+  // The group is between JoinGroup and SyncGroup, so its previous assignment is unknown. Return an
+  // empty assignment in its place. The coordinator treats partitions that are missing from the
+  // previous assignment as newly added (start-new-partitions-at-earliest.ts), so it still detects a
+  // partition whose creation triggered this rebalance.
   //
-  // A group in its first generation never had an assignment, so return undefined. For a later
-  // generation, return an empty assignment. Suppose that an added partition triggered this
-  // rebalance. That partition is missing from the empty assignment, so it is still detected as new.
+  // A group in its first generation has never had an assignment, so it gets undefined.
   return generationId === 1 ? undefined : { assignments: [], atMs, isOver: true };
 }

@@ -35,8 +35,9 @@ export class HeartbeatSender {
   private readonly free: number[] = [];
   private added = new Map<number, Sender>();
   /**
-   * The slots of the replicas that were recently active. An active replica must add a heartbeat in
-   * every interval. If it has not done so and has not gone idle, `list` frees its slot.
+   * The slots that the next `list` call must check, because their replicas were recently active.
+   * `list` frees such a slot if its replica is still active but did not call `add` in this
+   * heartbeat interval.
    */
   private unsettled = new Set<number>();
 

@@ -1,6 +1,7 @@
 /**
- * Delivers a Raft message to a replica. A Raft response is dropped if it comes from an older or
- * newer replica on the sending broker than the one that the Raft configuration lists.
+ * Delivers a Raft message to a replica. A broker's replica of a partition can be deleted and
+ * recreated, so a response might come from a different replica than the one in the Raft
+ * configuration. Such a response is dropped.
  */
 import type { NodeId } from '../model/branded-id-and-offset-types.ts';
 import type { Configuration, ReplicaId } from '../model/log-entry.ts';

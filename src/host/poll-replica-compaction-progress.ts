@@ -96,7 +96,7 @@ const BACKOFF_INTERVALS_MAX = 12;
  */
 const SILENT = 3;
 
-/** The reports that a partition's leader has collected in its term. */
+/** The state of a leader's polling for compaction progress, for one partition and one term. */
 interface Ledger {
   readonly replica: Replica;
   readonly term: Term;
@@ -155,8 +155,8 @@ export class CleanEnds {
   asked(from: NodeId, { id, term, round, everywhere, openInBases }: CleanEndRequest): void {
     const replica = this.modules.replica(partitionKey(id));
     if (replica === undefined || replica.faultReason !== undefined) return;
-    // Ignore a request from a stale leader. This replica follows a newer leader, and may receive
-    // records that the stale one does not know about.
+    // Ignore a request from a leader of an older term. This replica might receive records from a
+    // newer leader, and the old leader would not know about those records.
     if (term < replica.raft.currentTerm) return;
     learn(replica, everywhere, openInBases);
     const { directoryId } = replica.options.self;
@@ -217,8 +217,8 @@ export class CleanEnds {
 
   private close(replica: Replica): void {
     this.ledgers.delete(replica.key);
-    // Reset `cleanEverywhere` to just its offset. Its other field, `waitsFor`, names the replica
-    // that is holding up compaction, and only an active leader keeps that up to date.
+    // Clear `cleanEverywhere.waitsFor`, which names the replica that is holding up compaction. It
+    // would become stale, because only an active leader updates it.
     const { offset: everywhere } = replica.compaction.cleanEverywhere;
     replica.compaction.cleanEverywhere = { offset: everywhere };
   }
@@ -363,9 +363,11 @@ function learn({ compaction }: Replica, reached: Offset, openInBases: readonly O
  * Each replica stores a snapshot of its producer state at its log start. If a transaction is still
  * open in that snapshot, the replica needs the marker to learn that the transaction has ended.
  *
- * Markers are removed only below the offset `reached`. A snapshot taken at `reached` or later needs
- * none of those markers, so it is ignored (`tableEnd` is the snapshot's offset). A future snapshot
- * will either be such a snapshot or a copy of one that is already reported.
+ * Compaction removes markers only below the offset `reached`. A snapshot whose offset (`tableEnd`)
+ * is at least `reached` needs none of those markers, so it is ignored.
+ *
+ * Snapshots that the replicas store later are safe too. Each one is either taken at `reached` or
+ * later, or copied from a snapshot that has already been reported.
  */
 function openBelow(reached: Offset, { before, answers }: Ledger): OpenInBase[] {
   const open = [...before.values(), ...answers.values()]

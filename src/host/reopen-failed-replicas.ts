@@ -23,7 +23,9 @@ export interface ReopeningModules {
   readonly logger: Logger;
   readonly hardState: HardStateStore;
   readonly failures: Failures;
-  /** `applied` is the position that the replica's state machine has already applied. */
+  /**
+   * Opens a replica. Its state machine has already applied the log up to the position `applied`.
+   */
   readonly open: (spec: PartitionSpec, applied: Position | undefined) => Promise<unknown>;
   /** Closes a replica but keeps its files. Does nothing if it is already closed. */
   readonly close: (failed: Replica) => Promise<void>;

@@ -1,4 +1,7 @@
-/** Opens logs with the resources that they share: a journal, the flush scheduler, open files and the cache. */
+/**
+ * Opens the logs of partition replicas. The logs share one write-ahead journal, one flush
+ * scheduler, one cache of file handles, and one memory limit for their caches.
+ */
 import type { PartitionId } from '../model/topic-partition.ts';
 import { Producers } from '../partition/idempotent-producer-state.ts';
 import type { Clock } from '../platform/clock.ts';

@@ -68,7 +68,7 @@ function withMoved(topic: Topic, moved: ReadonlyMap<number, MovedPartition>): To
   return moved.size === 0 ? topic : { ...topic, moved };
 }
 
-/** Compares two lists of replicas in any order. */
+/** True if both lists contain the same replicas, regardless of order. */
 function areSameReplicas(a: PartitionReplicas, b: PartitionReplicas): boolean {
   const ids = new Set(a.map(({ directoryId }) => directoryId));
   return (

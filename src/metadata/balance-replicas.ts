@@ -39,11 +39,11 @@ class Search<Broker> {
   private readonly options: EvenOutOptions<Broker>;
   private readonly held = new Map<Broker, Set<Broker[]>>();
   /**
-   * `stuck` and `barred` remember failed attempts, because repeating them for every move would be
-   * too slow. They can therefore be outdated.
+   * `stuck` holds the brokers from which no replica could be moved. `barred` maps each broker to
+   * the other brokers that could not accept any of its replicas.
    *
-   * `stuck` holds the brokers that could not give up any replica. `barred` maps each broker to the
-   * brokers that could not take any of its replicas.
+   * Both cache failed attempts, because retrying them before every move would be too slow. Later
+   * moves can make these entries outdated.
    */
   private readonly stuck = new Set<Broker>();
   private readonly barred = new Map<Broker, Set<Broker>>();

@@ -72,7 +72,7 @@ export type WantedMove = TopicPartition &
 export interface ReachedTarget extends PartitionId {
   /** The sequence number of the reassignment that has completed (`PartitionMove.round`). */
   readonly round: number;
-  /** The voters, in any order. */
+  /** The brokers that host the partition's replicas after the reassignment, in any order. */
   readonly replicas: readonly NodeId[];
 }
 

@@ -210,8 +210,8 @@ export class MetadataImage {
   }
 
   /**
-   * Returns a new object after each change to the entries of this kind, so that callers can cache
-   * what they derive from the entries.
+   * Returns a cache key for the key-value entries of one kind, such as `acl`. The same object is
+   * returned until one of those entries changes.
    */
   entriesVersion(kind: string): object {
     let version = this.entriesVersions.get(kind);

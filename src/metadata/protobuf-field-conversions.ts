@@ -52,7 +52,6 @@ export function nodeIdFromWire(value: number | null | undefined): NodeId {
   return nodeId(id);
 }
 
-/** Throws MalformedBytes. */
 export function producerIdsFromWire(wire: WireProducerIds): ProducerIdBlock {
   const first = wire.first ?? 0;
   const count = wire.count ?? 0;

@@ -10,8 +10,10 @@ import { changedConfigs, type MetadataImage } from './image.ts';
 import { topicConfigOf, type TopicConfig } from './topic-configs.ts';
 
 /**
- * True if the topic's configs enable tiered storage. If the cluster has no archive, these configs
- * have no effect. They are not validated there either, because tools copy them from other clusters.
+ * True if the topic's configs enable tiered storage.
+ *
+ * A cluster without an archive accepts the tiered storage configs without validation, and ignores
+ * them. That allows tools to copy topic configs from other clusters.
  */
 export function wantsTiering(config: TopicConfig): boolean {
   return config.remoteStorageEnable && !config.remoteLogCopyDisable && !isCompacted(config);

@@ -10,9 +10,9 @@ const SHOWN_CHARACTERS_MAX = 60;
 export function existingTopic(image: MetadataImage, name: string): Topic {
   const shown =
     name.length <= SHOWN_CHARACTERS_MAX ? name : `${name.slice(0, SHOWN_CHARACTERS_MAX)}...`;
-  // There are two exceptions. Clients can change STREAM_TABLE_TOPIC, because its checkpoints of
-  // durable streams are only a cache. They can also change a topic that a client created before its
-  // name became reserved.
+  // Clients cannot change internal topics, with two exceptions. One is STREAM_TABLE_TOPIC, which
+  // only holds cached state of durable streams. The other is a topic that a client created before
+  // its name was reserved for internal use.
   if (isOwnTopic(name) && name !== STREAM_TABLE_TOPIC && !isClientsScheduleTopic(image, name)) {
     throw new BrokerError(
       'INVALID_TOPIC_EXCEPTION',
@@ -27,11 +27,11 @@ export function existingTopic(image: MetadataImage, name: string): Topic {
 }
 
 /**
- * True if `name` is the name of the internal topic for scheduled records, and a client created a
- * topic with that name before it was reserved.
+ * True if `name` is SCHEDULE_TOPIC, but the existing topic with that name belongs to a client. The
+ * client could have created it in an older version, which did not reserve the name.
  *
- * Brokers create the internal topic only after the upgrade is finalized. So if the topic exists
- * before then, a client must have created it.
+ * Brokers create their internal topic only after the upgrade is finalized. So a topic that exists
+ * before then must be a client's.
  */
 export function isClientsScheduleTopic(image: MetadataImage, name: string): boolean {
   return (

@@ -14,8 +14,8 @@ const NAMES = Object.keys(GROUP_SETTINGS);
 const DEAD_LETTER_TOPIC = 'errors.deadletterqueue.topic.name';
 const TOPIC_NAME = /^(?!__)[\w.-]+$/;
 /**
- * The maximum length of a config value. A separate limit is needed because even a number or a
- * boolean may be padded with whitespace.
+ * The maximum length of a config value. It also applies to numbers and booleans, which could
+ * otherwise be padded with any amount of whitespace.
  */
 const VALUE_LENGTH_MAX = 1000;
 

@@ -172,8 +172,8 @@ function kindOf(entry: Dirent): DirectoryEntry['kind'] {
 }
 
 /**
- * Avoids the `recursive` option, because Node's implementation loops forever under /proc, where
- * nothing can be created.
+ * Creates a directory and any missing parents. It does not use the `recursive` option of `mkdir`,
+ * because that option loops forever for a path under /proc, where nothing can be created.
  */
 async function makeDirectories(path: string): Promise<void> {
   try {

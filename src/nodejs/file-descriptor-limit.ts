@@ -1,4 +1,7 @@
-/** Keeps connections within the file descriptor limit, which they share with open files. */
+/**
+ * Limits the number of client connections, so that the process does not run out of file
+ * descriptors.
+ */
 import { readFile } from 'node:fs/promises';
 import { listenersOf } from '../config/listeners.ts';
 import type { BrokerConfig } from '../config/resolved-config.ts';

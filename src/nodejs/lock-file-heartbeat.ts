@@ -19,10 +19,11 @@ export const SILENT_MS = 10_000;
 export interface Watched {
   readonly path: string;
   /**
-   * True if the file's owner has the same boot id as this process, or if neither has a boot id. The
-   * two might then be on the same machine, so the file counts as abandoned only if both the wall
-   * clock and the machine's uptime show that it is old. The wall clock alone is not reliable,
-   * because it can jump.
+   * True if the file's owner might be on this machine: it has the same boot id as this process, or
+   * neither has a boot id.
+   *
+   * Such a file counts as abandoned only if it is old by both the wall clock and the machine's
+   * uptime. The wall clock alone is not reliable, because it can jump.
    */
   readonly isSameMachine: boolean;
 }

@@ -10,8 +10,9 @@ import type { Clock, Timer } from '../platform/clock.ts';
 export interface Waiter {
   readonly after: Offset;
   /**
-   * If true, the waiter is also woken when the log start offset advances, or when a download from
-   * tiered storage finishes.
+   * Normally a waiter is woken only by the high watermark or by a leader change. If this is true,
+   * two more events wake it: the log start offset advances, or a download from tiered storage
+   * finishes.
    */
   readonly isReader: boolean;
   /**

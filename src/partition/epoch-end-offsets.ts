@@ -16,7 +16,8 @@ export interface EpochEnd {
  * replica is not the leader.
  */
 export function endOfEpoch(replica: Replica, epoch: number): EpochEnd | undefined {
-  // Only the leader may answer, because a follower's log may be missing committed records.
+  // Only the leader can serve this request, because a follower's log might be missing committed
+  // records.
   replica.refuseUnlessReadable();
   const { currentTerm } = replica.raft;
   if (epoch < 0 || epoch > currentTerm) return undefined;

@@ -288,13 +288,13 @@ export class Producers {
    * before appending the batch to the log. Adding the same batch twice has no effect.
    */
   appended(batch: Uint8Array): void {
-    // The producer state can be ahead of this log if it came from a leader's snapshot. Suppose that
-    // this batch belongs to an aborted transaction, and that the leader had already compacted the
-    // batch away. The snapshot's list of aborted transactions then omits that transaction, so the
-    // batch would look committed.
+    // Suppose that this replica got its producer state from a leader's snapshot, and is now copying
+    // an older batch that the snapshot already covers. If the batch was aborted and that leader had
+    // compacted it away, the snapshot's list of aborted transactions omits it. Readers would then
+    // treat the batch as committed.
     //
-    // So mark the list as incomplete, which makes readers search the log for transaction markers.
-    // Save that flag in a checkpoint, which reaches the disk before the batch does.
+    // To prevent that, mark the list as incomplete, so that readers search the log for transaction
+    // markers. A checkpoint saves this flag to disk before the batch is written.
     const isCovered = baseOffsetAt(batch) < this.table.committedTo;
     if (isCovered && isInTransaction(batch) && this.markAbortsIncomplete())
       void this.writeCheckpoint();
@@ -502,11 +502,11 @@ function bestTableOf(options: ProducersOptions, modules: ProducersModules): Prod
     if (!(error instanceof MalformedBytes)) throw error;
     logger.warn('producer-state-unusable', { reason: error.message });
   }
-  // There is no usable checkpoint. A lost checkpoint might have recorded that the list of aborted
-  // transactions is incomplete. To be safe, mark the list as incomplete.
+  // There is no usable checkpoint, so it is unknown whether the list of aborted transactions is
+  // complete. To be safe, mark the list as incomplete.
   //
-  // Skip this if the partition has no transaction state. Marking the list would add such state,
-  // which older Flotilla versions cannot read.
+  // Leave a partition without any transaction state unchanged, because older Flotilla versions
+  // could not read its producer state once it had this mark.
   if (!table.transactions.isEmpty) table.transactions.aborted.distrustBefore(table.committedTo);
   return table;
 }

@@ -13,9 +13,11 @@ import { isSameList, isSameReplica } from '../raft/quorum.ts';
  * Returns the next set of voters and learners. Returns undefined if a change is in progress, or if
  * the voters already equal `target`, including their order.
  *
- * The result can promote a learner that has not caught up yet. So the caller must check that Raft
- * allows the change before applying it. `keepsUp`, which returns true for a learner that has caught
- * up, only decides which learners are promoted ahead of the others.
+ * `keepsUp` returns true for a learner that has caught up. Such learners can be promoted ahead of
+ * the others.
+ *
+ * The result can still promote a learner that has not caught up. So the caller must check that Raft
+ * allows the change before applying it.
  */
 export function nextMembership(
   now: Configuration,

@@ -106,9 +106,9 @@ export class PendingAcks {
   }
 
   /**
-   * Adds a batch to the waiting list. The batch of a retried produce request might already be
-   * committed. In that case, set `isDue` so that the next `settle` call acknowledges the batch even
-   * if the commit index has not moved.
+   * Adds a batch to the waiting list. If the produce request is a retry, its batch might already be
+   * committed. The next `settle` call then acknowledges the batch, even if the commit index has not
+   * moved.
    */
   add(ack: PendingAck): void {
     insertByEnd(this.waiting, ack);
@@ -136,9 +136,10 @@ export class PendingAcks {
     let count = 0;
     while (count < waiting.length && isAtOrBefore(waiting[count]!.end, log.commitIndex)) count += 1;
     if (count === 0) return;
-    // Each batch needs a minimum number of replicas to have synced it. A replica that has synced up
-    // to the commit index has all of these batches, so count those replicas once. `settleOne`
-    // counts again for a single batch only if this number is too low.
+    // A batch is acknowledged only when enough replicas have synced it. As an optimization, count
+    // just once how many replicas have synced up to the commit index, since each of them has all
+    // these batches. If a batch needs more replicas than that, `settleOne` counts the replicas for
+    // that batch.
     const syncedMin = log.replicasSyncedAt(log.commitIndex);
     const kept = waiting.splice(0, count).filter((ack) => !settleOne(ack, log, syncedMin));
     if (kept.length === 0) return;

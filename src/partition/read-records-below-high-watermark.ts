@@ -94,9 +94,12 @@ export async function readCommitted(
 }
 
 /**
- * Waits until the archived records at the read offset are downloaded. On a timeout, a long poll
- * returns false. Any other read gets a retriable error instead, because its caller would mistake an
- * empty result for the end of the log.
+ * Waits until the records at the read offset have been downloaded from the archive, and returns
+ * true.
+ *
+ * If the wait times out, the function returns false for a long poll, and throws a retriable error
+ * for any other read. The error is needed because the caller of such a read would mistake an empty
+ * result for the end of the log.
  */
 async function untilDownloaded(
   replica: Replica,

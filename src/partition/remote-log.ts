@@ -38,8 +38,8 @@ interface TieredReplica {
 }
 
 /**
- * How long a request other than a long poll waits for data from the archive. This is shorter than
- * the timeout of a forwarded request.
+ * How long a request waits for a download from the archive. It is shorter than the timeout of a
+ * request that another broker has forwarded. Long polls use their own deadline instead.
  */
 export const REMOTE_WAIT_MS = 1500;
 

@@ -24,8 +24,8 @@ export interface RepairModules {
   readonly logger: Logger;
   readonly fetchFromOtherReplicas: FetchFromOtherReplicas;
   /**
-   * Durably marks the log as not compacted from position `from` onward. A repair copies entries
-   * from another replica, and that replica may not have compacted them yet.
+   * Durably marks the log as not compacted from position `from` onward. This is needed because a
+   * repair copies entries from another replica, which might not have compacted those entries yet.
    */
   readonly restoring: (from: Position) => Promise<void>;
   /**

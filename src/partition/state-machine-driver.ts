@@ -28,12 +28,12 @@ export interface ApplierModules {
   readonly log: Log;
   readonly stateMachine: StateMachine;
   /**
-   * The position up to which the state machine has already applied entries. It is set only if the
-   * partition's log was replaced and the state machine was kept. Those entries are committed, so
-   * they are the same in the new log.
+   * Set only if an existing state machine is reused with a replacement log. It is the position up
+   * to which that state machine has already applied entries. Those entries are committed, so the
+   * new log cannot differ from them.
    *
-   * The driver resumes from this position, or from the new log's snapshot if the snapshot is at
-   * least as recent.
+   * The driver resumes from this position, unless the new log has a snapshot that is at least as
+   * recent.
    */
   readonly before?: Position | undefined;
   readonly baseAt: (position: Position) => LogBase;

@@ -1,7 +1,9 @@
 /**
- * Tracks the size and latency of the batches that a leader has appended but a majority does not
- * have yet. Batches that the leader has not synced yet also count toward the size. Otherwise a
- * leader with a slow disk would run out of memory while the other replicas keep committing.
+ * Tracks the total size and the commit latency of a leader's uncommitted batches.
+ *
+ * The size also includes committed batches that the leader has not synced to its own disk yet. The
+ * followers can form a majority without the leader, so a leader with a slow disk would otherwise
+ * run out of memory.
  */
 import type { QueueLength } from '../base/queue-length.ts';
 import { BrokerError } from '../model/errors.ts';

@@ -26,9 +26,9 @@ interface FirstSeen {
  */
 const SEEN_MAX = 1000;
 /**
- * The leader remembers the sequence number at which an unknown producer started, so that it can
- * reject delayed batches from before that point. It forgets that number once the producer has
- * written this many records, because no such batch can still be in flight by then.
+ * Once a previously unknown producer has written this many records, the leader forgets the
+ * producer's first sequence number. The leader needs that number only to reject delayed batches
+ * with a lower sequence, and by then none can still be in flight.
  */
 const RECORDS_OPEN_MAX = 2 ** 24;
 

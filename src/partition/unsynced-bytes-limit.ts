@@ -1,7 +1,7 @@
 /**
- * Tracks the unsynced bytes that all replicas of a broker hold in memory. The other replicas can
- * commit without a broker whose disk is slow, so without a limit its backlog would exhaust the
- * memory.
+ * Tracks the unsynced bytes that all replicas on a broker hold in memory, so that they can be
+ * limited. If this broker's disk is slow, the other brokers keep committing new entries without it.
+ * Without a limit, the unsynced entries would pile up until this broker ran out of memory.
  */
 import type { LogEntry } from '../model/log-entry.ts';
 import type { Log } from '../storage/log.ts';

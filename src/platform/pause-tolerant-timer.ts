@@ -3,10 +3,11 @@ import type { Clock, Timer } from './clock.ts';
 const PARTS = 6;
 
 /**
- * Starts a timeout for waiting on another process. If this process is paused for longer than the
- * delay, a plain timer would fire before the process could read the data that arrived during the
- * pause. The delay is therefore split into several consecutive timers, and a pause expires only one
- * of them.
+ * Starts a timeout that does not fire merely because this process was paused. After a long pause, a
+ * plain timer would fire before the process could read a response that arrived in the meantime.
+ *
+ * So the delay is split into PARTS shorter timers that run one after another. However long a pause
+ * is, it uses up only one of them.
  */
 export function startPauseTolerantTimer(clock: Clock, delayMs: number, fire: () => void): Timer {
   let timer: Timer;

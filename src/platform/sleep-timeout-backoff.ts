@@ -133,7 +133,7 @@ export class Backoff {
     this.options = options;
   }
 
-  /** Returns the delay before the next retry, and doubles the one after it. */
+  /** Returns the delay before the next retry. The delay doubles with each call, up to `maxMs`. */
   next(): number {
     return backoffMs(this.retries++, this.options);
   }

@@ -185,7 +185,10 @@ export function subscribedRecordsEncoder(
 interface FrameStart {
   readonly correlationId: number;
   readonly tag: number;
-  /** The message without its last field, `records`. */
+  /**
+   * All fields of the protobuf message except `records`, already encoded. The `records` field is
+   * written after them.
+   */
   readonly header: Uint8Array;
 }
 

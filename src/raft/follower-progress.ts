@@ -80,8 +80,9 @@ export interface Peer {
    */
   ticksSinceCaughtUp: number;
   /**
-   * Where the leader's log ended `ticks` ticks ago. When the peer reaches that position, it counts
-   * as having been caught up at that time (see `ticksSinceCaughtUp`).
+   * The position that the peer is trying to catch up to: the end of the leader's log as of `ticks`
+   * ticks ago. Once the peer reaches that position, it is considered to have been caught up `ticks`
+   * ticks ago (see `ticksSinceCaughtUp`).
    */
   readonly target: { position: Position; ticks: number };
   /** The latest ReadIndex round that the peer confirmed. */

@@ -37,8 +37,9 @@ export function isQuiet(raft: RaftState, leader: Leader, peer: Peer): boolean {
 }
 
 /**
- * A follower's report that it has disk space again may be lost. So while its disk is believed to be
- * full, the leader asks again with one heartbeat per election timeout.
+ * True if the leader should ask this follower whether its disk is still full. A follower reports
+ * when it has space again, but that message might be lost. So the leader asks once per election
+ * timeout, with a regular heartbeat.
  */
 function isSpaceProbeDue({ settings }: RaftState, leader: Leader, peer: Peer): boolean {
   return (

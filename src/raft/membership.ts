@@ -27,8 +27,8 @@ export type MembershipBlocker =
   | 'change-in-progress'
   | 'no-voters'
   /**
-   * The new membership lists a node twice. This is also returned if the change would replace a
-   * replica with a different replica on the same node, and either of the two is a voter.
+   * The new membership lists a node twice, or it replaces a node's replica with another replica on
+   * the same node. Such a replacement is allowed only if both replicas are learners.
    */
   | 'repeated-node'
   | 'unchanged'

@@ -23,8 +23,9 @@ const NO_EFFECTS: readonly Effect[] = [];
 
 export class Outbox {
   /**
-   * The queued effects. Undefined rather than empty if there are none, because storing a new array
-   * in a long-lived object creates extra work for the garbage collector.
+   * The queued effects, or undefined if there are none. Using an empty array for that case would
+   * mean allocating one each time the queue is drained, which is extra work for the garbage
+   * collector.
    */
   private effects: Effect[] | undefined;
   private appending: LogEntry[] | undefined;

@@ -44,8 +44,8 @@ export class RaftLog {
    */
   private handedOver: Position;
   /**
-   * The entries that have not been passed to the storage layer yet (those after `handedOver`), if
-   * any.
+   * The end position and size of each entry that has not been passed to the storage layer yet.
+   * These are the entries after `handedOver`. Undefined if there are none.
    */
   private recent: LogRange[] | undefined;
 

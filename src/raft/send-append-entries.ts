@@ -63,9 +63,9 @@ export function sendHeartbeat(raft: RaftState, leader: Leader, peer: Peer): void
 }
 
 /**
- * Followers normally learn a new commit index with the next entries. If there are none and
- * `sendsCommitsEagerly` is set, this sends an empty AppendEntries at the next tick instead of
- * waiting for the next heartbeat.
+ * Sends the new commit index to a follower in an empty AppendEntries. If `sendsCommitsEagerly` is
+ * set, this runs on each tick between heartbeats. Without it, the follower would learn the commit
+ * index only with the next entries or the next heartbeat.
  */
 export function sendCommit(raft: RaftState, peer: Peer): void {
   if (peer.progress.kind !== 'replicate') return;

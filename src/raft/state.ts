@@ -25,8 +25,9 @@ export interface RaftState {
   /** Never decreases, and never exceeds the end of the log. */
   commitIndex: Position;
   /**
-   * The position up to which this server's log is synced. Only `persisted` advances it, and a
-   * truncation moves it back.
+   * The position up to which this server's log is synced to disk. It advances when the storage
+   * layer reports a completed sync (the 'persisted' input), and moves back when the log is
+   * truncated. Installing a snapshot resets it to the snapshot's position.
    */
   durable: Position;
   /**

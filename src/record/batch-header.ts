@@ -64,7 +64,8 @@ function int32At(bytes: Uint8Array, at: number): number {
 }
 
 /**
- * Exact for safe integers, rounded beyond them. Check untrusted values with Number.isSafeInteger.
+ * Reads an int64. A value outside the safe integer range is rounded, so check untrusted values with
+ * Number.isSafeInteger.
  */
 function int64At(bytes: Uint8Array, at: number): number {
   return int32At(bytes, at) * 0x1_0000_0000 + (int32At(bytes, at + 4) >>> 0);
@@ -223,8 +224,8 @@ export function stampProducer(batchBytes: Uint8Array, producer: BatchProducer): 
 }
 
 /**
- * Copies a batch of a committed transaction and clears its transactional bit, so that readers and
- * replicas need no marker for it.
+ * Copies a batch of a committed transaction and clears its transactional bit. Readers and replicas
+ * then treat the copy as an ordinary batch that needs no commit marker.
  */
 export function outsideTransaction(batchBytes: Uint8Array): Uint8Array {
   const plain = new Uint8Array(batchBytes);

@@ -19,9 +19,9 @@ export const READ_BYTES_MAX = 16 * MIB;
  */
 const SMALL_BYTES_MAX = MIB;
 /**
- * While at least this much of the budget is left, `wholeBytesMax` lets a batch decompress to the
- * maximum of 16 MiB. Such a batch can make the budget negative. Later large batches must then wait
- * until the budget has refilled.
+ * If at least this much of the budget is left, a batch is allowed to decompress to the full 16 MiB
+ * (see `wholeBytesMax`). For example, a 16 MiB batch takes a budget of 12 MiB down to -4 MiB. Later
+ * large batches must then wait for the budget to refill.
  */
 const ENOUGH_BYTES = 12 * MIB;
 
@@ -63,9 +63,8 @@ export class DecompressionBudget {
   use(bytes: number): void {
     if (bytes <= SMALL_BYTES_MAX) return;
     this.left -= bytes;
-    // The budget refills with the time that has passed since `leftAtMs`. Reset that to now, so that
-    // the time just spent decompressing does not refill the budget. This lets other work run before
-    // the next large batch.
+    // Restart the refill timer, so that the time just spent decompressing does not add to the
+    // budget. This leaves time for other work before the next large batch.
     this.leftAtMs = this.clock.monotonic();
   }
 }

@@ -65,7 +65,10 @@ function nanosOf({ value }: KnownMessage): bigint | undefined {
   return BigInt(seconds as number) * NANOS_PER_SECOND + BigInt(nanos as number);
 }
 
-/** The JSON mapping writes 0, 3, 6 or 9 digits after the point. */
+/**
+ * Removes trailing zeros in groups of three, because Protobuf's JSON format uses 0, 3, 6 or 9
+ * decimal places. For example, `1.500000000` becomes `1.500`.
+ */
 function withShortFraction(text: string): string {
   return text.replace(/\.0{9}$|(?:000){1,2}$/, '');
 }

@@ -18,7 +18,10 @@ export interface Step {
 }
 
 export interface MechanismExchange {
-  /** Rejects with a BrokerError. */
+  /**
+   * Processes the client's next SASL message. If authentication fails, the promise rejects with a
+   * BrokerError.
+   */
   answer(message: Uint8Array): Promise<Step>;
   readonly claim: LoginClaim;
 }

@@ -8,7 +8,10 @@ import {
   type Step,
 } from './sasl-exchange.ts';
 
-/** Rejects with a BrokerError that names the cause. */
+/**
+ * Verifies a token and returns its identity. If the token is invalid, it rejects with a BrokerError
+ * that says why.
+ */
 export type CheckToken = (token: string) => Promise<Identity>;
 
 /**

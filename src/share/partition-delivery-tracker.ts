@@ -51,10 +51,11 @@ export interface Lease {
    */
   readonly isKept?: boolean | undefined;
   /**
-   * If true, this delivery counts as an attempt only once the member renews the lock. It is set for
-   * the last attempt of a record that is suspected of crashing consumers. The member finishes its
-   * other records before it starts such a record, so the lock might end before the attempt has
-   * begun.
+   * If true, this delivery does not count as an attempt until the member renews the lock.
+   *
+   * This is set for the last attempt of a record that is suspected of crashing consumers. The
+   * member processes such a record only after all its other records. If the lock expires in the
+   * meantime, the record must not lose its last attempt.
    */
   readonly isProvisional?: boolean | undefined;
   /**
@@ -109,9 +110,9 @@ export interface Unfinished extends Attempts {
 
 type Entry = { -readonly [Field in keyof Unfinished]: Unfinished[Field] } & {
   /**
-   * The value of the tracker's `version` counter when this record's last delivery attempt ended.
-   * The record is not redelivered or written to the dead-letter topic until the coordinator has
-   * stored that version.
+   * The version of the delivery state (`Delivery.version`) that includes the outcome of this
+   * record's last delivery attempt. The coordinator must store that version before the record can
+   * be redelivered or written to the dead-letter topic.
    */
   changedIn: number;
 };

@@ -55,8 +55,8 @@ export interface SimClusterOptions {
    */
   readonly diskOf?: (id: number) => Disk;
   /**
-   * Opens gateways for clients that connect over the network (simulated-client-listeners.ts). Other clients call
-   * `broker(id)`.
+   * If true, each broker opens listeners for clients on the simulated network
+   * (simulated-client-listeners.ts). Without them, clients can only call `broker(id)` directly.
    */
   readonly hasGateways?: boolean;
   /**

@@ -265,7 +265,10 @@ export class SimDisk implements Disk {
     return copy;
   }
 
-  /** Fails the next such operation, or the `nth` from now, on a path that contains `pathPart`. */
+  /**
+   * Makes the next `operation` on a path that contains `pathPart` fail. If `nth` is 3, for example,
+   * the third matching operation fails instead.
+   */
   failNext(operation: DiskOperation, pathPart: string, kind: DiskFaultKind, nth = 1): void {
     invariant(nth >= 1, 'the next one is number 1');
     this.engine.faults.add({ operation, pathPart, kind, passes: nth - 1, isLasting: false });
@@ -326,8 +329,8 @@ export class SimDisk implements Disk {
   }
 
   /**
-   * Simulates the medium losing a whole directory. Use it only after a power cut, while nothing is
-   * running on the disk.
+   * Simulates a disk failure that loses a whole directory. Call it only after a power cut, while no
+   * process is using the disk.
    */
   loseDirectory(path: string): void {
     const [parent, name] = this.parentOf(path);

@@ -1,6 +1,9 @@
 /** Runs the pending promise callbacks between two simulation events. */
 export interface Turns {
-  /** Calls `step` until it returns false. All pending promise reactions run before each call. */
+  /**
+   * Calls `step` repeatedly until it returns false. Before each call, it lets all pending promise
+   * callbacks run.
+   */
   repeat(step: () => boolean): Promise<void>;
 }
 

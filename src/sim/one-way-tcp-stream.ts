@@ -179,8 +179,8 @@ export class Pipe {
     if (head.readyAtUs > timeline.nowUs) return this.pump();
     if (link.isBlocked(timeline.nowUs)) return this.tryAgain(head, sender);
     if (this.reader === 'is gone') return this.refuse(head, sender);
-    // Deliver nothing while the receiver has paused reading, not even the end of the stream. A real
-    // receiver cannot see that the stream has ended until it resumes reading.
+    // If the receiver has paused reading, deliver nothing. This includes the end of the stream,
+    // because a real receiver would not see it until it resumes reading.
     if (this.reader === 'reads' && !receiver.isReady) return;
     this.queue.shift();
     this.bufferedBytes -= head.bytes;

@@ -1,13 +1,12 @@
 /**
  * The format version of a data directory, stored as `version` in `meta.properties`. A Flotilla
- * release refuses to open a directory whose format is newer than it supports. So the format is
- * upgraded only once a downgrade to such a release is no longer possible.
+ * release refuses to open a directory whose format is newer than it supports. So a broker upgrades
+ * the format only once the cluster can no longer be downgraded to an older release.
  *
- * Each format can be opened only by releases that support a certain feature:
+ * Each format locks out the releases that lack a certain feature:
  *
- * - Format 2: bookkeeping files such as `journal-files`. Every release that opens this format keeps
- * them up to date, so the broker can trust them to say which other files exist. The code calls this
- * format "exact".
+ * - Format 2: bookkeeping files such as `journal-files`, which list the other files that must
+ * exist. An older release would not update these lists. The code calls this format "exact".
  * - Format 3: compacted topics. An older release would delete their records by age.
  * - Format 4: transactions.
  * - Format 5: groups other than classic groups.

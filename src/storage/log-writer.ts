@@ -41,8 +41,8 @@ export interface LogWriterModules {
   /** Called when the writer starts to write the entries up to `end`. */
   readonly writing: (end: Position) => void;
   /**
-   * Called when all entries up to `end` are durable. This does not cover entries that a queued
-   * truncation is about to remove.
+   * Called when everything written up to `end` is durable. A truncation that is still queued might
+   * remove some of those entries, so the log must not report them as durable.
    */
   readonly persisted: (end: Position) => void;
   /** Called when more of the log's in-memory entries have reached its files. */
@@ -131,8 +131,9 @@ export class LogWriter {
   }
 
   /**
-   * Writes `queued`, the entries at the front of the write queue, to the log's own files. Entries
-   * that qualify for the shared journal are not written here, and stay in the queue.
+   * Writes `queued`, the entries at the front of the write queue, to the log's own files. If the
+   * entries can go to the shared journal, this method leaves them in the queue for the journal to
+   * write.
    */
   async write(queued: readonly LogEntry[]): Promise<void> {
     const { journal, files, queue, settings, space } = this.modules;
@@ -166,9 +167,9 @@ export class LogWriter {
    * Copies this log's entries from the shared journal to its segment files. Call this before an
    * operation that changes those files.
    *
-   * On a full disk, no copy is started for an operation with `mayOvertake`, such as retention.
-   * Otherwise the two would deadlock: the copy would wait for disk space, and retention, which
-   * frees space, would wait for the copy.
+   * There is one exception. If the disk is full and the operation has `mayOvertake` set, as
+   * retention does, no copy is started. The copy would wait for retention to free disk space, and
+   * retention would wait for the copy, which is a deadlock.
    */
   async settleBefore({ mayOvertake }: DirectoryWork): Promise<void> {
     const isUrgent = mayOvertake && this.modules.space.isPriorityOnly;

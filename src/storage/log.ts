@@ -92,9 +92,9 @@ export interface Log {
   ): { readonly end: Position; readonly bytes: number };
 
   /**
-   * Returns the entries in `(from, upTo]`. Each bound must lie between two entries, or inside a gap
-   * (a range of offsets that compaction removed). A gap that contains a bound is trimmed to the
-   * requested range.
+   * Returns the entries in `(from, upTo]`. Neither bound is allowed to fall inside a batch. A bound
+   * can fall inside a range of offsets that compaction removed, and the entry that stands for that
+   * range is then trimmed to fit.
    *
    * If all entries are in memory, they are returned synchronously. Otherwise they are read from
    * disk. That read rejects with LogDamage if a checksum is wrong or the entries have been removed.
@@ -201,8 +201,8 @@ export const NOT_COMPACTED: Compacted = {
 /** Repairs synced ranges of a log that can no longer be read. */
 export interface Repairer {
   /**
-   * Finds the first unreadable range that makes a read starting at `from` fail. Undefined if such a
-   * read no longer fails.
+   * Call this after a read at `from` has failed. Returns the first damaged range that caused the
+   * failure, or undefined if the read would succeed this time.
    */
   firstUnreadable(from: Position): Promise<LogRange | undefined>;
   /** Reads a range, skipping damaged entries. */

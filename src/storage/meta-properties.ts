@@ -53,13 +53,13 @@ export interface MetaProperties {
    */
   readonly voters: readonly MetaVoter[];
   /**
-   * The feature level (like Kafka's `metadata.version`) that the brokers supported when the cluster
-   * was created. Defaults to 0. See metadata/metadata-feature-level.ts.
+   * The addresses of brokers that are not listed in `voters`. A broker that joined an existing
+   * cluster stores its own address here. Rewriting the broker addresses offline can add more.
    */
   readonly others?: readonly MetaContact[];
   /**
-   * The metadata level that the brokers supported when the cluster was created (metadata/metadata-feature-level.ts).
-   * Defaults to 0.
+   * The feature level (like Kafka's `metadata.version`) that the brokers supported when the cluster
+   * was created. Defaults to 0. See metadata/metadata-feature-level.ts.
    */
   readonly metadataLevel?: number;
   /**
@@ -81,8 +81,8 @@ export interface MetaVoter extends MetaContact {
 }
 
 /**
- * The files that a directory may contain before it is formatted, such as the lock and the leftovers
- * of an interrupted format.
+ * A data directory still counts as empty, and can be formatted, if it contains only these files.
+ * They include lock files and the files left by an interrupted attempt to format it.
  */
 const HARMLESS = new Set([
   'lock',

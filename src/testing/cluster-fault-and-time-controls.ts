@@ -56,7 +56,7 @@ export interface ClientOptions {
   readonly requestTimeoutMs?: number;
 }
 
-/** What clients need from their environment. */
+/** The config that a test cluster passes to the clients that it creates, such as its clock. */
 export type ClientEnvironment = Pick<KafkaConfig, 'clock' | 'random' | 'createSocket' | 'logLevel'>;
 
 /** @internal */

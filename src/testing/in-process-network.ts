@@ -40,8 +40,8 @@ export class LocalNetwork {
   private lastPort = FIRST_FREE_PORT;
 
   /**
-   * Returns the `Network` that broker `node` uses from one start until it stops or is killed
-   * (`incarnation`).
+   * Returns the `Network` for broker `node`. It is valid for one run of that broker
+   * (`incarnation`), which ends when the broker stops or is killed.
    */
   of(node: number, incarnation: Lifetime): Network {
     return {
@@ -65,7 +65,10 @@ export class LocalNetwork {
     this.tryWaiting();
   }
 
-  /** Closes everything that a dead broker had open, as the kernel does. */
+  /**
+   * Closes the listeners and connections of a killed broker, as the kernel does when a process
+   * dies.
+   */
   kill(node: number): void {
     for (const endpoint of this.endpoints.values())
       if (endpoint.incarnation.isOver) endpoint.accept = undefined;

@@ -25,7 +25,7 @@ export interface SimulatedClusterModules {
 export class SimulatedCluster extends ClusterControls {
   readonly seed: number;
   readonly brokers: readonly { readonly id: number; readonly isRunning: boolean }[];
-  /** Random numbers for the test itself. They depend on the seed too. */
+  /** A random number generator for the test's own use. It is derived from the cluster's seed. */
   readonly random: Random;
   private readonly simulation: Simulation;
   private hasEnded = false;

@@ -56,7 +56,10 @@ export class BrokerTls {
     return this.files.endsAtMs;
   }
 
-  /** TLS for the listeners with this protocol, SSL or SASL_SSL. */
+  /**
+   * Returns the TLS setup for client listeners that use `protocol`, which is either SSL or
+   * SASL_SSL.
+   */
   forClients(protocol: SecurityProtocol): ServerTls {
     const { sslClientAuth, sslPrincipalFormat, sslPrincipalMappingRules } = this.config;
     return new ServerTls(this.files, {

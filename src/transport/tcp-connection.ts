@@ -69,8 +69,8 @@ export class TcpConnection implements Connection {
   private readonly watch: FrameWatch | undefined;
 
   /**
-   * `reads` is given if the socket was created to read directly into the caller's buffers
-   * (read-socket-into-buffer.ts).
+   * Pass `reads` if the socket was set up to read directly into preallocated buffers
+   * (read-socket-into-buffer.ts). Without `reads`, the connection uses the socket's 'data' events.
    */
   constructor(socket: Socket, options: TcpConnectionOptions, reads?: ReadTarget) {
     this.socket = socket;

@@ -24,7 +24,7 @@ import { startConsumers, startOrders } from './workload.ts';
 
 export interface Bucket {
   readonly settings: Readonly<Record<string, string>>;
-  /** The same location as options of a command. */
+  /** The command-line options that point `flotilla restore` at this bucket. */
   readonly options: readonly string[];
 }
 
@@ -49,11 +49,15 @@ const SETTINGS = {
   'log.cleaner.backoff.ms': 500,
   'offsets.topic.num.partitions': 1,
   'transaction.state.log.num.partitions': 1,
-  // A busy machine must not start an election, or a batch could be written twice.
+  // Use long election timeouts, so that a slow test machine does not trigger an election. A leader
+  // change could cause a batch to be written twice.
   'raft.election.timeout.min.ms': 4000,
   'raft.election.timeout.max.ms': 6000,
 };
-/** The cluster is not destroyed before the group and the queue have reached this offset. */
+/**
+ * The test waits until both the consumer group and the share group have reached this offset before
+ * it destroys the cluster.
+ */
 const OFFSET_MIN = 30;
 const SLICE_MS = 20;
 
@@ -76,7 +80,8 @@ export async function runDrill(
     const latest = { topic: 'events', partition: 0, at: { kind: 'latest' } } as const;
     let killedAt = 0;
     try {
-      // The restore runs in short slices, so that it cannot finish between two checks.
+      // Let the restore process run for only a few milliseconds at a time, and check its progress
+      // while it is suspended. Otherwise it could finish before the test kills it.
       while (killedAt === 0) {
         assert.equal(child.exitCode, null, 'the first run has ended');
         child.kill('SIGCONT');
@@ -96,7 +101,8 @@ export async function runDrill(
   await results.try('records and offsets are identical', async () => {
     assert.deepEqual(await contentsOf(client), contents);
     const restored = await read(client, 'orders');
-    // The old cluster was still receiving orders when it was destroyed.
+    // The old cluster was still receiving orders when it was destroyed. So the restored topic can
+    // have more records than `orders.archived`, and only its beginning is compared.
     assert.deepEqual(restored.slice(0, orders.archived.length), orders.archived);
     const values = new Map(restored.map(([offset, , value]) => [offset, value]));
     for (const [offset, value] of orders.committed) {
@@ -200,7 +206,9 @@ async function loadAndDestroy(started: ClusterProcesses, bucket: Bucket) {
     const { partitions } = await client.share({ kind: 'offsets', groupId: 'mailer' });
     return Math.min(offsets[0]?.offset ?? 0, partitions[0]?.startOffset ?? 0) >= OFFSET_MIN;
   });
-  // A restore needs a catalog with those offsets, and partitions that have caught up with it.
+  // Wait until the archive has everything that the restore needs. First wait for a catalog (a
+  // snapshot of the metadata and group offsets) that includes the offsets above. Then wait for the
+  // records to be uploaded.
   const loadedAtMs = Date.now();
   await cluster.until(
     'there is a new catalog',

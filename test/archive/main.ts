@@ -1,6 +1,7 @@
 /**
- * `npm run suite -- archive`: the store contract on a real S3 server, and the restore drill. Without
- * MinIO, the contract is skipped and the drill uses a directory.
+ * `npm run suite -- archive` runs the object store contract tests against a real S3 server (MinIO),
+ * and then tests restoring a cluster from its archive. If MinIO is not installed, the contract
+ * tests are skipped and the archive is kept in a local directory.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

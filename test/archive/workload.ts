@@ -8,12 +8,18 @@ function clientOf(brokers: string[]): Kafka {
   return new Kafka({ brokers, logLevel: logLevel.NOTHING });
 }
 
-/** A client of a destroyed cluster may keep retrying, so this does not wait for long. */
+/**
+ * Waits up to STOP_MS_MAX for the clients to stop. The wait is limited because a client might keep
+ * retrying after its cluster has been destroyed.
+ */
 async function stopAll(...stops: Promise<unknown>[]): Promise<void> {
   await Promise.race([Promise.allSettled(stops), sleep(STOP_MS_MAX)]);
 }
 
-/** Writes orders in transactions, and aborts every third one. `committed` has them by offset. */
+/**
+ * Produces one order per transaction, and aborts every third transaction. The returned `committed`
+ * map holds the committed orders by offset.
+ */
 export async function startOrders(brokers: string[]) {
   const producer = clientOf(brokers).producer({ transactionalId: 'shop' });
   await producer.connect();
@@ -30,7 +36,8 @@ export async function startOrders(brokers: string[]) {
       await sleep(20);
     }
   };
-  // It fails when the cluster is destroyed. If it fails sooner, the drill times out.
+  // Ignore the error, because the producer is expected to fail when the cluster is destroyed. An
+  // earlier failure is still detected, because the test then times out.
   run().catch(() => undefined);
   return {
     committed,
@@ -41,7 +48,10 @@ export async function startOrders(brokers: string[]) {
   };
 }
 
-/** A consumer group copies each order to `invoices`, and a queue copies it to `mails`. */
+/**
+ * Starts two consumers of `orders`. One is in a consumer group and copies each order to `invoices`.
+ * The other is in a share group and copies each order to `mails`.
+ */
 export async function startConsumers(brokers: string[]): Promise<AsyncDisposable> {
   const kafka = clientOf(brokers);
   const producer = kafka.producer();

@@ -22,7 +22,10 @@ export class Disks {
     return this.at(nodeId).mountPoint;
   }
 
-  /** Leaves about `bytesLeft`, less if the file system keeps something back for itself. */
+  /**
+   * Fills the broker's disk until about `bytesLeft` bytes are free. Less may be usable if the file
+   * system reserves some space for itself.
+   */
   fill(nodeId: number, bytesLeft: number): void {
     const { bfree, bsize } = statfsSync(this.rootOf(nodeId));
     const bytes = Math.max(bsize, bfree * bsize - bytesLeft);
@@ -56,7 +59,10 @@ export class Disks {
     this.at(nodeId).copy();
   }
 
-  /** Switches to the copy. The broker must be dead. */
+  /**
+   * Simulates a power failure by replacing the broker's disk with the image that `copy` made. The
+   * broker must have been killed first.
+   */
   useCopy(nodeId: number): void {
     const disk = this.at(nodeId);
     disk.useCopy();

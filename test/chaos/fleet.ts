@@ -55,7 +55,10 @@ export class Fleet {
     clearTimeout(force);
   }
 
-  /** Allows the broker to exit on its own until its next start. */
+  /**
+   * Marks an exit of this broker as expected, so that it is not reported as a problem. This lasts
+   * until the broker is started again.
+   */
   allowEnd(nodeId: number): void {
     this.mayEnd.add(nodeId);
   }
@@ -86,7 +89,10 @@ export class Fleet {
     return typeof leader === 'number' ? leader : any;
   }
 
-  /** Waits until all brokers report healthy. After `ms`, returns what they report instead. */
+  /**
+   * Waits up to `ms` for all brokers to report that the cluster is healthy. Returns undefined if
+   * they do, and otherwise a description of the problem.
+   */
   async whyUnhealthy(ms: number): Promise<string | undefined> {
     const deadlineMs = performance.now() + ms;
     for (;;) {

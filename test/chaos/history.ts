@@ -12,7 +12,10 @@ export interface Run {
   readonly ids: readonly number[];
 }
 
-/** The ids `first` to `first + count - 1`, in one call. `log` is `topic/partition`. */
+/**
+ * The records of one send call. Their ids are `first` to `first + count - 1`, and `log` names their
+ * partition as `topic/partition`.
+ */
 interface Records {
   readonly process: string;
   readonly log: string;
@@ -27,7 +30,7 @@ export type Happening =
   /** The broker guarantees that the records were not written and never will be. */
   | ({ readonly kind: 'refused'; readonly error: string } & Records)
   | ({ readonly kind: 'unknown'; readonly error: string } & Records)
-  /** One batch as delivered by a client. */
+  /** A consumer received one batch of records. */
   | {
       readonly kind: 'polled';
       readonly process: string;
@@ -36,8 +39,9 @@ export type Happening =
       readonly runs: readonly Run[];
     }
   /**
-   * The process may continue from another position, in one log or in all. `offset` is that
-   * position, if known.
+   * A consumer's position was reset, for example because it joined a group, so its next poll need
+   * not continue from its previous one. If `log` is missing, this applies to all partitions.
+   * `offset` is the new position, if known.
    */
   | {
       readonly kind: 'positioned';

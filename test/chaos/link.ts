@@ -20,7 +20,10 @@ const HEALTHY: Readonly<Flow> = { isHeld: false, delayMs: [0, 0] };
 export class Link {
   readonly name: string;
   private readonly random: Random;
-  /** `there` is from the broker with the lower id to the other, and from a client to its broker. */
+  /**
+   * The state of each direction. Between brokers, `there` runs from the lower broker id to the
+   * higher one. On a client's link, it runs from the client to the broker.
+   */
   private readonly flows: Record<Direction, Flow> = { there: { ...HEALTHY }, back: { ...HEALTHY } };
   private readonly pairs = new Set<Pair>();
 
@@ -34,8 +37,9 @@ export class Link {
   }
 
   /**
-   * Adds a connection. Data already received from `dialer` is forwarded first, in direction
-   * `speaks`.
+   * Routes a connection through this link. `sentAlready` holds the bytes that were already read
+   * from `dialer`, and they are forwarded first. `speaks` is the link direction that carries the
+   * data from `dialer` to `listener`.
    */
   join(
     dialer: Socket,
@@ -89,8 +93,8 @@ export class Link {
   }
 
   /**
-   * Resets only the dialers. Their data in flight still reaches the listener, alongside what they
-   * send on new connections.
+   * Resets each connection only at the end that opened it. The data in flight still reaches the
+   * other end, so it can arrive at the same time as data from a new connection.
    */
   tear(): void {
     for (const { dialer } of this.pairs) dialer.resetAndDestroy();
@@ -175,7 +179,7 @@ class Pipe {
     this.push(undefined);
   }
 
-  /** The connection is fully closed, as opposed to half-closed. */
+  /** Called when the source socket is fully closed, as opposed to half-closed. */
   private closed(): void {
     if (!this.hasEnded) this.end();
     else if (this.queue.length === 0 && !this.isDropped) this.sink.destroySoon();

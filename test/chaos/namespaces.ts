@@ -9,7 +9,10 @@ import { readdirSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Direction } from './link.ts';
 
-/** Interface names have at most 15 characters, which leaves one for the number. */
+/**
+ * The prefix of the network interface names. Linux limits a name to 15 characters, so only one
+ * character is left to tell the interfaces apart.
+ */
 const INTERFACE = 'flotilla-chaos';
 const LAST_CHARACTERS = '0123456789abcdefghijklmnopqrstuvwxyz'.split('');
 /** A rarely used subnet. `NET.n.1` is the host's end of pair n, and `NET.n.2` the broker's. */
@@ -24,7 +27,10 @@ interface Place {
 export class Namespaces {
   private readonly places = new Map<number, Place>();
 
-  /** The run's reaper finds the namespaces by name and removes them. */
+  /**
+   * Creates the namespaces. Their names start with the name of the test run, so that the cleanup
+   * process (reaper.ts) can find and remove them afterward.
+   */
   constructor(directory: string, nodeIds: readonly number[]) {
     for (const nodeId of nodeIds) {
       const number = freeNumber();
@@ -35,7 +41,8 @@ export class Namespaces {
       const peer = ['peer', 'name', 'eth0', 'netns', place.namespace];
       ip('link', 'add', interfaceName, 'type', 'veth', ...peer);
       ip('address', 'add', `${this.gatewayOf(nodeId)}/30`, 'dev', interfaceName);
-      // The alias tells the reaper which run owns the interface.
+      // Label the interface with the name of this test run, so that the cleanup process can find
+      // it.
       ip('link', 'set', interfaceName, 'up', 'alias', basename(directory));
       ip('-n', place.namespace, 'link', 'set', 'lo', 'up');
       ip('-n', place.namespace, 'address', 'add', `${this.hostOf(nodeId)}/30`, 'dev', 'eth0');
@@ -48,7 +55,10 @@ export class Namespaces {
     return `${NET}.${this.at(nodeId).number}.2`;
   }
 
-  /** Where its proxies listen. */
+  /**
+   * The IP address of the host's end of this broker's veth pair. The broker's proxies listen on
+   * this address.
+   */
   gatewayOf(nodeId: number): string {
     return `${NET}.${this.at(nodeId).number}.1`;
   }
@@ -67,7 +77,10 @@ export class Namespaces {
     ip('-n', namespace, 'route', 'replace', 'default', 'via', this.gatewayOf(nodeId));
   }
 
-  /** Drops what the broker sends to a port ('there'), or what comes back from it. */
+  /**
+   * Drops packets between the broker and a remote port. The direction 'there' means packets to that
+   * port, and 'back' means packets from it.
+   */
   drop(nodeId: number, port: number, directions: readonly Direction[]): void {
     const rules = directions.map((direction) =>
       direction === 'there'
@@ -93,7 +106,10 @@ export class Namespaces {
   }
 }
 
-/** Finds a pair number that no run on this machine is using. */
+/**
+ * Finds a number for a veth pair whose interface name is not in use by another test run on this
+ * machine.
+ */
 function freeNumber(): number {
   const taken = readdirSync('/sys/class/net');
   const free = LAST_CHARACTERS.filter((last) => !taken.includes(`${INTERFACE}${last}`));

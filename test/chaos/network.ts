@@ -55,7 +55,7 @@ export class FaultyNetwork implements AsyncDisposable {
     return network;
   }
 
-  /** Between two brokers, whichever of them dials. */
+  /** Returns the link between two brokers. The order of `a` and `b` does not matter. */
   between(a: number, b: number): Link {
     return this.peers.get(pairOf(a, b))!;
   }
@@ -124,7 +124,10 @@ export class Proxy {
   }
 }
 
-/** Reads a broker's handshake and passes the connection to its link. */
+/**
+ * Reads the handshake to find out which broker is connecting, and then routes the connection
+ * through the link for that broker.
+ */
 export function joinByHandshake(
   dialer: Socket,
   listener: Socket,

@@ -21,7 +21,7 @@ npm run suite -- chaos check HISTORY    checks a history that was kept
 
 Faults: ${FAULT_NAMES.join(', ')}`;
 
-/** Returns an error message for invalid arguments. */
+/** Returns the parsed options, or an error message if the arguments are invalid. */
 export function parseOptions(args: readonly string[], anySeed: number): RunOptions | string {
   let seed = anySeed;
   let minutes: number | undefined;

@@ -1,7 +1,9 @@
 /**
- * Cleans up after a run, however it ended. Every resource carries the run's name, so no list is
- * needed. The reaper is a separate process (`startReaper`) that waits for the run's end of a pipe
- * to close, which happens even after `kill -9`.
+ * Cleans up the processes, mounts and network devices of a chaos test run. It finds them by the
+ * run's name, which each of them is tagged with.
+ *
+ * The cleanup runs in a separate process (`startReaper`), which waits for a pipe from the test
+ * process to close. The pipe closes however the test process ends, even after `kill -9`.
  */
 import { removeSync } from 'fs-extra/esm';
 import { execFileSync, spawn } from 'node:child_process';
@@ -24,7 +26,7 @@ export interface Reaper {
 /** Starts a reaper for all resources named after `directory`, which must be unique to the run. */
 export function startReaper(directory: string): Reaper {
   const main = fileURLToPath(new URL('reaper-main.ts', import.meta.url));
-  // In a session of its own, so that Ctrl-C does not reach it.
+  // Detach the reaper process from the terminal, so that Ctrl-C does not kill it.
   const child = spawn(process.execPath, ['--import', 'tsx', main, directory], {
     detached: true,
     stdio: ['pipe', 'ignore', 'inherit'],
@@ -66,7 +68,7 @@ export function pidsOf(directory: string): number[] {
     .filter((pid) => environmentOf(pid).includes(`${MARK}=${directory}`));
 }
 
-/** The innermost first. */
+/** Returns the mount points under `directory`, with nested mounts before their parents. */
 export function mountsIn(directory: string): string[] {
   return readFileSync('/proc/mounts', 'utf8')
     .split('\n')
@@ -75,14 +77,20 @@ export function mountsIn(directory: string): string[] {
     .reverse();
 }
 
-/** Reads the directory in which `ip netns` keeps its namespaces. */
+/**
+ * Lists the network namespaces of the run that uses `directory`. `ip netns` keeps a file for each
+ * namespace in /run/netns.
+ */
 export function namespacesOf(directory: string): string[] {
   const kept = '/run/netns';
   const names = existsSync(kept) ? readdirSync(kept) : [];
   return names.filter((name) => name.startsWith(`${basename(directory)}-`));
 }
 
-/** Interface names are too short for the run's name, so it is in their alias. */
+/**
+ * Returns the network interfaces that belong to the run. The run's name is too long for an
+ * interface name, so it is stored in each interface's alias.
+ */
 export function interfacesOf(directory: string): string[] {
   const known = '/sys/class/net';
   return readdirSync(known).filter(
@@ -90,7 +98,7 @@ export function interfacesOf(directory: string): string[] {
   );
 }
 
-/** libfaketime leaves these when its process is killed. */
+/** Removes the shared memory files that libfaketime leaves behind when a process is killed. */
 export function removeSharedMemory(pids: readonly number[]): void {
   if (!existsSync(SHARED_MEMORY)) return;
   for (const name of readdirSync(SHARED_MEMORY)) {
@@ -104,7 +112,10 @@ function environmentOf(pid: number): string[] {
   return readIfPresent(`/proc/${pid}/environ`).split('\0');
 }
 
-/** A process or an interface can disappear between the listing and the read. */
+/**
+ * Returns an empty string if the file cannot be read. A process or a network interface can
+ * disappear after it was listed, and its files disappear with it.
+ */
 function readIfPresent(path: string): string {
   try {
     return readFileSync(path, 'utf8');
@@ -122,7 +133,8 @@ function kill(pid: number): void {
 }
 
 /**
- * Unmounts lazily if a file is still open. The loop device is released when the last one closes.
+ * Unmounts `path`. If that fails because files are still open, it does a lazy unmount. The loop
+ * device is then released when the last of those files is closed.
  */
 function unmount(path: string): void {
   if (!attempt('umount', path)) attempt('umount', '-l', path);

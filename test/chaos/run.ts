@@ -25,7 +25,10 @@ import { Tools } from './tools.ts';
 import { Ids } from './workload/records.ts';
 import { TOPICS, Workload } from './workload/workload.ts';
 
-/** One more than a partition has replicas, so that partitions can move. */
+/**
+ * There is one more broker than the replication factor, so that a replica can be reassigned to
+ * another broker.
+ */
 const BROKERS = [1, 2, 3, 4];
 /** The time allowed for the cluster to become healthy after a fault is healed. */
 const HEALTH_MS_MAX = 60_000;
@@ -223,7 +226,7 @@ async function openWorld(directory: string, tools: Tools, seed: number): Promise
     environmentOf: (nodeId) => ({
       ...(disks === undefined ? {} : { dataRoot: disks.rootOf(nodeId) }),
       ...(namespaces === undefined
-        ? // Its proxies listen at another loopback address, at the same ports.
+        ? // Advertise the address of the broker's proxies, which use the same ports.
           { advertisedHost: `127.0.0.${10 + nodeId}` }
         : {
             host: namespaces.hostOf(nodeId),

@@ -8,7 +8,10 @@ export interface Figures {
   readonly refused: number;
   readonly polled: number;
   readonly commits: number;
-  /** The longest time that a log with pending sends acknowledged nothing. */
+  /**
+   * The longest time that a send to one partition (`log`) waited without any acknowledgement
+   * arriving from that partition.
+   */
   readonly longestSilence: { readonly ms: number; readonly log: string; readonly fromMs: number };
 }
 
@@ -17,7 +20,10 @@ export function figuresOf(history: readonly Event[]): Figures {
   let polled = 0;
   let commits = 0;
   let longestSilence = { ms: 0, log: '', fromMs: 0 };
-  /** When the current wait started, by log. */
+  /**
+   * For each partition, the time of its last acknowledgment, or of its first send if nothing has
+   * been acknowledged yet.
+   */
   const waitingSince = new Map<string, number>();
   for (const event of history) {
     if (event.kind === 'committed') commits += 1;

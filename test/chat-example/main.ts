@@ -1,6 +1,7 @@
 /**
- * Runs docs/examples/chat unchanged in Chromium. During one response, it reloads the page, kills
- * the broker in use and kills the application server. The final text must be exact.
+ * Runs the unmodified example docs/examples/chat in Chromium. While a chat reply is streaming, the
+ * test reloads the page, kills the broker in use, and kills the application server. The page must
+ * still end up with exactly the expected text.
  */
 import { copySync, removeSync } from 'fs-extra/esm';
 import assert from 'node:assert/strict';
@@ -27,8 +28,9 @@ await using cluster = await ClusterProcesses.format({ brokers: 3 });
 cluster.startAll();
 await cluster.waitReady();
 
-// The server picks one of its brokers at random. It can reach broker 2 only through this port, which
-// opens just before the kill, so it is certain to be using broker 1 at that time.
+// The test has to kill the broker that the application server is using, but the server picks its
+// broker at random. So the server can reach broker 2 only through this proxy, which starts
+// listening just before the kill. Until then, the server has to use broker 1.
 const fallback = createServer((client) => {
   pipeline(
     client,
@@ -93,7 +95,8 @@ try {
   await page.getByText('Done').waitFor();
   assert.equal(await article.textContent(), EXPECTED);
 
-  // The brokers must have the same text, written by two servers in turn.
+  // Check that the stream stored on the brokers has the same text, and that the restarted
+  // application server took over the stream from the killed one.
   const name = encodeURIComponent(`chat/${new URL(page.url()).searchParams.get('id')}`);
   const stored = await fetch(`${cluster.urls[1]!.replace('ws:', 'http:')}/v1/stream/${name}`);
   const messages = (await stored.json()) as (string | { type: string })[];

@@ -1,4 +1,7 @@
-/** franz-go's tests of groups, in the release that test/interop/go/go.mod names. The ETL tests run both protocols. */
+/**
+ * Runs franz-go's own consumer group and share group tests, from the release named in
+ * test/interop/go/go.mod. Its ETL tests cover both the classic and the new consumer protocol.
+ */
 import { join } from 'node:path';
 import { GO_PROGRAMS, place } from '../interop/install.ts';
 import type { Suite, SuiteTest } from './suite.ts';
@@ -21,9 +24,12 @@ const TESTS = [
   ],
 ];
 
-/** Alone, TestGroupSimple skips the new protocol. This one runs before it, and finds out what the brokers have. */
+/**
+ * This test is run before TestGroupSimple, because it detects which features the brokers support.
+ * Without that information, TestGroupSimple skips the new consumer protocol.
+ */
 const FIRST = 'TestPauseIssueOct2023';
-/** For each ETL test. franz-go's default, 500,000, needs a large machine. */
+/** The number of records in each ETL test. franz-go's default of 500,000 needs a large machine. */
 const { KGO_TEST_RECORDS = '50000' } = process.env;
 const KNOWN: Readonly<Record<string, SuiteTest['known']>> = {
   Test848RegexBrokerResolves: {

@@ -1,4 +1,7 @@
-/** librdkafka's tests of consumers, with the new protocol, and of share consumers. Its source comes in an npm package. */
+/**
+ * Runs librdkafka's own tests for consumers (with the KIP-848 protocol) and for share consumers.
+ * The librdkafka source code is taken from an npm package.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { INSTALLED } from '../interop/install.ts';
@@ -11,8 +14,8 @@ const TESTS = join(SOURCE, 'tests');
 const WITHOUT = ['optimization', 'debug-symbols', 'ssl', 'gssapi', 'curl'];
 
 /**
- * By their numbers. Left out: those with mock brokers or only for the classic protocol, and
- * those that need Kafka's scripts or change a broker's settings.
+ * The numbers of the librdkafka tests to run. Tests are left out if they use mock brokers, apply
+ * only to the classic protocol, need Kafka's scripts, or change broker settings.
  */
 const OF_CONSUMERS =
   '0018 0019 0026 0029 0030 0033 0050 0056 0069 0083 0089 0091 0093 0099 0102 0103 0113 0118 0122 0130 0137 0140';
@@ -47,7 +50,7 @@ export const librdkafka: Suite = {
     'num.partitions': 4,
     'broker.partitions.max': 20_000,
   },
-  // They wait most of the time.
+  // Run several tests in parallel, because they spend most of their time waiting.
   atOnce: 6,
   tests({ kafkaAddresses, directory }) {
     const config = join(directory, 'test.conf');

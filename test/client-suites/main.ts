@@ -1,6 +1,7 @@
 /**
- * `npm run suite -- client-suites`: the tests that franz-go and librdkafka have for groups, unchanged, against three broker processes.
- * A suite that is not installed is skipped by name. Exit code 1 when a test fails.
+ * `npm run suite -- client-suites` runs the unmodified group tests of franz-go and librdkafka
+ * against three broker processes. A suite that is not installed is reported as skipped. The exit
+ * code is 1 if a test fails.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,7 +15,10 @@ import { runTest, type Suite } from './suite.ts';
 
 const SUITES: Readonly<Record<string, Suite>> = { 'franz-go': franzGo, librdkafka };
 
-/** The suites keep a small machine busy, and expect no elections. */
+/**
+ * Long election timeouts. The suites can overload a small machine, which could otherwise trigger
+ * leader elections that their tests do not expect.
+ */
 const KEEPS_LEADERS = {
   'raft.election.timeout.min.ms': 4000,
   'raft.election.timeout.max.ms': 6000,
@@ -76,7 +80,8 @@ async function runSuite(
   }
 }
 
-// So that the tests end, too.
+// Call `process.exit` on these signals, so that the 'exit' handlers run and kill the test processes
+// that are still running.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130));
 
 process.exit(await main());

@@ -1,4 +1,4 @@
-/** The tests of a client, as programs that are started one by one. */
+/** Runs the test suite of a third-party Kafka client. Each test runs as a separate process. */
 import { spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
@@ -11,25 +11,34 @@ export interface SuiteTest {
   readonly command: readonly [string, ...string[]];
   readonly cwd?: string;
   readonly env: Readonly<Record<string, string>>;
-  /** It expects what Flotilla does otherwise on purpose. It counts as skipped if the first reason of its failure has `line`. */
+  /**
+   * Set if the test is expected to fail because Flotilla deliberately behaves differently. The test
+   * then counts as skipped, provided that its first failure message contains the text in `line`.
+   */
   readonly known?: { readonly line: string; readonly why: string } | undefined;
 }
 
 export interface Suite {
-  /** The program that `steps` build. */
+  /** The path of the test executable, which the installation `steps` build. */
   readonly program: string;
   readonly steps: readonly Step[];
-  /** What the suite expects of its brokers. */
+  /** The broker settings that the suite requires. */
   readonly settings: NonNullable<ClusterOptions['settings']>;
   readonly atOnce: number;
   tests(cluster: ClusterProcesses): readonly SuiteTest[];
-  /** Says what has passed. Throws if the output shows that nothing has run: such a program ends with 0 too. */
+  /**
+   * Reads a test program's output and returns a summary of what passed. Throws if no test ran,
+   * because the program exits with code 0 in that case too.
+   */
   judge(output: string): string;
   /** Matches the lines that say why a test has failed. */
   readonly failure: RegExp;
 }
 
-/** librdkafka's 0174 flushes its producer after one record for each partition, many thousand times. */
+/**
+ * The timeout for one test. It is this long because librdkafka's test 0174 is very slow: it
+ * produces one record per partition and flushes, many thousands of times.
+ */
 const TEST_MS_MAX = 4_500_000;
 
 export async function runTest(suite: Suite, test: SuiteTest, logPath: string): Promise<string> {

@@ -309,7 +309,7 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
       expect(heard).toEqual(['0', '1', '1', '2']);
     });
 
-    it('resumes a paused partition when it restarts after a crash', async () => {
+    it('resumes paused partitions after the consumer crashes and restarts', async () => {
       await newTopic(2);
       await send(0, 1, 0);
       const consumer = client.consumer({
@@ -406,7 +406,7 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
       expect([group.groupId, group.state, group.members.length]).toEqual([groupId, 'Stable', 1]);
     });
 
-    it('rejects invalid calls and options', async () => {
+    it('a consumer rejects invalid options, a negative seek offset, and calls made in the wrong order', async () => {
       await newTopic(1);
       const idle = client.consumer({ groupId });
       const position = { topic, partition: 0, offset: '0' };

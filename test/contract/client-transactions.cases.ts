@@ -74,7 +74,7 @@ export function transactionCases(rig: ContractRig): void {
       await expect.poll(() => rig.committed(consumerGroupId, topic)).toBe('3');
     });
 
-    it('is rejected without a transactional id or while another is open, and cannot be ended twice', async () => {
+    it('cannot be started without a transactional id, started while another is open, or ended twice', async () => {
       const misuse = { name: 'KafkaJSNonRetriableError' };
       await expect((await rig.newProducer()).transaction()).rejects.toMatchObject(misuse);
       const producer = await newProducer();

@@ -66,7 +66,8 @@ export function clientCases(
       groupId = `g-${randomUUID()}`,
       config: Partial<ConsumerConfig> = {},
     ): Promise<Consumer> => {
-      // kafkajs waits for its last fetch when it disconnects.
+      // Use a short fetch wait, because kafkajs does not finish disconnecting until its last fetch
+      // has returned.
       const consumer = client.consumer({ groupId, maxWaitTimeInMs: 100, ...config });
       ends.push(() => consumer.disconnect());
       await consumer.connect();
@@ -153,7 +154,8 @@ export function clientCases(
       it('assigns keys to the same partitions as the Java client, unless the message specifies a partition', async () => {
         const topic = await newTopic(3);
         const producer = await newProducer();
-        // (murmur2 & 0x7fffffff) % 3 of Kafka's own vectors.
+        // The keys and their murmur2 hashes come from Kafka's own tests. The expected partition of
+        // a key is `(hash & 0x7fffffff) % 3`.
         const messages = [
           { key: '21', value: '' },
           { key: 'foobar', value: '' },
@@ -419,8 +421,9 @@ export function clientCases(
     const rig = { newAdmin, newProducer, newConsumer, newTopic, committed, readBack };
     inputCases(rig);
 
-    // kafkajs fails a transaction when its coordinator changes, and a busy machine may cause an
-    // election.
+    // Run the transaction tests on a single broker, so that the coordinator cannot move. With
+    // several brokers, a busy machine can trigger an election, and kafkajs fails a transaction when
+    // its coordinator changes.
     describe('on one broker', () => {
       beforeAll(async () => {
         const single = await start(1);

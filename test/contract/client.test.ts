@@ -6,8 +6,8 @@ import { clientCases, type ContractClient } from './client.cases.ts';
 clientCases('flotilla/client', async (brokerCount) => {
   const cluster = await startCluster({ brokers: brokerCount });
   return {
-    // The only difference in the types: assigners in kafkajs get a larger cluster interface than
-    // ours.
+    // The cast is needed because of one difference in the types: kafkajs passes a larger cluster
+    // interface to partition assigners than our client does.
     client: () => new Kafka({ brokers: cluster.urls, logLevel: 0 }) as unknown as ContractClient,
     close: () => cluster[Symbol.asyncDispose](),
   };

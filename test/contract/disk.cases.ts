@@ -27,7 +27,10 @@ async function expectFault(kind: DiskFaultKind, work: Promise<unknown>): Promise
   expect((fault as DiskFault).path).toContain('/');
 }
 
-/** Copied, so that Buffer and Uint8Array compare as equal. */
+/**
+ * Returns the file's bytes as a plain array, so that it does not matter whether the disk returns a
+ * Buffer or a Uint8Array.
+ */
 async function content(file: DiskFile): Promise<number[]> {
   return [...(await file.read(0, 1 << 20))];
 }
@@ -51,7 +54,8 @@ export function diskCases(makeWorld: () => Promise<DiskWorld>): void {
     const again = await disk.open(`${directory}/a`, 'read');
     const part = await again.read(1, 2);
     expect([...part]).toEqual([2, 3]);
-    // The `slice` of a Buffer would be a view.
+    // `read` must return a plain Uint8Array, whose `slice` makes a copy. If it returned a Buffer,
+    // `slice` would share the memory.
     expect(part.slice().buffer).not.toBe(part.buffer);
     await again.close();
   });

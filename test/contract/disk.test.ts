@@ -1,5 +1,6 @@
-// Goal: the simulated Disk behaves like the real one. Method: run one suite against the real disk,
-// the simulated disk with latencies, and the standalone simulated disk.
+// Goal: the simulated disk behaves like the real one.
+// Method: the same tests run against the real disk, against a simulated disk inside a simulation
+// (with latencies), and against a simulated disk on its own.
 import { removeSync } from 'fs-extra/esm';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,7 +1,7 @@
 /**
- * How every Log must handle gaps, which a follower receives from its leader in place of removed
- * batches. A position inside a gap used to be a boundary, so reads and truncations may start and
- * end there.
+ * Tests how every Log implementation must handle gaps. A gap is a placeholder entry that a leader
+ * sends in place of batches that compaction has removed. The removed batches could have started or
+ * ended anywhere inside the gap, so reads and truncations are allowed to start and end there too.
  */
 import { describe, expect, it } from 'vitest';
 import { offset, term } from '../../src/model/branded-id-and-offset-types.ts';
@@ -15,8 +15,9 @@ import type { LogFixture } from './log.cases.ts';
 const BIG = 3_000_000_000;
 
 /**
- * A log with gaps at the start, between markers, consecutively in two terms, and at the end. It
- * spans several segments.
+ * Returns the entries for a log that spans several segments and has many gaps (offset ranges that
+ * compaction removed). There is a gap at the start of the log, one at the end, and one on each side
+ * of a configuration entry. Two more gaps are adjacent but have different terms.
  */
 function mixture(): { entries: LogEntry[]; maker: EntryMaker } {
   const maker = new EntryMaker();
@@ -29,7 +30,10 @@ function mixture(): { entries: LogEntry[]; maker: EntryMaker } {
   return { entries, maker };
 }
 
-/** Returns every entry boundary, and positions inside every gap. */
+/**
+ * Returns the positions to test: the start of every entry, plus up to two positions inside each gap
+ * that compaction left.
+ */
 function positionsOf(entries: readonly LogEntry[]): Position[] {
   return entries.flatMap((entry) => {
     if (entry.kind !== 'gap') return [entry.prev];
@@ -121,7 +125,7 @@ export function gapCases(name: string, fixture: LogFixture): void {
       }
     });
 
-    it('never reports truncated offsets as persisted after a truncation inside a compaction gap that is not yet synced', async () => {
+    it('does not report truncated offsets as persisted when the log is truncated in the middle of an unsynced compaction gap', async () => {
       const log = await fixture.open();
       const recorder = new LogRecorder(log);
       const maker = new EntryMaker();

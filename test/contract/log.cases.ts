@@ -31,7 +31,10 @@ async function start(fixture: LogFixture): Promise<{ log: Log; recorder: LogReco
   return { log, recorder: new LogRecorder(log) };
 }
 
-/** Terms, markers and batches of several sizes, over several segments. */
+/**
+ * Builds enough log entries to span several segments: term-start entries, a configuration entry,
+ * and batches of different sizes.
+ */
 function mixture(): { entries: LogEntry[]; maker: EntryMaker } {
   const maker = new EntryMaker();
   const entries = [
@@ -50,7 +53,8 @@ function endAfter(entries: readonly LogEntry[], count: number): Position {
 }
 
 /**
- * A fast `toEqual`. The real one compares byte by byte, so it is used only for the failure message.
+ * A faster version of `expect(actual).toEqual(expected)`, which is slow on byte arrays. It calls
+ * `toEqual` only if the values differ, to get a readable failure message.
  */
 function expectEqual(actual: unknown, expected: unknown): void {
   if (!isDeepStrictEqual(actual, expected)) expect(actual).toEqual(expected);
@@ -207,7 +211,7 @@ export function logCases(name: string, fixture: LogFixture): void {
       await log.close();
     });
 
-    it('does not report appended entries as durable after truncate() has been called to remove them, even if their write was already in progress', async () => {
+    it('never reports truncated entries as durable, even if their write was in progress during the truncation', async () => {
       for (let turns = 0; turns < 15; turns += 1) {
         const { log, recorder } = await start(fixture);
         const maker = new EntryMaker();
@@ -217,8 +221,9 @@ export function logCases(name: string, fixture: LogFixture): void {
         for (let turn = 0; turn < turns; turn += 1) await Promise.resolve();
         const before = recorder.persistedCalls.length;
         log.truncate(kept);
-        // None of the truncated entries ends where this one does, so a stale report would not be at
-        // an entry boundary.
+        // Append a batch that extends past all of the truncated entries. If the log wrongly
+        // reported a truncated entry as durable, that position would be inside this batch, and the
+        // checks below would fail.
         log.append([maker.backTo(kept).batch({ records: 20 })]);
         await recorder.synced();
         const calls = recorder.persistedCalls.slice(before);

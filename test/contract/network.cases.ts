@@ -11,7 +11,7 @@ import { sleep, until } from '../support/worlds.ts';
 
 export interface NetworkWorld {
   readonly clock: Clock;
-  /** The networks of the listener and of the connecting side. */
+  /** `server` is the network used to listen, and `client` is the network used to connect. */
   readonly server: Network;
   readonly client: Network;
   /** A host on which `server` can listen. */
@@ -127,7 +127,8 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
     for (const frame of far.frames) {
       const size = frame.length;
       expect(frame.every((byte) => byte === size % 251)).toBe(true);
-      // The `slice` of a Buffer would be a view.
+      // The frame must be a plain Uint8Array, whose `slice` makes a copy. A Buffer would fail this
+      // check, because its `slice` shares memory with the original.
       expect(frame.slice().buffer).not.toBe(frame.buffer);
     }
   });
@@ -248,7 +249,8 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
       for (let i = 0; i < 20; i += 1) far.connection.send([new Uint8Array(100_000)]);
       near.connection.close('not interested');
       await until(world.clock, () => far.closings.length === 1 && near.closings.length === 1);
-      // The handlers of Ear fail the case when a frame follows `closed`.
+      // Allow time for late frames. The `frame` handler in the `Ear` class fails the test if it is
+      // called after the connection has closed.
       await sleep(world.clock, 30);
       expect(near.closings).toEqual(['not interested']);
     },

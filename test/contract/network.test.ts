@@ -1,4 +1,5 @@
-// Goal: the simulated Network behaves like TCP and TLS. Method: run one suite against all of them.
+// Goal: the simulated network behaves like the real TCP and TLS networks.
+// Method: runs the same test suite against all three.
 import { afterAll, describe } from 'vitest';
 import { createTestPeer } from '../support/test-peer.ts';
 import { TestAuthority } from '../support/certificates.ts';

@@ -35,7 +35,8 @@ export const OBJECT_STORE_CASES: Readonly<Record<string, Case>> = {
   },
   'lets exactly one of several concurrent writers win': async (open) => {
     const ifMatch = (await open().put('d/head', bytesOf('start')))!;
-    // A server may close the connection of a writer that loses.
+    // Treat an error as a lost race, because some servers close the connection of a writer that
+    // loses.
     const race = (n: number) =>
       open()
         .put('d/head', bytesOf(`${n}`), { ifMatch })

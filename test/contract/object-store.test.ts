@@ -1,5 +1,7 @@
-// Goal: every object store keeps the same contract, and the S3 client survives a bad server.
-// Method: shared cases in memory and in a directory, and a scripted HTTP server on loopback.
+// Goal: all object stores satisfy the same contract, and the S3 client handles a misbehaving
+// server.
+// Method: runs the same test cases against the in-memory store and the directory store. The S3
+// client is tested against a mock HTTP server on localhost.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';

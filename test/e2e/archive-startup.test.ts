@@ -1,4 +1,5 @@
-// Goal: a misconfigured archive stops the first start, but a bucket that fails later stops no restart.
+// Goal: a broker fails to start if its newly configured archive is misconfigured, but not if the
+// object store is temporarily unavailable.
 // Method: a real broker in this process, and a scripted S3 server on loopback.
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';

@@ -124,7 +124,7 @@ describe('a subscription', () => {
       const { subscribe } = await raw.ask(id, { subscribe: { ...SUBSCRIBE, ...credit } });
       expect(subscribe).toBeTruthy();
     }
-    // Repeatedly send the highest value that a frame can hold.
+    // Subscription 5 already has the maximum credit. Add the largest amount that a frame can hold.
     const most = { bytes: 2 ** 32 - 1, records: 2 ** 32 - 1 };
     const error = await raw.errorOf(7, { addCredit: { subscription: 5, ...most } });
     expect(error).toMatchObject({ errorName: 'INVALID_REQUEST', retriable: false });
@@ -216,8 +216,8 @@ describe('a group', () => {
     await sync(client, groupId, leader === steady ? joined! : joinedMute!, () => ['a', 'b']);
     const heartbeat = (memberId: string) =>
       client.group({ kind: 'heartbeat', groupId, memberId, generationId });
-    // The member is removed after its rebalance timeout, long before its session would expire, and
-    // the group rebalances.
+    // The member that never sent SyncGroup is removed after its rebalance timeout, long before its
+    // session would expire. That starts another rebalance.
     await expect
       .poll(async () => (await refusal(heartbeat(other))).errorName)
       .toBe('REBALANCE_IN_PROGRESS');
@@ -277,7 +277,10 @@ describe('a producer', () => {
   });
 });
 
-/** The first group request creates the offsets topic. */
+/**
+ * Retries `work` until the group coordinator is ready. That can take a moment, because the first
+ * group request has to create the offsets topic.
+ */
 function whenLoaded<T>(work: () => Promise<T>): Promise<T> {
   return persistently(work, (ms) => new Promise((resolve) => setTimeout(resolve, ms)));
 }

@@ -1,7 +1,7 @@
-// Goal: the number of times that brokers copy a batch does not increase. test/sim/batch-costs
-// checks the other costs. Method: three real brokers count the bytes that pass through the copying
-// functions. Batches are sent one at a time, so the counts do not depend on machine speed. Lower a
-// bound when you can.
+// Goal: catch changes that make the brokers copy a batch more often. If a change saves a copy,
+// lower the limits in this test. test/sim/batch-costs checks the other costs of a batch.
+// Method: three real brokers count the bytes that pass through the copy functions. Batches are sent
+// one at a time, so the counts do not depend on machine speed.
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,7 +11,10 @@ import { batchOf } from '../support/sim-broker.ts';
 
 const BATCHES = 100;
 
-/** Counts only copies of at least half a batch: the others are headers. */
+/**
+ * Returns a script that counts the bytes that a broker copies in memory, and appends the total to
+ * `path` on exit. Copies smaller than half a batch are ignored, because they are only headers.
+ */
 const counter = (path: string, batchBytes: number): string => `
   let copied = 0;
   const note = (bytes) => { if (bytes >= ${batchBytes / 2}) copied += bytes; };

@@ -1,6 +1,6 @@
-// A broker started with `nohup` whose log is unwritable keeps running until it is asked to stop,
-// and then exits. Method: real processes whose standard output is a full disk, or a full pipe with
-// no reader.
+// Goal: a broker that cannot write its log output keeps running, and still exits on SIGTERM.
+// Method: real processes whose standard output goes to a full disk, or to a full pipe that nobody
+// reads.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, constants, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
@@ -62,7 +62,8 @@ it.each([
         () => false,
       );
     await expect.poll(isReady).toBe(true);
-    // The signal that `nohup` shields a process from.
+    // The broker must ignore SIGHUP when its output is not a terminal, as is the case under
+    // `nohup`.
     broker.kill('SIGHUP');
     await new Promise((resolve) => setTimeout(resolve, 500));
     expect(await isReady()).toBe(true);

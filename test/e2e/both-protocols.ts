@@ -1,7 +1,13 @@
-/** Brokers with one open listener for the test itself, and one that requires a login. */
+/**
+ * Configures a broker with two HTTP listeners. The test itself uses LOCAL, which needs no
+ * authentication. WEB requires a SASL login.
+ */
 import type { BrokerPlace } from '../support/cluster-processes.ts';
 
-/** The second listener uses the Kafka port. */
+/**
+ * Returns the settings for two HTTP listeners. LOCAL is open. WEB requires a login, and takes the
+ * port that the Kafka listener would normally use.
+ */
 export function bothProtocols({ host, httpPort, kafkaPort }: BrokerPlace) {
   return {
     'http.host': null,

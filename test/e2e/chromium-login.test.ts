@@ -81,13 +81,19 @@ describe.skipIf(chromiumPath === undefined)('a web page whose token expires', ()
     return values;
   }
 
-  /** Reads until the page has used the given number of connections and tokens. */
+  /**
+   * Consumes the topic from a browser page. Stops once the consumer has connected `connections`
+   * times and has requested `tokens` tokens.
+   */
   async function read(task: {
     readonly topic: string;
     readonly token: string;
     readonly connections: number;
     readonly tokens: number;
-    /** If false, the page cannot get a token while it is connected. */
+    /**
+     * If false, the page's `getToken` callback throws while the client is connected, so the token
+     * cannot be renewed on an open connection.
+     */
     readonly canRenew: boolean;
   }) {
     const page = await openPage();
@@ -131,7 +137,8 @@ describe.skipIf(chromiumPath === undefined)('a web page whose token expires', ()
   }
 
   it('renews the token on the open connection', async () => {
-    // The third token is requested when the first would have expired.
+    // Read until the third token is requested. By then the first token has expired, so the
+    // connection can only be open if the renewal worked.
     const task = { token: 'short', connections: 1, tokens: 3, canRenew: true };
     const { values, sent, connected } = await read({ topic: 'renewed', ...task });
     expect(values).toEqual(sent);
@@ -144,7 +151,7 @@ describe.skipIf(chromiumPath === undefined)('a web page whose token expires', ()
     expect(values).toEqual(sent);
   });
 
-  it('can log in with a cookie that its scripts cannot read', async () => {
+  it('can log in with an HttpOnly cookie instead of passing a token when it connects', async () => {
     const page = await openPage();
     const seen = await page.evaluate(async (url) => {
       const { connect } = (globalThis as unknown as { flotilla: typeof Full }).flotilla;

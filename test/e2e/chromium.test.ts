@@ -1,5 +1,6 @@
-// Goal: the client works in a real browser. Method: a page of a headless Chromium, with the builds that a page would load, against
-// real brokers in this process. Skipped where there is no Chromium (apt-get install chromium).
+// Goal: the client works in a real browser. Method: loads the browser bundles into headless
+// Chromium and connects to real brokers that run in this process. The tests are skipped if Chromium
+// is not installed (apt-get install chromium).
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type Browser, chromium, type Page } from 'playwright-core';
@@ -19,8 +20,9 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
     cluster = await startCluster({ brokers: 3, topics: { demo: 2, paid: 1, jobs: 1 } });
     browser = await chromium.launch({ executablePath: chromiumPath!, args: ['--no-sandbox'] });
     page = await browser.newPage({ bypassCSP: true });
-    // Use a page on the broker's origin, like the console. The broker's other pages cannot run
-    // scripts.
+    // Open a page on the broker's origin, so that the client runs with the same origin as the
+    // console. This page's Content Security Policy forbids scripts, which is why `bypassCSP` is set
+    // above.
     await page.goto(`${cluster.url.replace('ws:', 'http:')}/livez`);
     for (const [entry, name] of [['browser', 'flotilla'] as const, ['core', 'core'] as const]) {
       await page.addScriptTag({ content: await scriptForBrowser(entry, name) });

@@ -43,7 +43,7 @@ describe('the CLI reports a one-sentence error for', () => {
     return path;
   }
 
-  test('a directory as the input of produce', async () => {
+  test('a `produce` command whose standard input is a directory', async () => {
     const input = openSync(directory, 'r');
     const { status, stderr } = spawnSync(
       process.execPath,

@@ -34,7 +34,8 @@ test.each([1, 2])(
   "broker %i rejects a Kafka client's batch for a compacted topic, and the error lists the records that have no key",
   async (broker) => {
     await using client = await KafkaClient.connect(cluster.kafkaAddresses[broker - 1]!);
-    // A broker that is not the leader forwards requests of old versions.
+    // This works on both brokers, because a follower forwards an older Produce version such as v9
+    // to the leader.
     const write = async (records: Uint8Array) => {
       const partitionData = [{ index: 0, records }];
       const topicData = [{ name: TOPIC, partitionData }];

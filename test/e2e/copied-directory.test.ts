@@ -1,7 +1,8 @@
 /**
- * Goal: a copy of a broker's data directory can neither lose acknowledged records nor run alongside
- * the original broker. Method: real brokers and directories, which are copied, restored and started
- * as an operator would.
+ * Goal: starting a broker from a copy of a data directory never loses acknowledged records. The
+ * copy also cannot run at the same time as the original broker.
+ * Method: real brokers and directories, which are copied, restored and started as an operator
+ * would.
  */
 import { copySync, removeSync } from 'fs-extra/esm';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -89,7 +90,7 @@ class Copy {
 }
 
 test.each([{ nodeId: 1 }, { nodeId: 3 }])(
-  'a second process with a copy of the data directory of broker $nodeId can run only while the original broker is down',
+  "a second process started from a copy of broker $nodeId's data directory exits if the original is running, but runs if the original is down",
   async ({ nodeId }) => {
     await using cluster = await ClusterProcesses.start();
     await cluster.createTopic('kept');
@@ -120,7 +121,9 @@ test('a frozen broker can be replaced by a process with a copy of its data direc
   cluster.signal(3, 'SIGSTOP');
   const successor = await Copy.start(cluster, 3);
   await cluster.until('it takes the place of the first', () => successor.isReady());
-  // A broker that knows only the first process would reject the second, and both would exit.
+  // Wait until brokers 1 and 2 have both seen the replacement process. A broker that has seen only
+  // the original process would reject the replacement, and then both processes of broker 3 would
+  // exit.
   await cluster.until('both others know it', () => {
     const files = [1, 2].map((id) => readFileSync(join(cluster.place(id).dataPath, 'starts')));
     return Promise.resolve(files.every((file) => file.includes('seen 3 2 ')));
@@ -129,8 +132,8 @@ test('a frozen broker can be replaced by a process with a copy of its data direc
   const ended = cluster.endOf(3);
   cluster.signal(3, 'SIGCONT');
   expect(await ended).toBe('exit code 1');
-  // Its directory is now the older one. Which of the two reasons it reports depends on which peer
-  // connects first.
+  // The original process can exit with either of two errors, depending on which peer connects to it
+  // first. Its replacement is already running, and its own data directory has become outdated.
   expect(cluster.logOf(3)).toMatch(
     /Error: Broker 3 (is already running at|has an older copy of its data directory)/,
   );

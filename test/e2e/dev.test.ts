@@ -33,7 +33,8 @@ describe('flotilla dev', () => {
     const dev = await DevProcess.start(join(directory, 'data'));
     started.push(dev);
     const banner = await dev.banner;
-    // These are the names that the pasted commands use.
+    // Take the broker URLs from a command in the banner, so that the tests use the same URLs as a
+    // user who pastes that command.
     const [, urls = ''] = /cluster health --broker (\S+)$/m.exec(banner) ?? [];
     return { dev, banner, env: { FLOTILLA_BROKERS: urls } };
   }

@@ -34,7 +34,7 @@ describe('broker start with FLOTILLA_VOTERS', () => {
   const alone = { FLOTILLA_VOTERS: '1@localhost:9090' };
   const meta = (data: string) => readFileSync(join(directory, data, 'meta.properties'), 'utf8');
 
-  it('formats the data directory on the first start, and does not reformat it on later starts', async () => {
+  it('formats the data directory only on the first start', async () => {
     const first = await start('once', { ...alone, FLOTILLA_CLUSTER_ID: CLUSTER_ID });
     expect(first).toEqual({
       code: 0,

@@ -100,7 +100,7 @@ it('with FLOTILLA_SEEDS and TLS, a wiped broker rejoins only with a certificate 
     const { certificateFile, keyFile } = authority.issue(name, { hosts });
     return {
       FLOTILLA_SEEDS: peerPorts.map((port) => `127.0.0.1:${port}`).join(),
-      // The image sets this, and the seeds override it.
+      // The Docker image sets this variable, but FLOTILLA_SEEDS takes precedence over it.
       FLOTILLA_VOTERS: '1@localhost:9090',
       FLOTILLA_CONFIG_PEER_SSL: 'required',
       FLOTILLA_CONFIG_SSL_CA_LOCATION: authority.caFile,
@@ -128,7 +128,8 @@ it('with FLOTILLA_SEEDS and TLS, a wiped broker rejoins only with a certificate 
   expect(output.get(0)).toContain('for broker 4 of cluster');
   await untilResponds(1, '/v1/cluster', /"isHealthy": ?true/);
 
-  // A member that is started with "broker join" does not need the brokers that it names.
+  // A broker that is already a cluster member can restart with `broker join`, even if the broker
+  // given in `--join` is down.
   for (const at of [0, 1, 2]) await stop(at, 'SIGKILL');
   await start(0, broker, ['join', '--join', `ws://127.0.0.1:${httpPorts[1]}`]);
   await untilResponds(0, '/livez', /^200/);

@@ -1,7 +1,7 @@
 /**
- * Goal: brokers with full disks report the problem, free space when told what to delete, and
- * recover on their own once there is space. Method: each has its data on a small file system that
- * another program fills completely. Mounting one requires root.
+ * Goal: a broker with a full disk reports the problem, can still delete data, and recovers by
+ * itself once there is free space. Method: each broker stores its data on a small file system,
+ * which the test fills completely. Mounting these file systems requires root.
  */
 import { appendFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -55,7 +55,7 @@ describe.skipIf(process.getuid?.() !== 0)('a broker on a full disk', () => {
     expect(lengths).toEqual(['before'.length, 500_000, 'after'.length]);
   });
 
-  test('restarts, and accepts writes again once retention.ms is lowered or a topic is deleted, without any manual changes to its files', async () => {
+  test('can restart, and accepts writes again after retention.ms is lowered or a topic is deleted', async () => {
     using first = new LoopDisk({ bytes: DISK_BYTES });
     using second = new LoopDisk({ bytes: DISK_BYTES });
     using third = new LoopDisk({ bytes: DISK_BYTES });

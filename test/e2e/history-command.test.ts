@@ -32,7 +32,8 @@ async function untilConnected(cluster: TestCluster): Promise<void> {
 it('the history command shows the leaders from before a full cluster restart, and which brokers were unreachable', async () => {
   await using cluster = await startCluster({ storage: 'disk', topics: { orders: 1 } });
   const first = await cluster.leaderOf('orders');
-  // Once the write is acknowledged, a follower knows the leader and has recorded it.
+  // Write a record first. Its acknowledgment proves that at least one follower has recorded this
+  // leader in its history.
   await produceText(await cluster.client(), 'orders', ['one']);
   const ledAtMs = Date.now();
   await cluster.kill(first);

@@ -1,6 +1,6 @@
 /**
- * The kafka-versions cases for the new consumer protocol and share groups. Each version uses its
- * own group.
+ * The test cases that kafka-versions.test.ts runs for the APIs of the new consumer protocol and of
+ * share groups. Each API version is tested with its own group.
  */
 import { expect } from 'vitest';
 import type { KafkaClient } from '../support/kafka-client.ts';

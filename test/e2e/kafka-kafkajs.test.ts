@@ -1,7 +1,9 @@
-// Goal: unmodified kafkajs 2.2.4 works against the cluster, including during failures. Method:
-// in-process brokers, and kafkajs with its defaults (5 retries from 300 ms) unless that would take
-// minutes. Behavior shared with our client is tested in test/contract, and a long coordinator
-// outage in `npm run suite -- scale`.
+// Goal: unmodified kafkajs 2.2.4 works against the cluster, including during failures.
+// Method: in-process brokers. kafkajs uses its default retry settings (5 retries, with an initial
+// backoff of 300 ms), except where a test would then take minutes.
+//
+// Behavior that kafkajs shares with our client is tested in test/contract. A long coordinator
+// outage is tested in `npm run suite -- scale`.
 import type { Admin, Producer } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { deferred } from '../../src/client/deferred.ts';
@@ -83,7 +85,7 @@ describe('kafkajs', () => {
     expect(batches.map(({ length }) => length > 20_000_000)).toEqual([true]);
   });
 
-  it('uses topics whose names begin with "__", as Debezium does', async () => {
+  it('can create, produce to and consume from a topic whose name begins with "__"', async () => {
     const topic = '__debezium-heartbeat.shop';
     await admin.createTopics({ topics: [{ topic, numPartitions: 1, replicationFactor: 1 }] });
     await producing(async (producer) => {
@@ -170,8 +172,8 @@ describe('kafkajs', () => {
       await send(numbers(60).slice(0, 30));
       await some.promise;
       const coordinator = await coordinatorOf(groupId);
-      // kafkajs keeps using an unreachable coordinator, and only looks for another after
-      // NOT_COORDINATOR. So restart the broker first. kafkajs retries in the meantime.
+      // Restart the coordinator right after killing it. kafkajs keeps retrying an unreachable
+      // coordinator, and looks for a new one only after it receives NOT_COORDINATOR.
       await cluster.kill(coordinator);
       await cluster.restart(coordinator);
       await send(numbers(60).slice(30));
@@ -217,14 +219,16 @@ describe('kafkajs', () => {
     async (count) => {
       const topic = `acks-1-${count}`;
       await admin.createTopics({ topics: [{ topic, numPartitions: 1, replicationFactor: count }] });
-      // `deleteTopicRecords` needs to know the topic.
+      // Make the kafkajs admin client load the topic's metadata. Without the metadata,
+      // `deleteTopicRecords` cannot find the partition leader.
       await admin.fetchTopicOffsets(topic);
       await producing(async (producer) => {
         for (const { id } of cluster.brokers) cluster.slowDisk(id, 50);
         for (let end = 10; end <= 50; end += 10) {
           const messages = numbers(10).map((value) => ({ value }));
           await producer.send({ topic, acks: 1, messages });
-          // With a single replica, the end offset already includes these records, as in Kafka.
+          // With a single replica, the high watermark covers the records as soon as the acks=1 send
+          // returns, as in Kafka.
           if (count === 1)
             expect((await admin.fetchTopicOffsets(topic))[0]!.high).toBe(String(end));
           const partitions = [{ partition: 0, offset: String(end) }];

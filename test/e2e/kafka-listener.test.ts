@@ -376,7 +376,8 @@ describe('timestamp lookups', () => {
 
   it("return the first offset of a batch if the batch's records cannot be decoded", async () => {
     const sound = goldenBytes('compressed/java-lz4');
-    // Not valid records, but long enough to pass the broker's minimum size check.
+    // The payload is 17 MiB of zeros instead of valid records. The broker still accepts the batch,
+    // because it skips record validation for a batch that decompresses to more than 16 MiB.
     const broken = replaceRecords(sound, gzipSync(new Uint8Array(17 * 1024 * 1024)), 1);
     const [last, later] = [1_700_000_039_000, 1_700_000_039_001];
     expect(await lookUp('times-broken', [broken], [last, later])).toEqual([
@@ -406,7 +407,7 @@ describe('a broker that stops', () => {
         },
       ],
     });
-    // Requests on a connection are handled in order, so the fetch has started by then.
+    // Wait for a round trip to the same broker, to give the fetch time to start.
     const begun = clients.get(id)!.ask('ApiVersions', 0, {
       clientSoftwareName: '',
       clientSoftwareVersion: '',

@@ -1,4 +1,7 @@
-/** The kafka-versions cases for cluster membership and partition placement. */
+/**
+ * Test cases for the Kafka APIs that manage cluster membership and partition reassignments.
+ * kafka-versions.test.ts runs them.
+ */
 import { expect } from 'vitest';
 import { uuid } from '../../src/model/branded-id-and-offset-types.ts';
 import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';

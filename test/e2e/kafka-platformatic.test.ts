@@ -1,5 +1,7 @@
-// Goal: @platformatic/kafka 1.35.0 works against this cluster. It sends almost only flexible requests, in the newest versions,
-// where kafkajs sends the old ones. Method: brokers in this process.
+// Goal: the client @platformatic/kafka 1.35.0 works with Flotilla. It uses the newest API versions,
+// almost all of them flexible (KIP-482), whereas kafkajs uses old versions.
+//
+// Method: run the client against in-process brokers.
 import {
   Admin,
   Consumer,

@@ -1,6 +1,6 @@
-// Goal: Kafka clients can start, list and cancel partition reassignments. Method: unmodified
-// kafkajs, and raw requests for what it does not support. A stopped broker keeps a move from
-// finishing.
+// Goal: Kafka clients can start, list and cancel partition reassignments.
+// Method: the tests use unmodified kafkajs, and send raw requests where kafkajs lacks support. To
+// keep a reassignment in progress, they stop its target broker.
 import type { Admin } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
@@ -42,7 +42,10 @@ const moving = async () => {
   return topics.flatMap(({ partitions }) => partitions);
 };
 
-/** The request goes to any broker, and some learn of a change slightly later. */
+/**
+ * Polls until the listed reassignments match `expected`. Polling is needed because the request can
+ * go to any broker, and some brokers learn of a change slightly later than others.
+ */
 const moves = (expected: readonly unknown[]) => expect.poll(moving).toEqual(expected);
 const arrived = () => moves([]);
 
@@ -80,7 +83,8 @@ describe('a Kafka client', () => {
 
   it('lists a partition reassignment, changes its target replicas, and cancels it', async () => {
     await cluster.kill(4);
-    // kafkajs does not retry this request if it was connected to that broker.
+    // Retry the request here, because kafkajs does not retry it if it was connected to the killed
+    // broker.
     const moved = () => move([4, 2, 3]).then(() => 'moved', String);
     await expect.poll(moved).toBe('moved');
     const before = { partition: 0 };

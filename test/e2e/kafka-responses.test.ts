@@ -158,7 +158,7 @@ it('DescribeClientQuotas returns no entries for IP addresses, and AlterClientQuo
   ]);
 });
 
-it('offsets can be committed with an empty group id, and deleting the offsets of an unknown topic fails', async () => {
+it('OffsetCommit accepts an empty group id, and OffsetDelete returns an error for an unknown topic', async () => {
   const partition = { partitionIndex: 0, committedOffset: 7, committedMetadata: '' };
   const commit: RequestDraft<'OffsetCommit'> = {
     groupId: '',

@@ -61,7 +61,8 @@ class KafkaEndpoint {
   async advance(ms: number): Promise<void> {
     await this.cluster.advance(ms);
     this.aheadMs += ms;
-    // The old connection was idle for too long.
+    // Reconnect, because advancing the clock can make the connection exceed the broker's idle
+    // timeout.
     this.client.close();
     this.client = await KafkaClient.connect(this.address);
   }
@@ -202,7 +203,7 @@ describe('topic configs that control writes', () => {
     expect(await gateway.write(topic, { bytes: 20_000_000 })).toBe(0);
   });
 
-  it("include message.timestamp.type, whose value LogAppendTime replaces the producer's timestamp with the leader's time", async () => {
+  it("include message.timestamp.type, which selects between the producer's timestamp and the log append time", async () => {
     const topic = 'append-time';
     const timestampMs = gateway.nowMs - 2 * DAY_MS;
     const stamp = async () => {
@@ -249,8 +250,8 @@ describe('topic configs that control writes', () => {
     await gateway.create(topic, { 'compression.type': 'lz4' });
     const sent = gateway.batch({ bytes: 1000, compression: GZIP });
     await gateway.produce(topic, Uint8Array.from(sent));
-    // Base offset, length, epoch and magic come before the part that the producer's checksum
-    // covers.
+    // Skip the first 21 bytes (base offset, length, leader epoch, magic and CRC), and compare only
+    // the part of the batch that the CRC covers.
     expect(Buffer.from(await gateway.fetch(topic)).subarray(21)).toEqual(
       Buffer.from(sent).subarray(21),
     );
@@ -312,7 +313,7 @@ describe('topic configs that control writes', () => {
     expect(await gateway.alter('spelt', { 'retention.sm': '1' })).toEqual(refusal);
   });
 
-  it('can be changed in a request that also resets unknown configs to their defaults', async () => {
+  it('can be changed even if the same request also deletes configs that the broker does not know', async () => {
     await gateway.create('mirrored');
     const accepted = { error: 'NONE', message: null };
     const defaults = { 'message.format.version': null, 'added.by.kafka.5': null };
@@ -374,7 +375,9 @@ describe('topic configs that control retention', () => {
       await expect.poll(await startsWhenFilled()).toEqual([0, 7]);
       await gateway.alter('one-segment', { 'segment.bytes': '1024' });
       await gateway.alter('small-segments', { 'segment.bytes': null });
-      // The existing large segment is deleted as a whole. The last small one is the active segment.
+      // The two topics have swapped their segment sizes. "one-segment" now rolls small segments, so
+      // retention deletes all but the last 3 of its 20 records. "small-segments" stops rolling, so
+      // it keeps its whole active segment, which starts at offset 9.
       await expect.poll(await startsWhenFilled()).toEqual([17, 9]);
     });
   });
@@ -400,7 +403,7 @@ describe('topic configs that control retention', () => {
     });
   });
 
-  it('include segment.ms, which rolls an old segment so that retention can delete it', async () => {
+  it('include segment.ms, which rolls an old active segment so that it can be deleted', async () => {
     await withGateway(async (gateway) => {
       const kept = { 'retention.ms': String(DAY_MS) };
       await gateway.create('together', kept);
@@ -435,8 +438,9 @@ describe('topic configs that control retention', () => {
       const read = () => Promise.all(topics.map((topic) => gateway.start(topic)));
       await gateway.advance(RETENTION_CHECK_MS);
       await expect.poll(read).toEqual([...starts.values()]);
-      // The same applies to retention by age, which defaults to seven days. Then change the policy
-      // of a topic that has records.
+      // Time-based retention (seven days by default) also affects only the topics whose policy
+      // contains "delete". It starts to affect the compacted topic once that topic's policy is
+      // changed to "delete".
       await gateway.advance(8 * DAY_MS);
       await expect.poll(read).toEqual([10, 10, 0, 0]);
       await gateway.alter('kept-compact', { 'cleanup.policy': 'delete' });
@@ -480,7 +484,8 @@ describe('min.insync.replicas', () => {
     await expect.poll(() => gateway.inSync(topic)).toBe(2);
     expect(await gateway.write(topic)).toBe('NOT_ENOUGH_REPLICAS');
     expect(await gateway.write(topic, { acks: 1 })).toBe(1);
-    // The controller makes the change, and this broker learns of it later.
+    // The controller applies a config change before this broker learns of it, so retry the write
+    // until the new value takes effect.
     await gateway.alter(topic, { 'min.insync.replicas': '2' });
     await expect.poll(() => gateway.write(topic)).toBe(2);
     await gateway.alter(topic, { 'min.insync.replicas': '3' });

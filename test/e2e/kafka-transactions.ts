@@ -1,4 +1,7 @@
-/** The kafka-versions cases for transactions. Each version uses its own transactional id. */
+/**
+ * The test cases for the transaction APIs, which kafka-versions.test.ts runs. Each API version uses
+ * its own transactional id.
+ */
 import { expect } from 'vitest';
 import type { KafkaClient } from '../support/kafka-client.ts';
 import type { Cases } from './kafka-membership.ts';

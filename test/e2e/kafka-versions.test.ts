@@ -109,7 +109,8 @@ const CASES: Cases = {
       const partition = responses[0]!.partitions[0]!;
       expect(partition.errorCode).toBe(0);
       expect(partition.lastStableOffset).toBe(partition.highWatermark);
-      // One batch is returned regardless of the limit. The leader sets its base offset and epoch.
+      // The first batch is returned even though it exceeds `partitionMaxBytes`. Skip its first 16
+      // bytes, because the leader writes the base offset and the leader epoch there.
       expect(Uint8Array.from(partition.records!.subarray(16))).toEqual(
         oneRecord('first', OLD_MS).subarray(16),
       );
@@ -451,7 +452,8 @@ const CASES: Cases = {
         [TOPIC, 0],
       ]);
       expect([topics[1]!.partitions.length, nextCursor]).toEqual([1, null]);
-      // A Java client's describeTopics fails on null.
+      // These two fields must be empty lists, because the Java client's `describeTopics` fails if
+      // they are null.
       const { eligibleLeaderReplicas, lastKnownElr } = topics[1]!.partitions[0]!;
       expect([eligibleLeaderReplicas, lastKnownElr]).toEqual([[], []]);
     },

@@ -1,6 +1,7 @@
-// Goal: a client that misuses the `kafka` subprotocol gets a clear error, and other clients are
-// unaffected. Method: `ws` against real in-process brokers. The target broker differs from the one
-// that accepts the connection.
+// Goal: a client that misuses the `kafka` WebSocket subprotocol gets a clear error, and other
+// clients are unaffected.
+// Method: a raw `ws` client connects to an in-process broker. Some tests ask that broker to relay
+// the connection to another broker.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket, type ClientOptions } from 'ws';
 import { KAFKA_LIMITS } from '../../src/gateway/kafka/limits.ts';
@@ -43,7 +44,8 @@ async function attempt(
 }
 
 /**
- * Sends the messages to the broker named in the query, and returns how the connection was closed.
+ * Opens a WebSocket at `path` and sends the messages. Resolves with the close code and reason when
+ * the connection closes.
  */
 function closeOf(path: string, ...messages: (Buffer | string)[]): Promise<[number, string]> {
   const socket = new WebSocket(`${cluster.urls[0]}${path}`, 'kafka', { perMessageDeflate: false });

@@ -181,7 +181,7 @@ describe('kafkajs connected through a single WebSocket URL', () => {
     ['goes through', 1],
     ['goes to', 2],
   ])(
-    'writes each record exactly once during a graceful broker shutdown (the traffic %s that broker)',
+    "writes each record exactly once while a broker shuts down gracefully (case: the client's traffic %s the stopping broker)",
     async (_, id) => {
       const topic = await newTopic();
       await leadBy(topic, 2);
@@ -203,8 +203,8 @@ describe('kafkajs connected through a single WebSocket URL', () => {
       await producer.send({ topic, messages: [{ value: '0' }] });
       cluster.partition(1, 2);
       const sent = producer.send({ topic, messages: [{ value: '1' }] });
-      // Long enough for the outage to be detected and a placeholder session to be used, but shorter
-      // than the retries.
+      // Wait long enough for broker 1 to notice that broker 2 is unreachable, but not so long that
+      // the producer runs out of retries.
       await wait(2000);
       cluster.heal();
       await sent;

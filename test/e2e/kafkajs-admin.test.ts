@@ -12,7 +12,10 @@ const TOPIC = 'there';
 const GROUP = 'group-there';
 const BUSY_GROUP = 'group-with-a-member';
 const RECORDS = 10;
-/** Recent, because a test lowers `retention.ms`, which deletes expired records at once. */
+/**
+ * The timestamp of the first record. It must be recent, because one test lowers `retention.ms`, and
+ * old records would then be deleted.
+ */
 const FIRST_MS = Date.now();
 const ANY = 1;
 const MATCH = 2;
@@ -405,7 +408,10 @@ async function offsetsOf(at: Admin): Promise<(readonly [number, string])[]> {
     .sort(([a], [b]) => a - b);
 }
 
-/** kafkajs nests the protocol error in different places. */
+/**
+ * Returns the Kafka error type inside a kafkajs error. The search is recursive, because kafkajs
+ * nests the protocol error in different fields for different calls.
+ */
 function typeIn(error: unknown): string | undefined {
   if (typeof error !== 'object' || error === null) return undefined;
   const {
@@ -428,7 +434,7 @@ function typeIn(error: unknown): string | undefined {
 }
 
 describe('a kafkajs admin call succeeds', () => {
-  it.each(WORKS)('with the expected result (call: %s)', async (_, ask, answer) => {
+  it.each(WORKS)('and returns the expected result (call: %s)', async (_, ask, answer) => {
     expect(await ask(admin)).toEqual(answer);
   });
 });

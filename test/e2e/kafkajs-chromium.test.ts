@@ -22,7 +22,7 @@ describe.skipIf(chromiumPath === undefined)(name, () => {
     cluster = await startCluster({ brokers: 3, topics: { demo: 6 } });
     browser = await chromium.launch({ executablePath: chromiumPath!, args: ['--no-sandbox'] });
     page = await browser.newPage({ bypassCSP: true });
-    // A page of the broker's own origin.
+    // Load a page from the broker, so that the test script runs with the same origin as the broker.
     await page.goto(`${cluster.url.replace('ws:', 'http:')}/livez`);
     await page.addScriptTag({ content: await bundleKafkajs('kafkajs') });
   });

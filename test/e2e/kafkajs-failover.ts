@@ -25,8 +25,9 @@ export class KafkajsFailover {
    */
   broken = 0;
   /**
-   * The longest gap between two acknowledgements of a partition, two consumed records, and two
-   * admin responses.
+   * The longest stall that each client saw. `produce` is the time between two acknowledgements for
+   * the same partition, `consume` between two consumed records, and `admin` between two admin
+   * responses.
    */
   readonly longestMs = { produce: 0, consume: 0, admin: 0 };
   private readonly cluster: ClusterProcesses;

@@ -1,6 +1,7 @@
-// Goal: unmodified kafkajs loses nothing when leaders move or die during a `send` to several of
-// them. Method: real processes and continuous producers, whose acknowledgments are checked against
-// the log. For an hour's worth of events, use `npm run suite -- scale kafkajs-moves`.
+// Goal: unmodified kafkajs loses no records if a leader moves or dies during a `send` that spans
+// several partitions.
+// Method: producers write continuously to real broker processes, and every acknowledged record must
+// be in the log. For a longer version of this test, run `npm run suite -- scale kafkajs-moves`.
 import { describe, expect, it } from 'vitest';
 import type { NodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
@@ -74,7 +75,7 @@ async function checkLosses(
 }
 
 describe("kafkajs's admin", () => {
-  it('still lists topics and fetches the offsets of other topics while one partition has no leader', async () => {
+  it("can still list topics, and fetch the offsets of healthy topics, while another topic's partition has no leader", async () => {
     await using cluster = await startCluster({ brokers: 3, topics: { led: 3 } });
     const brokers = [...cluster.kafkaAddresses];
     const admin = new Kafka({ brokers, logLevel: logLevel.NOTHING }).admin();
@@ -84,7 +85,8 @@ describe("kafkajs's admin", () => {
     // The other brokers must know the topic before its only replica dies.
     await cluster.ready('alone');
     await cluster.kill(3);
-    // `fetchTopicOffsets` does not retry during an election.
+    // Wait until the topic "led" has leaders again, because `fetchTopicOffsets` does not retry
+    // during an election.
     await cluster.ready('led');
     expect((await admin.listTopics()).toSorted(compare)).toEqual(['alone', 'led']);
     expect(await admin.fetchTopicOffsets('led')).toHaveLength(3);

@@ -1,22 +1,22 @@
 /**
- * Runs unmodified kafkajs with every `send` spanning several partitions, while their leaders move
- * and die. Its results are checked against the log: a record may be missing only if its `send` was
- * rejected.
+ * An unmodified kafkajs producer for tests in which partition leaders change or are killed. Every
+ * `send` spans several partitions. The results are checked against the log: a record is allowed to
+ * be missing only if its `send` was rejected.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';
 import { Kafka, logLevel } from '../support/observed-kafkajs.ts';
 import { readWhole } from './history.ts';
 
-/** What differs between the producers of an application. */
+/** The settings of one kafkajs producer in the test. */
 export interface WriterOptions {
   readonly name: string;
   readonly isIdempotent: boolean;
   /** Records per `send`. */
   readonly records: number;
   /**
-   * Every record specifies its partition, because kafkajs would otherwise repartition them on each
-   * attempt.
+   * If true, every record specifies its partition. If false, kafkajs chooses the partitions, and
+   * chooses them again on each retry.
    */
   readonly hasPartitions: boolean;
   /** The number of concurrent `send` calls. */
@@ -94,7 +94,10 @@ export class KafkajsWriter {
     await this.producer.disconnect();
   }
 
-  /** `log`: how often each value is in the log of the topic. */
+  /**
+   * Compares the sent records with the topic's contents. `log` maps each record value to the number
+   * of times that it appears in the topic.
+   */
   figures(log: ReadonlyMap<string, number>): WriterFigures {
     const all = [...this.sent, ...this.unknown];
     return {
@@ -128,7 +131,7 @@ export class KafkajsWriter {
   }
 }
 
-/** How often each value is in the topic. */
+/** Counts how many times each record value occurs in the topic. */
 export async function countValues(
   cluster: ClusterProcesses,
   { topic, partitions }: { readonly topic: string; readonly partitions: number },

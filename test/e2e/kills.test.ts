@@ -43,7 +43,8 @@ test('records that a leader appends while all its followers are down are never r
   const followers = cluster.nodeIds.filter((nodeId) => nodeId !== leader);
   const client = await cluster.client(leader);
   await Promise.all(followers.map((nodeId) => cluster.kill9(nodeId)));
-  // Stay within the election timeout, so that the broker still believes that it is the leader.
+  // Send records and try to read them before the election timeout expires. Until then, the broker
+  // still believes that it is the leader.
   for (let i = 0; i < 5; i += 1) producer.send(client);
   await sleep(LONE_LEADER_MS);
   await reader.look(client);

@@ -12,7 +12,7 @@ import { freePorts, HOST } from '../support/free-ports.ts';
 
 const BROKERS = [1, 2, 3];
 
-/** A broker's external listener, and the address that is forwarded to it. */
+/** The proxies in front of one broker's external listeners, and that broker's listener settings. */
 interface Outside {
   readonly kafka: CuttingProxy;
   readonly http: CuttingProxy;
@@ -42,7 +42,10 @@ async function openOutside(): Promise<Outside> {
   };
 }
 
-/** Returns the addresses of the listener at this index of the setting. */
+/**
+ * Returns one address per broker: that of the listener at index `at` in the broker's
+ * comma-separated `setting`.
+ */
 function addressesAt(setting: 'listeners' | 'http.listeners', at: number): string[] {
   return outside.map(({ settings }) => settings[setting]!.split(',')[at]!.replace(/^\w+:\/\//, ''));
 }

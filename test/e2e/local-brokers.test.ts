@@ -1,5 +1,7 @@
-// Goal: `broker start --brokers N` grows a cluster without racks into a balanced one, and supervises its children.
-// Method: real processes with mutual TLS between the brokers. Each "machine" is one supervisor with its own rack.
+// Goal: `broker start --brokers N` runs N brokers on one machine and supervises them as child
+// processes. When it adds brokers to a cluster that had no racks, the replicas end up balanced.
+// Method: real processes with mutual TLS between the brokers. Each supervisor process represents
+// one machine and has its own rack.
 import { rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -14,7 +16,7 @@ const TOPIC = 'orders';
 const PARTITIONS = 4;
 const WAIT_MS = 120_000;
 
-it('a cluster can run two brokers on each of three machines', { timeout: 400_000 }, async () => {
+it('a cluster of three machines works with two brokers per machine', { timeout: 400_000 }, async () => {
   using authority = new TestAuthority();
   const { certificateFile, keyFile } = authority.issue('broker');
   await using cluster = await ClusterProcesses.start({
@@ -40,7 +42,8 @@ it('a cluster can run two brokers on each of three machines', { timeout: 400_000
       return counts.join() === expected.join() && moves.length === 0;
     });
 
-  // One machine goes first, while the others have no rack. Then two start at the same time.
+  // Restart machine 1 with two brokers and a rack, while the brokers on the other machines have no
+  // rack yet. Then do the same for machines 2 and 3 at the same time.
   await cluster.stopBroker(1);
   startMachine(1);
   await replicaCounts([2, 4, 4, 2]);
@@ -53,7 +56,7 @@ it('a cluster can run two brokers on each of three machines', { timeout: 400_000
     expect(new Set(replicas.map((id) => racks.get(id))).size).toBe(3);
   }
 
-  // A child that dies is restarted alone.
+  // If one broker process dies, the supervisor restarts only that broker.
   const paths = [cluster.place(1).dataPath, secondPath(1)];
   const [first, second] = await Promise.all(paths.map(pidIn));
   process.kill(second!, 'SIGKILL');
@@ -68,7 +71,8 @@ it('a cluster can run two brokers on each of three machines', { timeout: 400_000
     return (await Promise.all(paths.map(pidIn))).every((pid) => pid === undefined);
   });
 
-  // A smaller number is rejected until the broker is removed and its directory deleted.
+  // Starting this machine with fewer brokers than before must fail. The operator first has to
+  // remove the extra broker from the cluster and delete its data directory.
   const config = ['--config', cluster.place(1).configPath];
   const fewer = await flotilla(['broker', 'start', ...config]);
   expect(fewer.code).toBe(1);
@@ -86,7 +90,9 @@ it('a cluster can run two brokers on each of three machines', { timeout: 400_000
   rmSync(secondPath(1), { recursive: true });
   await cluster.restart(1);
 
-  // The cleanup kills a slow supervisor, and its children would still write while their directories are deleted.
+  // Stop the remaining supervisors gracefully. The test's cleanup would kill a supervisor that is
+  // slow to stop. Its child brokers could then still be writing while their directories are
+  // deleted.
   await Promise.all([2, 3].map((id) => cluster.stopBroker(id)));
 });
 
@@ -109,7 +115,9 @@ it(
       });
     cluster.startBroker(1, {}, ['--brokers', '2', '--port-step', String(step)]);
     await waitConnected(2);
-    // A backup user who may read the first broker's directory must be able to read this one too.
+    // The second broker's data directory must have the same permissions as its parent directory.
+    // Otherwise, a backup job that can read the first broker's data might be unable to read the
+    // second broker's.
     expect.soft(statSync(secondPath).mode).toBe(statSync(dirname(secondPath)).mode);
 
     await removeLocalBroker(cluster, 2);

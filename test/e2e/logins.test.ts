@@ -149,7 +149,8 @@ describe('SASL/OAUTHBEARER', () => {
 
 it('a client re-authenticates on an active connection', async () => {
   const ada = { mechanism: 'scram-sha-256' as const, username: 'ada', password: "ada's secret" };
-  // Make every login expire before the next request.
+  // With a threshold as long as the session lifetime, the client re-authenticates before every
+  // request.
   const reauthenticationThreshold = LOGIN_MS;
   const work = async (admin: Admin) => {
     for (let i = 0; i < 10; i += 1) expect(await admin.listTopics()).toEqual(['orders']);

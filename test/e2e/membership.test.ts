@@ -38,7 +38,8 @@ it('a new broker replaces one that died and lost its disk', async () => {
     return (await flotilla(['cluster', 'health'], { env })).code === 0;
   });
 
-  // The command returns when the broker can be stopped, and other brokers report it as drained.
+  // `broker drain` returns once it is safe to stop the broker. `cluster describe` then shows the
+  // broker as draining.
   const drained = await flotilla(['broker', 'drain', '1'], { env, msMax: 120_000 });
   expect(drained.stdout.toString()).toContain(
     'Broker 1 no longer leads any partitions; you can stop it.',

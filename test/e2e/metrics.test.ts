@@ -119,7 +119,8 @@ test('the generated dashboard and alerts use only metrics that brokers export', 
     for (const label of Object.keys(labels)) known.add(label);
     labelsOf.set(name, known);
   }
-  // Prometheus generates the first metric, and the others need TLS or an archive.
+  // Add the metrics that this test cannot scrape. Prometheus itself generates `up`. A broker
+  // exports the other three only if TLS or an archive is configured.
   for (const name of [
     'up',
     'flotilla_certificate_end_timestamp_seconds',
@@ -166,11 +167,12 @@ test('each unhealthy partition appears in only one of the failed, under-replicat
 
   await cluster.stopBroker(3);
   const { length: ofGroups } = (await cluster.waitLed('__consumer_offsets'))[0]!.partitions;
-  // The metadata partition has three replicas, too.
+  // Add 1 for the metadata partition, which also has a replica on the stopped broker.
   const all = PARTITIONS + ofGroups + 1;
   await cluster.until('all are under-replicated', async () => (await counted())[1] === all);
 
-  // These files are not a valid log, so the broker fails to open the partition.
+  // Put an unexpected subdirectory next to the log's segments, so that the broker fails to open the
+  // partition.
   const { dataPath } = cluster.place(3);
   const log = readdirSync(dataPath, { recursive: true, encoding: 'utf8' }).find((name) =>
     /orders-0[^/]*\/.*\.log$/.test(name),

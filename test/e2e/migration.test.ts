@@ -1,5 +1,7 @@
-// Migrating a kafkajs program to flotilla/client. Method: checks that the two files in
-// docs/examples differ only in the import and the URL, and runs the migrated one as a process
+// Goal: a kafkajs program can be migrated to flotilla/client by changing only its import and broker
+// URL.
+//
+// Method: compare the two versions of the program in docs/examples, and run the migrated one
 // against real brokers.
 import { execFile } from 'node:child_process';
 import { copyFileSync, readFileSync, rmSync } from 'node:fs';
@@ -35,7 +37,7 @@ describe('migrating from kafkajs', () => {
     }
   });
 
-  it('produces a working example program that processes all orders and commits their offsets', async () => {
+  it('the migrated example program processes all orders and commits their offsets', async () => {
     await using cluster = await startCluster({ brokers: 3 });
     // Run inside the built package, where the package can import itself by name.
     const dist = dirname(dirname(await builtCommand()));

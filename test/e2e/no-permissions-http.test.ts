@@ -13,7 +13,11 @@ import {
 const EMPTY = 'nothing';
 const OPEN = 'open';
 
-/** `open` means that no permission is needed. `nothing` means an empty list. */
+/**
+ * The response that a client without permissions gets from each path. `OPEN` means that the path
+ * needs no permission, and `EMPTY` that it returns an empty list. Any other value is the name of an
+ * error.
+ */
 const OUTCOMES: Readonly<Record<string, string>> = {
   '/': OPEN,
   '/console/FILE': OPEN,
@@ -62,7 +66,7 @@ async function answerOf(path: string, { topic, group }: Names): Promise<[number,
 }
 
 describe('an HTTP client without permissions', () => {
-  it('is tested against every HTTP route', () => {
+  it('is covered by a test case for every HTTP route', () => {
     expect(Object.keys(OUTCOMES).toSorted()).toEqual(PATHS.toSorted());
   });
 

@@ -24,10 +24,11 @@ interface Asked extends Names {
 interface Try<Name extends ApiName> {
   draft(asked: Asked): RequestDraft<Name>;
   /**
-   * `open` means that no permission is needed. `nothing` means an empty response without an error.
+   * The expected result for a client without permissions. It is an error name, or 'open' if the
+   * request needs no permission, or 'nothing' if the response is empty and has no error.
    */
   readonly outcome: ErrorName | 'open' | 'nothing';
-  /** The last version that identifies topics by name. */
+  /** The highest version of this API that identifies topics by name rather than by topic id. */
   readonly namesUpTo?: number;
   /** The first version whose response has an error code field. Earlier responses are empty. */
   readonly codeFrom?: number;
@@ -405,7 +406,7 @@ function codesIn(answer: unknown): number[] {
 }
 
 describe('a Kafka client without permissions', () => {
-  it('has a test case in this file for every Kafka API that the broker supports', () => {
+  it('is tested against every Kafka API that the broker supports', () => {
     expect(Object.keys(TRIES).toSorted()).toEqual(SERVED.toSorted());
   });
 
@@ -428,8 +429,8 @@ describe('a Kafka client without permissions', () => {
 });
 
 /**
- * Topic ids are long and random, so Kafka does not hide from a client that knows an id that the
- * topic exists.
+ * As in Kafka, a request by topic id reveals whether the topic exists. That is acceptable because
+ * topic ids are too long and random to guess.
  */
 describe('a client that knows the id of a topic', () => {
   const byId: readonly [ApiName, number, (topicId: Uuid) => RequestDraft<ApiName>][] = [

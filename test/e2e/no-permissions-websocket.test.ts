@@ -205,8 +205,10 @@ const CLUSTER: Readonly<Record<string, Ask>> = {
   'group-history': (client, { group }) => groupHistory(client, group),
 };
 
-/** Returns the first view, or the error. */
-/** A release only returns records that the connection holds, so it needs no permission. */
+/**
+ * The share group requests to test. `release` is left out: it needs no permission, because it only
+ * gives back records that this connection has already acquired.
+ */
 const SHARE: Readonly<Record<Exclude<ShareRequestKind, 'release'>, Ask>> = {
   heartbeat: (client, { group: groupId, topic }) =>
     client.share({
@@ -264,7 +266,7 @@ function viewOf(client: FlotillaConnection, path: string): Promise<unknown> {
 const FRAMES: Readonly<
   Record<RequestKind, { readonly asks: readonly Ask[]; readonly outcome: string }>
 > = {
-  // Every connection starts with this frame, followed by the next one if the listener requires a
+  // Every connection starts with `hello`, followed by `authenticate` if the listener requires a
   // login.
   hello: { asks: [], outcome: 'open' },
   authenticate: { asks: [], outcome: 'open' },
@@ -370,7 +372,8 @@ const FRAMES: Readonly<
   },
   group: { asks: Object.values(GROUP), outcome: ON_GROUP },
   share: { asks: Object.values(SHARE), outcome: ON_GROUP },
-  // Most operations need a cluster permission. A history needs one on its topic or group.
+  // Most admin operations need a permission on the cluster. The exceptions include reading the
+  // event history of a partition or group, which needs a permission on that topic or group.
   administer: { asks: Object.values(CLUSTER), outcome: 'AUTHORIZATION_FAILED' },
 };
 

@@ -17,7 +17,7 @@ export interface Receipt {
   readonly number: number;
   readonly offset: number;
   readonly leaderEpoch: number;
-  /** performance.now() */
+  /** When the acknowledgement arrived, as returned by `performance.now()`. */
   readonly atMs: number;
 }
 
@@ -29,7 +29,7 @@ const TIMEOUT_MS = 10_000;
 
 export class NumberedProducer {
   readonly partition: TopicPartition;
-  /** In arrival order. */
+  /** The acknowledged records, in the order in which their acknowledgments arrived. */
   readonly receipts: Receipt[] = [];
   readonly sent = new Set<string>();
   readonly refused = new Set<string>();

@@ -82,14 +82,15 @@ printf '%s\\n' "\${COMPREPLY[@]}"`;
   return stdout.split('\n').filter((line) => line !== '');
 }
 
-test('Tab completes commands, options and topics', async () => {
+test('shell tab completion suggests commands, options and topic names', async () => {
   const command = `#!/bin/sh\nexec '${process.execPath}' '${await builtCommand()}' "$@"\n`;
   writeFileSync(at('flotilla'), command);
   chmodSync(at('flotilla'), 0o755);
   writeFileSync(at('script'), (await flotilla(['completion', 'bash'])).stdout);
   expect(await offered('pro')).toEqual(['produce']);
   expect(await offered('consume', 'orders', '--form')).toEqual(['--format']);
-  // Interactive completion has a shorter timeout.
+  // Completing a topic name queries the cluster, and the default timeout for that is short. So call
+  // `complete` directly, with a longer timeout.
   const words = ['topic', 'describe', '--broker', cluster.place(1).url, 'o'];
   const { stdout } = await flotilla(['complete', '--patience-ms', '60000', '--', ...words]);
   expect(stdout.toString()).toBe('orders\n');

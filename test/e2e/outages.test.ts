@@ -1,7 +1,7 @@
 /**
- * What a user sees while too few brokers are running. A broker logs that it is ready only when it
- * is, and a command reports what it is waiting for and stops on request. Method: broker processes,
- * most of which are killed.
+ * Tests what a user sees while too few brokers are running. A broker must not log that it is ready
+ * too early. A CLI command must report what it is waiting for, and must stop when it is
+ * interrupted. The tests use real broker processes.
  */
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
@@ -13,7 +13,10 @@ import { brokersOf } from './text-round-trip.ts';
 
 const DEMO = { topic: 'demo', partition: 0, acks: -1, timeoutMs: 10_000 } as const;
 
-/** Starts a command, so that the test can wait for its standard error. */
+/**
+ * Starts a CLI command in the background. `said(text)` waits until the command has printed `text`
+ * to stderr.
+ */
 async function begin(
   cluster: ClusterProcesses,
   ...args: string[]

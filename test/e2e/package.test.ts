@@ -1,4 +1,5 @@
-// A quick check of both packages. The suite `packages` installs them and runs them with real tools.
+// Smoke tests for the two npm packages, flotilla and flotilla-client. For a full test that installs
+// them and uses them with real tools, run `npm run suite -- packages`.
 import { copySync, removeSync } from 'fs-extra/esm';
 import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';

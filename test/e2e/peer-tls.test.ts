@@ -47,7 +47,7 @@ it('TLS between brokers can be enabled by changing peer.ssl from "off" to "accep
     expect(await readWhole(cluster, { topic: TOPIC, partition })).toEqual(numbers);
   }
 
-  // A broker that was not switched to TLS reports the problem in its own log, too.
+  // Turn TLS off again on broker 3. Its own /readyz response must name the setting as the problem.
   const { configPath, httpPort } = cluster.place(3);
   writeFileSync(configPath, `${before[2]}peer.ssl: off\n`);
   await cluster.restart(3);

@@ -37,7 +37,8 @@ beforeAll(async () => {
       'websocket.ping.interval.ms': 500,
       'websocket.slow.reader.timeout.ms': 1000,
       'frame.max.bytes': FRAME_BYTES_MAX,
-      // On a slow machine the leader may change, and writes would be refused while it moves back.
+      // On a slow machine, leadership might move to another broker. Rebalancing would move it back,
+      // and writes would be rejected during that transfer.
       'auto.leader.rebalance.enable': false,
     },
   });

@@ -54,7 +54,8 @@ it('the CLI shows which share group member holds which records, and lists, shows
 it('the CLI can consume in a share group, configure the group, reset its offsets and delete it', async () => {
   await produceText(await cluster.client(), 'jobs', ['a', 'b', 'c']);
   expect(await run('consume jobs --share-group w -n 2')).toBe('a\nb\n2 records, 2 B\n');
-  // No delivery attempt was counted for the third record.
+  // The command stopped after two records, so the third record must have no delivery attempt
+  // counted against it.
   expect(JSON.parse(await run('group describe w --format json'))).toMatchObject({
     type: 'share',
     partitions: [{ startOffset: 2, lag: 1, records: [] }],

@@ -27,19 +27,24 @@ const blocks = ['README.md', 'docs/quick-start.md'].flatMap((page) =>
   codeBlocks(readFileSync(join(ROOT, page), 'utf8')),
 );
 
-/** Creates a project with the pages' programs, and with an `npm` and an `npx` in its `bin`. */
+/**
+ * Creates a project directory that contains the example programs from the README and the quick
+ * start. Its `bin` directory has stub scripts for `npm` and `npx`.
+ */
 async function createProject(): Promise<string> {
   const directory = await projectDirectory();
   const port = await freeDevPort();
   const flotilla = `exec '${process.execPath}' '${await builtCommand()}'`;
   const scripts = {
-    // The package is already installed, and `npm test` would run this test again.
+    // Make `npm ci` and `npm test` do nothing. The package is already installed, and the real `npm
+    // test` would run this test recursively.
     npm: `case "$*" in
       ci | test) ;;
       start) ${flotilla} dev --http-port ${port} ;;
       *) echo "Unexpected command: npm $*" >&2; exit 1 ;;
     esac`,
-    // The variable keeps commands away from the default ports, even if this cluster has failed.
+    // Setting FLOTILLA_BROKERS stops commands from falling back to the default ports, even if the
+    // test's cluster has failed.
     npx: `[ "$1" = flotilla ] || exit 1
     shift
     export FLOTILLA_BROKERS=${[0, 1, 2].map((i) => `ws://127.0.0.1:${port + i}`).join(',')}
@@ -99,12 +104,14 @@ describe.each(['bash', 'zsh'] as const)('when pasted into a shell (here %s)', (s
     onTestFinished(() => removeSync(directory));
     const paste = (code: string): Terminal => new Terminal(shell, directory, code);
 
-    // Only an interactive zsh treats this as arguments, so it shows that the shell is one.
+    // Verify that zsh behaves as it does for a user at a terminal. Unlike bash, an interactive zsh
+    // does not treat `#` as the start of a comment, so it prints `a # b`.
     const probe = paste('echo a # b\n');
     await probe.exitCode;
     expect(probe.stdout).toBe(shell === 'zsh' ? 'a # b\n' : 'a\n');
 
-    // Both pages start the cluster with the same block, so they can share one.
+    // The README and the quick start guide start the cluster with the same commands, so one cluster
+    // is enough to test both.
     const start = blocks.find(isShell)!.code;
     const cluster = paste(start);
     const isReady = (): boolean => cluster.stdout.includes('Ctrl-C stops all brokers.');

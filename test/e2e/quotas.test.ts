@@ -1,5 +1,6 @@
-// Goal: quotas set with Kafka's request apply to both Kafka and WebSocket clients. Method: clients
-// that far exceed their quota. Kafka clients get a throttle time, and the others only see delays.
+// Tests that quotas set with AlterClientQuotas apply to both Kafka and WebSocket clients. The
+// clients in these tests far exceed their quotas. A Kafka client gets a throttle time in the
+// response, while a WebSocket client only sees delayed responses.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   connect,
@@ -59,7 +60,8 @@ describe('a Kafka client', () => {
     expect((await produce()).throttleTimeMs).toBe(0);
     await limit(CLIENT_ID, 'producer_byte_rate', RATE);
     expect((await produce()).throttleTimeMs).toBeGreaterThan(0);
-    // The broker reads nothing more from the client until the throttle ends.
+    // Remove the produce quota. The broker does not read this request until the throttle time has
+    // passed.
     await limit(CLIENT_ID, 'producer_byte_rate');
     await limit(CLIENT_ID, 'consumer_byte_rate', RATE);
     expect((await fetch()).throttleTimeMs).toBeGreaterThan(0);
@@ -82,8 +84,9 @@ describe('a WebSocket client', () => {
     const records = oneRecord('x'.repeat(BYTES), 1);
     const tp = { topic: 't', partition: 0 };
     await client.produce({ ...tp, acks: -1, timeoutMs: 30_000, records });
-    // The client has used two seconds of quota, one of which is burst allowance. An upper bound
-    // would depend on the machine's speed.
+    // The request is worth two seconds of quota and the burst allowance covers one, so the delay is
+    // about one second. The test sets no upper bound, because that would depend on the machine's
+    // speed.
     expect(performance.now() - startedMs).toBeGreaterThan(900);
     let count = 0;
     await new Promise<void>((resolve, reject) => {

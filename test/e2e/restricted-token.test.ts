@@ -112,7 +112,7 @@ it('a token that is restricted to certain record keys can write only those keys,
   await producer.disconnect();
 });
 
-it('a token that is restricted to certain record keys can follow the records of one customer, as the example in the browser guide does', async () => {
+it("the example in the browser guide reads only one customer's records when its token is restricted to that customer's keys", async () => {
   const producer = new Kafka({ brokers: [cluster.url] }).producer();
   await producer.connect();
   const keys = ['customer-18/1', `${MINE}1`, 'customer-18/2', `${MINE}2`];

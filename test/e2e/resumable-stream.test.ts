@@ -53,7 +53,10 @@ const sourceOf =
   () =>
     ReadableStream.from(chunks);
 
-/** Reads to the end. If the stream fails, the error's code follows the text. */
+/**
+ * Returns the stream's whole text. If the stream fails, returns the text so far followed by the
+ * error code in brackets.
+ */
 async function textOf(stream: ReadableStream<string> | null | undefined): Promise<string> {
   let text = '';
   try {
@@ -123,7 +126,7 @@ it('a reader can resume a stream at a given UTF-16 position after the first read
   expect(await Promise.all(resumed.map(textOf))).toEqual(['a😀bcd', 'bcd', 'cd', '']);
 });
 
-it('concurrent callers that create the same stream all read the text of a single source exactly once, even if responses are lost', async () => {
+it('when several callers create the same stream at once, all read the same text without duplicates, even if responses are lost', async () => {
   loseFirstResponses();
   const source = newSource('one ');
   const streams = await Promise.all(
@@ -210,7 +213,8 @@ it('when the writer of a stream hangs, exactly one reader becomes the new writer
 
 it("a client that resumes a stalled writer's stream completes it without duplicates, even if its requests are delivered twice", async () => {
   await frozenWriter('duplicate', 'one ');
-  // A broker repeats a forwarded write after a failover, and the client sees only the last response.
+  // Send every POST twice, and return only the second response. This simulates a broker that
+  // retries a forwarded write after a failover.
   vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
     if (init.method === 'POST') await realFetch(url, init);
     return realFetch(url, init);

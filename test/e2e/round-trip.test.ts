@@ -27,7 +27,7 @@ describe('the produce and consume commands', () => {
   test.each([
     { name: 'real text comes back as it was, with offsets from 0 without a gap', moves: 0 },
     { name: 'and with leaders that change before and between', moves: 2 },
-  ])('produce and consume round-trip a text file: $name', async ({ moves }) => {
+  ])('preserve a text file byte for byte ($name)', async ({ moves }) => {
     const topic = `text-${moves}`;
     const text = realText(LINES_MIN);
     await cluster.createTopic(topic);
@@ -44,7 +44,7 @@ describe('the produce and consume commands', () => {
     expect(lastOfDenseOffsets(offsets.stdout)).toBe(text.lines - 1);
   });
 
-  test('input is split only at newlines, and empty lines, arbitrary bytes and an unterminated last line all become records', async () => {
+  test('preserve the input byte for byte, including empty lines and invalid UTF-8, with one record per line', async () => {
     await cluster.createTopic('odd');
     const invalidUtf8 = Buffer.from([0xff, 0xfe, 0x00, 0xc0, 0x0a]);
     const input = Buffer.concat([
@@ -116,7 +116,7 @@ describe('the produce and consume commands', () => {
     expect((await consumeAll(cluster, 'windows')).stdout.toString()).toBe('eins\nzwölf 🚢\n');
   });
 
-  test('consume prints the requested records in the requested format', async () => {
+  test('support consume options that select the records and the output format', async () => {
     await cluster.createTopic('formats', 3);
     const env = brokersOf(cluster);
     const input = 'one\ntwo\nthree\n';

@@ -1,4 +1,5 @@
-// Goal: an operator lists and cancels scheduled records. Method: processes of the built command against a test cluster.
+// Goal: an operator can list and cancel scheduled records.
+// Method: run the built CLI against a test cluster.
 import { expect, it } from 'vitest';
 import { startCluster } from '../../src/testing/index.ts';
 import { flotilla } from '../support/run-command.ts';

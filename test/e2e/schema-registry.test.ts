@@ -1,5 +1,6 @@
-// Goal: `flotilla consume` decodes values with a schema, keeps their bytes in a backup, and says why it cannot decode one. Only
-// the brokers ask the registry. Method: a small registry in this process, and the built command against a test cluster.
+// Goal: `flotilla consume` decodes values that have a schema, and reports why if it cannot. Its
+// JSON export preserves the original bytes. Only the brokers contact the schema registry.
+// Method: run the built CLI against a test cluster and a small in-process registry.
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, it } from 'vitest';

@@ -41,7 +41,8 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   if (broker?.pid !== undefined && broker.exitCode === null) {
-    // Its output closes when the last process of the shell is gone.
+    // Wait for 'close' rather than 'exit'. It fires only after the shell and every process that it
+    // started have closed their output.
     const closed = new Promise((resolve) => broker.once('close', resolve));
     process.kill(-broker.pid, 'SIGTERM');
     await closed;
@@ -49,7 +50,10 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-/** Runs the block in a new shell, like a new terminal, and returns its output. */
+/**
+ * Runs a code block from the guide in a new shell, as if a user had pasted it into a new terminal.
+ * Returns the shell process.
+ */
 function paste(block: string, isInBackground = false): ChildProcess {
   const path = `${directory}:${process.env.PATH}`;
   return spawn('bash', ['-ec', block], {

@@ -9,7 +9,7 @@ import { acl } from '../unit/broker/acl/acls.ts';
 import { eventually } from '../support/eventually.ts';
 
 it('a share consumer finishes its jobs while the broker shuts down, and the broker waits only until they are done', async () => {
-  // Longer than the test may take.
+  // Use a long drain timeout, so that it does not end the shutdown before the jobs have finished.
   const config = { 'websocket.drain.ms': 60_000 };
   await using cluster = await startCluster({ topics: { jobs: 1 }, config });
   const producer = cluster.kafka().producer();
@@ -36,7 +36,8 @@ it('a share consumer finishes its jobs while the broker shuts down, and the brok
 it('a share consumer fails with an error that names each ACL missing for its dead letter topic, and starts without those ACLs if dead letters are disabled', async () => {
   const config = { 'anonymous.access': 'acl' };
   await using cluster = await startCluster({ brokers: 1, topics: { jobs: 1 }, config });
-  // Asked directly, the broker does everything.
+  // Create the ACLs through the in-process broker object, whose calls are not subject to
+  // authorization.
   const { broker } = (cluster.brokers[0] as BrokerSlot).node!;
   const allow = (what: string) => broker.ask(createAcls, [acl(`allow User:ANONYMOUS ${what}`)]);
   const start = async (options = {}): Promise<void> => {

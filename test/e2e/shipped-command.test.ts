@@ -11,7 +11,7 @@ const command = await builtCommand();
 const directory = dirname(command);
 const sources = readdirSync(directory)
   .filter((name) => /\.m?js$/.test(name))
-  // esbuild may break a long line inside a string.
+  // Remove the line continuations that esbuild inserts into long string literals.
   .map((name) => readFileSync(join(directory, name), 'utf8').replaceAll('\\\n', ''));
 
 it('the bundled CLI is executable, and has its helper scripts next to it', () => {

@@ -1,6 +1,6 @@
-// Goal: the shop in docs/examples/shop neither loses nor double-charges an order while its workers
-// and brokers are killed, and its page and lookup show each order's status. Method: runs its
-// programs unchanged as processes, next to a built package.
+// Goal: the example shop in docs/examples/shop charges every order exactly once, even while its
+// workers and brokers are killed. Its web page and its order lookup show the status of each order.
+// Method: the example's programs run unchanged as child processes, against a build of the package.
 import { build } from 'esbuild';
 import { copySync, removeSync } from 'fs-extra/esm';
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
@@ -107,7 +107,10 @@ it('the example shop charges every order once and shows it to its customer, even
     expect(inOrder(await seenOnThePage('c7', mine.length))).toEqual(mine);
 });
 
-/** The ids of the orders on the live page. */
+/**
+ * Opens the shop's order page for a customer in Chromium, waits until it shows `count` orders, and
+ * returns their ids.
+ */
 async function seenOnThePage(customer: string, count: number): Promise<string[]> {
   const { outputFiles } = await build({
     entryPoints: [join(directory, 'page.mjs')],

@@ -1,7 +1,9 @@
-// Goal: `flotilla group explain` and /v1/groups/ID/explain diagnose a stalled consumer: its handler
-// blocks, its process was killed, its network is down, or retention deleted its position. Method:
-// kafkajs and flotilla/client consumers against a real broker, one of them in a separate process. A
-// proxy that stops forwarding simulates the network failure.
+// Goal: `flotilla group explain` and /v1/groups/ID/explain report why a consumer has stalled. The
+// tested causes are a blocked handler, a killed process, a network failure, and records deleted by
+// retention.
+// Method: kafkajs and flotilla/client consumers run against a real broker. The consumer that gets
+// killed runs in its own process. The network failure is simulated by a proxy that stops
+// forwarding.
 import { spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -19,7 +21,10 @@ import { Kafka, logLevel } from '../support/observed-kafkajs.ts';
 import { flotilla } from '../support/run-command.ts';
 import { produceText } from '../support/text-records.ts';
 
-/** Matches both messages, because either the session or the ping may time out first. */
+/**
+ * The diagnosis of a network failure has two wordings, depending on whether the group session or
+ * the WebSocket ping times out first. This matches both.
+ */
 const LOST = /network( or its host)? is down/;
 
 let cluster: TestCluster;
@@ -46,7 +51,10 @@ async function overHttp(groupId: string): Promise<GroupExplanation> {
   return (await (await fetch(url)).json()) as GroupExplanation;
 }
 
-/** Waits until the group's top finding is of this kind. */
+/**
+ * Waits until the group's `explain` endpoint reports a finding of this kind, and returns the text
+ * of that finding.
+ */
 async function untilFound(groupId: string, kind: string): Promise<string> {
   const kindsOf = async (): Promise<string[]> =>
     ((await overHttp(groupId)).findings ?? []).map((finding) => finding.kind);
@@ -103,7 +111,8 @@ it('`flotilla group explain` reports that a consumer process was killed', async 
 
 it('`flotilla group explain` reports that a consumer lost its network connection', async () => {
   await using proxy = await CuttingProxy.start(Number(new URL(cluster.url).port));
-  // A full consumer would bypass the proxy and connect to the broker's advertised address.
+  // Use a low-level connection, because a regular consumer would bypass the proxy and connect to
+  // the broker's advertised address.
   const far = await connect(proxy.url);
   await persistently(() => joinAndSync(far, 'lost'), sleep);
   proxy.freeze();

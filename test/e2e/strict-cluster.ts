@@ -25,7 +25,7 @@ export async function startStrictCluster(): Promise<StrictCluster> {
     topics: { [HIDDEN.topic]: 1 },
     config: { 'anonymous.access': 'acl' },
   });
-  // Asked directly, the broker does everything.
+  // Call the broker object directly, which bypasses the permission checks.
   const broker: BrokerApi = (cluster.brokers[0] as BrokerSlot).node!.broker;
   const offset = { topic: HIDDEN.topic, partition: 0, offset: 0, metadata: '' };
   const groupId = HIDDEN.group;

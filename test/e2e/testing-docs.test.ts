@@ -24,7 +24,10 @@ beforeAll(async () => {
 
 afterAll(() => removeSync(directory));
 
-/** The output names the test that failed, and its seed. */
+/**
+ * Runs node with `args`, and resolves with its stdout. If the run fails, the error includes stdout,
+ * which names the failed test and its seed.
+ */
 function run(...args: readonly string[]): Promise<string> {
   const env = { ...process.env, NODE_OPTIONS: '', NO_COLOR: '1' };
   const options = { cwd: directory, timeout: RUN_MS_MAX, env };
@@ -41,7 +44,7 @@ it(
   async () => {
     const vitest = join(ROOT, 'node_modules/vitest/vitest.mjs');
     const where = ['--root', directory, '--dir', directory];
-    // Vitest's own 5 s are too short on a slow and busy machine.
+    // Vitest's default timeout of 5 s is too short on a slow or busy machine.
     const patience = ['--testTimeout', String(RUN_MS_MAX), '--no-file-parallelism'];
     const output = await run(vitest, 'run', ...where, ...patience, '--reporter', 'json');
     expect(JSON.parse(output)).toMatchObject({ numPassedTests: 3, success: true });

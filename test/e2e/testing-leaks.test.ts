@@ -13,8 +13,9 @@ import { WAIT_MS_MAX } from '../support/time-limits.ts';
 const SCRIPT = new URL('testing-hundred-clusters.mjs', import.meta.url).pathname;
 const CLUSTERS = 100;
 /**
- * Seventy leaked clusters would take twenty times as much. The growth during the first ones is
- * compiled code.
+ * The allowed heap growth between the first and the last clusters of the test. Some growth is
+ * normal, because V8 compiles code early on. If every cluster leaked, the heap would grow by about
+ * twenty times this limit.
  */
 const HEAP_BYTES_MAX = 4_000_000;
 
@@ -65,8 +66,8 @@ it('the process exits even if a failed test left clients open', async () => {
 });
 
 /**
- * Takes the minimum of several samples, because a collection may run while a cluster is shutting
- * down.
+ * Returns the smallest heap size among the samples. A single sample can be too high if it was taken
+ * while a cluster was still shutting down.
  */
 function leastHeap(looks: readonly Look[]): number {
   return Math.min(...looks.map((look) => look.heapBytes));

@@ -20,7 +20,7 @@ export async function moveLeader(
   }
 }
 
-/** Rotates the broker list, so that each command starts with a different broker. */
+/** Returns the environment variable that points a CLI command at the running brokers. */
 export function brokersOf(cluster: ClusterProcesses): Record<string, string> {
   return { FLOTILLA_BROKERS: cluster.urls.join(',') };
 }

@@ -72,7 +72,10 @@ async function outputOf(block: string, host = 'host-1'): Promise<string> {
   return `${output}exit code ${String(code)}`;
 }
 
-/** Returns the command from docs/operate/backup.md, adapted to this page's directory. */
+/**
+ * Reads the command `flotilla broker <name>` from docs/operate/backup.md, and replaces its
+ * DIRECTORY placeholder with `data`.
+ */
 function commandForDirectory(name: string): string {
   const page = readFileSync(join(ROOT, 'docs/operate/backup.md'), 'utf8');
   const [, command] = new RegExp(`\`(npx flotilla broker ${name} --data) DIRECTORY\``).exec(page)!;
@@ -121,7 +124,7 @@ it('the commands in the three-host guide set up a remotely reachable cluster fro
   expect(administered).toMatch(/\nyes +3 of 3 connected +12 [^]*exit code 0$/);
   expect(await outputOf(use!)).toMatch(/^tea\n[^]*exit code 0$/m);
 
-  // Scrape like Prometheus, with the files that the page names.
+  // Scrape the metrics as Prometheus would, using the certificate files from the guide.
   const file = (name: string): Buffer => readFileSync(join(root, 'host-1/certificates', name));
   const asked = { host: '127.0.0.2', port: metricsPort, path: '/metrics', ca: file('ca.pem') };
   const status = (certificate: object): Promise<number | undefined> =>
@@ -148,8 +151,8 @@ it('the commands in the three-host guide set up a remotely reachable cluster fro
   const ready = { cert: file('admin.pem'), key: file('admin.key'), host: '127.0.0.3' };
   expect(await status({ ...ready, path: '/readyz' })).toBe(200);
 
-  // The directories are copied one at a time, while the other brokers still run. Then all data is
-  // lost.
+  // Test a restore from backups. Stop the brokers one at a time, and replace each broker's data
+  // directory with a copy. The copies are therefore taken at different times.
   const hosts = ['host-1', 'host-2', 'host-3'];
   const at = (host: string, name: string): string => join(root, host, name);
   const [stop, accept] = ['stop', 'from-backup'].map((name) => commandForDirectory(name));

@@ -65,7 +65,8 @@ it('`flotilla txn` lists open transactions, and the commands that it suggests ab
   );
   expect(await paste(lines[1]!)).toContain('Its producer is fenced');
   expect(await paste(lines[1]!)).toContain('has no transaction to abort.');
-  // Without -e, it waits for the marker.
+  // The abort marker might not be written yet. So wait for two records with -n 2, rather than
+  // stopping at the current end with -e.
   expect((await run('consume orders -n 2')).out).toBe('a=committed\nplain\n');
   expect((await run('consume refunds -e')).out).toBe('plain\n');
   expect(JSON.parse((await run('txn list --all --format json')).out)).toMatchObject([

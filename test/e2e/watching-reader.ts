@@ -22,7 +22,7 @@ export class WatchingReader {
   readonly partition: TopicPartition;
   /** The values by offset. */
   readonly seen = new Map<number, string>();
-  /** One sentence each, without the partition. */
+  /** A message for each violation that the reader found. The messages do not name the partition. */
   readonly violations: string[] = [];
   private readonly cluster: ClusterProcesses;
   private readonly running: Promise<void>;

@@ -1,7 +1,9 @@
 /**
- * Goal: a broker that lost its disk cannot vote under its old identity. Method: its directory is
- * deleted and reformatted with the same ids, which is the worst case. Both sides must report it
- * while the other brokers keep running.
+ * Goal: a broker that lost its disk cannot vote under its old identity.
+ *
+ * Method: delete the broker's data directory and reformat it with the same ids, which is the worst
+ * case. The broker must report the problem, and so must `flotilla cluster health`. The other
+ * brokers must keep running.
  */
 import { removeSync } from 'fs-extra/esm';
 import { expect, test } from 'vitest';

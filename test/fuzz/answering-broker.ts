@@ -115,7 +115,10 @@ function answerTransaction({ kind }: { readonly kind: string }): Promise<never> 
   return Promise.resolve(TRANSACTION_RESPONSES.find((one) => one.kind === kind) as never);
 }
 
-/** Fetches of a subscription wait on the clock, as those of a real broker do. */
+/**
+ * Creates the stub broker. Its `fetch` waits on `clock` for new records, like a long poll on a real
+ * broker.
+ */
 export function operationContext(clock: Clock): LocalBroker {
   const log = new LogBroker(clock);
   log.append(3);

@@ -17,7 +17,9 @@ import { kafkaRequest } from './targets/kafka-codec.ts';
 const METADATA_HEADER_BYTES = 12;
 const METADATA_VERSION = 4;
 
-/** Metadata version 4 without its header. */
+/**
+ * Returns the fuzzer's seed inputs that are Metadata v4 requests, with the request header removed.
+ */
 function metadataSeeds() {
   const header = [0, 3, 0, METADATA_VERSION, 0, 0, 0, 7, 0, 2];
   const all = kafkaRequest.seeds() as ReturnType<typeof seedOf>[];
@@ -53,7 +55,7 @@ const allocates: Target = {
   },
 };
 
-/** Lets a built-in error escape for a truncated string. */
+/** On truncated input, this decoder throws a RangeError instead of the expected MalformedBytes. */
 const throwsAnother: Target = {
   name: 'canary-exception',
   what: 'a length beyond the end is left to DataView, which throws a RangeError',
@@ -69,7 +71,10 @@ const throwsAnother: Target = {
   },
 };
 
-/** Makes no progress on a 0xff byte, and so never finishes. The loop bound stands in for a hang. */
+/**
+ * Simulates a decoder that loops forever on a 0xff byte. The loop gives up after 80 ms of CPU time,
+ * so that the test itself does not hang.
+ */
 const neverEnds: Target = {
   name: 'canary-slow',
   what: 'a step of no bytes makes no way',
@@ -91,7 +96,10 @@ function processorMs(since: NodeJS.CpuUsage): number {
   return (user + system) / 1000;
 }
 
-/** The count is only read if the checksum is valid. */
+/**
+ * The planted bug is reachable only if the batch has a valid checksum. Finding it shows that the
+ * fuzzer fixes up checksums after mutating a batch.
+ */
 const behindChecksum: Target = {
   name: 'canary-checksum',
   what: 'a bug behind the checksum of a batch: a records count of 65,536 and more is cut to 16 bits',

@@ -29,18 +29,21 @@ export interface FuzzResult {
   readonly inputs: number;
   readonly accepted: number;
   readonly refused: number;
-  /** The number of distinct outcomes. */
+  /** The number of distinct outcomes that the inputs produced in the target. */
   readonly features: number;
   readonly slowestMs: number;
   readonly seconds: number;
   readonly findings: readonly FoundInput[];
 }
 
-/** No input may take longer. */
+/** The maximum time that a target is allowed to spend on one input. */
 export const INPUT_MS_MAX = 50;
 /** After each round, memory use is checked and the event loop gets a turn. */
 const INPUTS_PER_ROUND = 512;
-/** The uncollected garbage that one round may leave, mostly young objects. */
+/**
+ * If memory use grows by more than this during one round, the fuzzer looks for the input that
+ * caused it. The limit leaves room for ordinary garbage that has not been collected yet.
+ */
 const ROUND_BYTES_MAX = 96 * 1024 * 1024;
 const INPUT_BYTES_MAX = 24 * 1024 * 1024;
 const FINDINGS_MAX = 5;
@@ -49,7 +52,7 @@ const CONFIRMATIONS = 4;
 export async function fuzz(target: Target, options: FuzzOptions): Promise<FuzzResult> {
   const run = new Run(target, new InputSource(target, await target.seeds(), options.seed), options);
   const stackFrames = Error.stackTraceLimit;
-  // Capturing a stack trace takes longer than most decoders.
+  // Disable stack traces, because capturing one takes longer than decoding most inputs.
   Error.stackTraceLimit = 0;
   try {
     await run.toEnd();
@@ -124,7 +127,8 @@ class Run {
     this.options.starting?.(input, number);
     const startedAt = performance.now();
     try {
-      // Pass a copy, because a decoder may modify its input (a leader stamps batches).
+      // Pass a copy, because the code under test might modify its input. For example, a leader
+      // writes the offset and epoch into a batch.
       const pending = verdictOf(this.target, input.slice());
       const verdict = pending instanceof Promise ? await pending : pending;
       const ms = performance.now() - startedAt;
@@ -147,8 +151,8 @@ class Run {
   }
 
   /**
-   * Garbage collection or another process can slow down any input, so the fastest of several
-   * retries counts.
+   * Runs a slow input again several times, and reports it only if every run is slow. A single slow
+   * run might have been caused by garbage collection or by another process.
    */
   private async confirmSlow(input: Uint8Array, number: number): Promise<void> {
     let best = Infinity;
@@ -188,7 +192,10 @@ class Run {
   }
 }
 
-/** Turns an allowed rejection into an outcome, and rethrows any other error. */
+/**
+ * Runs the fuzz target on one input. If the target throws one of its expected errors
+ * (`target.refusals`), the input is reported as rejected. Any other error is rethrown.
+ */
 export function verdictOf(target: Target, input: Uint8Array): Verdict | Promise<Verdict> {
   try {
     const verdict = target.run(input);

@@ -1,6 +1,6 @@
 /**
- * Generates the inputs of one target: first the unchanged seeds, and then mutations. A given random
- * seed always produces the same sequence.
+ * Generates the inputs for one fuzz target: first its seed corpus unchanged, and then mutated
+ * inputs. The sequence is deterministic for a given `seed` number.
  */
 import { Draft } from './mutable-input.ts';
 import { mutate } from './mutate.ts';
@@ -9,11 +9,14 @@ import { seedOf, type Seed } from './seed.ts';
 import type { Target } from './target.ts';
 
 const INPUT_BYTES_MAX = 4096;
-/** The limit on kept inputs that reached new behavior. Newer ones replace older ones. */
+/**
+ * The fuzzer saves each input that produces a new kind of result, and mutates it again later. This
+ * is the maximum number of saved inputs. At the limit, a new input replaces a random one.
+ */
 const DISCOVERIES_MAX = 400;
 
 export class InputSource {
-  /** The number of unchanged seeds at the start. */
+  /** The number of seed inputs. `next` returns these unmodified before it returns any mutations. */
   readonly seedCount: number;
   private readonly target: Target;
   private readonly random: FuzzRandom;

@@ -1,6 +1,9 @@
 /**
- * `npm run suite -- fuzz`: runs the canaries and then each target, and prints a table. Each finding
- * is one line, with the file that replays it. Exits with code 1 on a finding or a missed canary.
+ * `npm run suite -- fuzz` first checks that the fuzzer finds the bugs that were deliberately put
+ * into copies of the decoders (canaries.ts). It then fuzzes each real target and prints a table of
+ * results. Each bug is reported with a file that reproduces it.
+ *
+ * Exits with code 1 if it finds a real bug or misses a deliberate one.
  */
 import { ensureDirSync } from 'fs-extra/esm';
 import { appendFileSync, readFileSync } from 'node:fs';
@@ -62,7 +65,10 @@ function chosen(): readonly Target[] {
   return known.filter(({ name }) => names.includes(name));
 }
 
-/** Every planted bug must be found, with the expected kind of finding. */
+/**
+ * Tests the fuzzer itself by running it on the canaries, which are targets with deliberate bugs.
+ * Returns true if it finds every bug and classifies each one correctly.
+ */
 async function findCanaries(watchdog: Watchdog): Promise<boolean> {
   let areAllFound = true;
   for (const { target, kind, within } of CANARIES) {
@@ -111,7 +117,7 @@ async function replay(name: string, input: Uint8Array): Promise<number> {
   const all = [...TARGETS, ...CANARIES.map(({ target }) => target)];
   const target = all.find((one) => one.name === name);
   if (target === undefined) throw new Error(`there is no target ${name}`);
-  // Some targets do their setup while building their seeds.
+  // The seed inputs are not needed here, but some fuzz targets initialize themselves in `seeds()`.
   await target.seeds();
   const startedAt = performance.now();
   const { isAccepted, feature } = await verdictOf(target, input);

@@ -1,6 +1,7 @@
 /**
- * Finds the marks of a seed (the positions of its lengths, counts and tags), while encoding a Kafka
- * message or by walking protobuf fields.
+ * Finds the positions of the length, count and tag fields in a fuzzer input. These positions are
+ * called marks. For a Kafka message, they are recorded during encoding. For a protobuf message,
+ * they are found by parsing the encoded bytes.
  */
 import { WireWriter } from '../../src/protocol/kafka/wire-writer.ts';
 import type { Mark } from './seed.ts';

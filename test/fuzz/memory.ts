@@ -1,4 +1,7 @@
-/** Measures memory use, including uncollected garbage. */
+/**
+ * Measures how much memory the process uses. The figure includes objects that have not been garbage
+ * collected yet.
+ */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 

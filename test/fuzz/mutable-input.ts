@@ -30,7 +30,7 @@ export class Draft {
   /** Bytes beyond the size limit are dropped. */
   insert(at: number, piece: Uint8Array): void {
     const count = Math.min(piece.length, this.bytes.length - this.length);
-    // Copy first, because `piece` may be a view of this draft.
+    // Copy `piece` first, because it might be a view of `this.bytes`, which is about to change.
     const copy = piece.slice(0, count);
     this.bytes.copyWithin(at + count, at, this.length);
     this.bytes.set(copy, at);

@@ -1,16 +1,20 @@
 /**
- * Mutations of a valid input. Each leaves most of the input intact, so that the decoder gets past
- * the first field. An input is the result of one or more mutations.
+ * The mutations that the fuzzer applies to a valid input to produce a test input. Each mutation
+ * leaves most of the input intact, so that the decoder gets past the first field.
  */
 import type { Draft } from './mutable-input.ts';
 import type { FuzzRandom } from './random.ts';
 import type { Mark, Seed } from './seed.ts';
 
-/** The sources that a mutation can use. */
+/**
+ * The random number generator and the valid sample inputs (seeds) that are passed to each mutation.
+ */
 export interface Material {
   readonly random: FuzzRandom;
   /**
-   * The seed that the draft started from. Its marks are valid until bytes are inserted or removed.
+   * The valid input that is being mutated. Its `marks` are the byte positions of its lengths,
+   * counts and type tags. Those positions are accurate only until a mutation inserts or removes
+   * bytes.
    */
   readonly seed: Seed;
   /** A second seed, for splicing. */
@@ -127,7 +131,10 @@ const changeMarked: Mutation = (draft, { random, seed }) => {
   else writeAt(draft, at, { width, isLittle: false }, random);
 };
 
-/** Off by one, or by a few. */
+/**
+ * Adds or subtracts a small amount in the last byte of the integer field at `at`, to provoke
+ * off-by-one errors.
+ */
 function nudge(draft: Draft, at: number, width: number, random: FuzzRandom): void {
   const step = random.pick([-2, -1, 1, 2, 4, 16]);
   const last = at + Math.max(width, 1) - 1;
@@ -157,7 +164,7 @@ const MUTATIONS: readonly Mutation[] = [
   changeMarked,
 ];
 
-/** Half of the inputs are one change away from a valid one. */
+/** Applies one or more random mutations to `draft`. Half of all calls apply just one. */
 export function mutate(draft: Draft, material: Material): void {
   do {
     const mutation = material.random.pick(MUTATIONS);
@@ -193,7 +200,8 @@ function writeAt(draft: Draft, at: number, form: IntegerForm, random: FuzzRandom
 
 function anyVarint(random: FuzzRandom): Uint8Array {
   if (random.isOneIn(8)) {
-    // A padded varint of up to and beyond the maximum length, whose value may be small.
+    // Generate a varint of 2 to 11 bytes. It can be longer than the format allows, or it can be a
+    // small value that is padded with extra bytes.
     const padded = new Uint8Array(2 + random.below(10)).fill(random.isOneIn(2) ? 0x80 : 0xff);
     padded[padded.length - 1] = random.pick([0, 1, 0x0f, 0x10, 0x7f]);
     return padded;

@@ -39,7 +39,10 @@ export function elementsIn(value: unknown): number {
   return count;
 }
 
-/** In all of our formats, each element takes at least one byte. */
+/**
+ * Throws if the decoded value has more list and map elements than the input has bytes. That would
+ * be a decoder bug, because each element takes at least one byte in all of our formats.
+ */
 export function requireProportion(value: unknown, input: Uint8Array): void {
   const elements = elementsIn(value);
   if (elements > input.length) {

@@ -1,13 +1,13 @@
 /**
- * Builds valid samples of a protobuf message with every field set, one for each member of its
- * oneofs.
+ * Builds valid sample protobuf messages in which every field is set. If a message has a `oneof`,
+ * each alternative gets its own sample.
  */
 import path from 'node:path';
 import protobuf from 'protobufjs';
 
 const SOURCE = path.resolve(import.meta.dirname, '../../src/protocol');
 const DEPTH_MAX = 5;
-/** The length of a UUID. */
+/** The sample value for `bytes` fields. It has 16 bytes, so that it is also a valid UUID. */
 const SOME_BYTES = Uint8Array.from({ length: 16 }, (_, i) => i);
 
 const SOME_ID = 'AAAAAAAAAAAAAAAAAAAAAQ';

@@ -40,7 +40,7 @@ export function readRegressions(): { readonly name: string; readonly kept: KeptI
     .map((name) => ({ name, kept: readKept(`${REGRESSIONS}${name}`) }));
 }
 
-/** Returns the path. */
+/** Saves a failing input to a file in the `FOUND` directory, and returns the file's path. */
 export function writeFound({ target, seed, number, kind, message, input }: FoundInput): string {
   ensureDirSync(FOUND);
   const path = `${FOUND}${target}-${kind}-${seed}-${number}.hex`;

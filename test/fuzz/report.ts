@@ -1,6 +1,6 @@
 /**
- * Formats the results table. `--log` writes JSON lines, and `--summary` adds up those of several
- * runs.
+ * Formats the fuzzer's results as a table. It can also add up the results of several runs, which
+ * `--log` saves and `--summary` prints.
  */
 import type { FuzzResult } from './fuzz.ts';
 

@@ -1,4 +1,7 @@
-/** A valid input, with the positions of its lengths, counts and type tags. */
+/**
+ * A fuzzing seed is a valid input plus a list of marks. Each mark gives the position of a length,
+ * count or type tag in that input.
+ */
 export interface Mark {
   readonly at: number;
   /** The size of a big-endian integer in bytes, or 0 for a varint. */

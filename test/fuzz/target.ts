@@ -1,4 +1,7 @@
-/** A fuzz target: a production decoder, or a session that uses several, as a function of bytes. */
+/**
+ * The interface of a fuzz target. A target passes the fuzzer's bytes to production code, which is
+ * either a single decoder or a whole client session.
+ */
 import type { FindingKind } from './finding.ts';
 import type { Seed } from './seed.ts';
 
@@ -25,7 +28,10 @@ export interface Target {
   readonly inputBytesMax?: number;
   /** Valid inputs; each must be accepted. */
   seeds(): readonly Seed[] | Promise<readonly Seed[]>;
-  /** Throws a rejection or a Finding. */
+  /**
+   * Runs one input. Throws one of the errors in `refusals` if the input is rejected, or a `Finding`
+   * if the input reveals a bug.
+   */
   run(input: Uint8Array): Verdict | Promise<Verdict>;
   /**
    * Fixes checksums and sizes, so that the code after those checks is reached. Applied to three out

@@ -21,7 +21,10 @@ const INPUT_BYTES_MAX = 64 * 1024;
 const [INPUTS, NUMBER, LENGTH, SEED, NAME] = [0, 1, 2, 3, 4] as const;
 const NUMBERS_BYTES = 64;
 
-/** `foundPath` is where the input is written. */
+/**
+ * Starts the watchdog thread. If an input hangs the decoder, the thread saves that input to
+ * `foundPath`.
+ */
 export function startWatchdog(foundPath: string, hangMs = HANG_MS): Watchdog {
   const shared = new SharedArrayBuffer(NUMBERS_BYTES + NAME_BYTES_MAX + INPUT_BYTES_MAX);
   const numbers = new Int32Array(shared, 0, NUMBERS_BYTES / 4);
@@ -57,7 +60,10 @@ export function startWatchdog(foundPath: string, hangMs = HANG_MS): Watchdog {
   };
 }
 
-/** Plain JavaScript: the thread must start without a compiler. */
+/**
+ * The source code of the watchdog thread. It is plain JavaScript, so that the thread can start
+ * without the TypeScript loader.
+ */
 const WATCHING = `
 const { workerData } = require('node:worker_threads');
 const { writeFileSync, writeSync } = require('node:fs');

@@ -557,7 +557,10 @@ const CLIENTS: Readonly<Record<string, readonly Case<Broker, Answer>[]>> = {
 
 const PARTITION = `${DIRECTORY}:3`;
 
-/** The corresponding messages between brokers. */
+/**
+ * Test cases for the requests and responses that brokers exchange with each other, keyed by admin
+ * operation.
+ */
 const PEERS: Readonly<Record<string, readonly Case<RemoteBroker, PeerResponse>[]>> = {
   'partition-history': [
     {

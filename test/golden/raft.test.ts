@@ -1,6 +1,10 @@
-// Goal: show, message by message, what the rules of docs/internals/raft.md do, and notice when that changes.
-// Method: plays every test/golden/raft/*.txt (commands: test/support/raft-script.ts) and compares the output.
-// UPDATE_GOLDEN=1 rewrites the files; commit only a difference that you understand.
+// Goal: show the Raft rules (docs/internals/raft.md) at work message by message, and detect any
+// change in behavior.
+//
+// Method: run each script in test/golden/raft/, and compare its output with the recorded output.
+// test/support/raft-script.ts defines the script commands.
+//
+// UPDATE_GOLDEN=1 rewrites the recorded output. Commit a difference only if you understand it.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { RaftScript } from '../support/raft-script.ts';

@@ -1,4 +1,6 @@
-// Goal: stored scheduled records stay readable for a year and across upgrades. Method: their bytes, written out by hand.
+// Goal: the stored format of scheduled records does not change. A record can be scheduled a year
+// ahead, so it must stay readable across upgrades.
+// Method: the encoded records are compared with handwritten bytes.
 import { expect, test } from 'vitest';
 import {
   claimKey,

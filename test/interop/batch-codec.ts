@@ -1,4 +1,7 @@
-/** What lies on disk: the codec that the first batch of a topic says it has. A client that silently does not compress looks well. */
+/**
+ * Reads the compression codec from the header of a topic's first batch. Without this check, a
+ * client that silently skips compression would pass the tests.
+ */
 import { attributesAt, COMPRESSION_MASK } from '../../src/record/batch-header.ts';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';
 import { KafkaClient } from '../support/kafka-client.ts';

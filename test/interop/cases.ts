@@ -1,4 +1,7 @@
-/** What each client does besides carrying records: topics, configs, groups, offsets, times. The same of all of them. */
+/**
+ * Test cases for client features beyond basic producing and consuming: topic administration,
+ * configs, groups, offsets and timestamps. The same cases run against every client.
+ */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';
@@ -47,7 +50,8 @@ export async function runCases(
       const group = `group-${client.name}`;
       const isEmpty = async (): Promise<boolean> =>
         (await client.call('describeGroup', { group })).toLowerCase() === 'empty';
-      // Some clients do not wait for the answer when they leave.
+      // The group might not be empty yet, because some clients close without waiting for the
+      // LeaveGroup response.
       if (!(await isEmpty())) await cluster.until('the group is empty', isEmpty);
       await client.call('deleteGroup', { group });
       const left = await client.call('listGroups', {});
@@ -107,7 +111,7 @@ async function administersTopics(client: InteropClient, cluster: ClusterProcesse
   await cluster.until('the topic is listed', async () =>
     (await client.call('listTopics', {})).includes(topic),
   );
-  // A replica is in sync when it has shown that it is.
+  // The replicas of a new topic take a moment to join the ISR.
   const shown = await cluster.until('all replicas are in sync', async () => {
     const partitions = await client.call('describeTopic', { topic });
     return partitions.length === 3 && partitions.every(({ isr }) => isr.length === 3) && partitions;
@@ -118,7 +122,7 @@ async function administersTopics(client: InteropClient, cluster: ClusterProcesse
   }
   await assert.rejects(
     client.call('createTopic', { topic, partitions: 3, replicas: 3, configs: {} }).then((made) => {
-      // kafkajs gives false for a topic that there is.
+      // If the topic already exists, kafkajs returns false instead of throwing.
       if (made === false) throw new Error('it was there');
     }),
   );
@@ -150,7 +154,10 @@ async function administersConfigs(client: InteropClient, cluster: ClusterProcess
   });
 }
 
-/** It does not ask which versions there are: it guesses, or is told. */
+/**
+ * Returns the test cases for kafka-python. That client does not negotiate a version for each API.
+ * It either guesses the broker's Kafka version or takes it from its `api_version` setting.
+ */
 function kafkaPythonCases(
   client: InteropClient,
   path: string,

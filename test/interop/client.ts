@@ -1,4 +1,7 @@
-/** A client as the runner sees it: a name, what it can and cannot do, and operations in words that all of them share. */
+/**
+ * The interface through which the interop tests drive every Kafka client library. Each client has a
+ * name, declares the features that it supports, and implements a shared set of operations.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SaslMechanism } from '../../src/model/sasl-mechanism.ts';
@@ -14,28 +17,45 @@ export interface PartitionShown {
   readonly isr: readonly number[];
 }
 
-/** Only clients that have both are told one. */
+/**
+ * The consumer group protocol to use. Tests pass it only to clients that support both protocols.
+ */
 type GroupProtocol = 'classic' | 'consumer';
 
-/** What each operation takes and gives. Partition 0 is meant where none is named. */
+/**
+ * Maps each operation to its `[arguments, result]`. An operation that names no partition uses
+ * partition 0.
+ */
 export interface Operations {
-  /** All records of the corpus at `path` to partition 0, or where their keys belong; each acknowledged by a majority. */
+  /**
+   * Produces all records in the file at `path` with acks=all. Each record goes to partition 0, or
+   * to the partition that its key maps to.
+   */
   produce: [
     {
       topic: string;
       codec: Codec;
       path: string;
-      /** A limit of the client that has to be raised for these records. */
+      /**
+       * Raises the client's request size limit to this value. Set it if the records are too large
+       * for the default.
+       */
       maxBytes?: number;
       idempotent?: boolean;
-      /** Of kafka-python: the broker's version that it is told. */
+      /**
+       * Only for kafka-python: its `api_version` option, which sets the broker version that the
+       * client assumes.
+       */
       apiVersion?: readonly number[];
     },
     unknown,
   ];
   /** One idempotent producer, which stays open between calls, writes these values to partition 0, one by one. */
   keepProducing: [{ topic: string; values: readonly string[] }, unknown];
-  /** Partition 0 of each topic from its beginning: so many records. */
+  /**
+   * Reads partition 0 of each topic from the beginning. `topics` maps each topic name to the number
+   * of records to read.
+   */
   read: [
     { topics: Record<string, number>; maxBytes?: number; apiVersion?: readonly number[] },
     Record<string, Shown[]>,
@@ -45,7 +65,7 @@ export interface Operations {
     unknown,
   ];
   listTopics: [Record<string, never>, string[]];
-  /** Over TLS, as a user with a password or a token: the topics that it sees. */
+  /** Logs in over TLS with a password or a token, and returns the topics that the user can see. */
   logIn: [
     {
       kafka: string;
@@ -57,46 +77,65 @@ export interface Operations {
     },
     string[],
   ];
-  /** In the order of the partitions. */
+  /** Returns the topic's partitions, sorted by partition number. */
   describeTopic: [{ topic: string }, PartitionShown[]];
   describeConfigs: [{ topic: string }, Record<string, string | null>];
   alterConfig: [{ topic: string; name: string; value: string }, unknown];
   createPartitions: [{ topic: string; count: number }, unknown];
   deleteTopic: [{ topic: string }, unknown];
-  /** As a member of a group from the beginning, or from where it has committed: so many records, each committed. */
+  /**
+   * Joins the group, then consumes and commits `count` records. It starts at the group's committed
+   * offsets, or at the beginning if there are none.
+   */
   consumeGroup: [
     { topic: string; group: string; count: number; protocol?: GroupProtocol },
     string[],
   ];
-  /** As a member of a group of all topics whose names match, from the beginning: so many records. */
+  /**
+   * Joins `group`, subscribes to all topics that match `pattern`, and reads `count` records from
+   * the beginning.
+   */
   consumePattern: [
     { pattern: string; group: string; count: number; protocol?: GroupProtocol },
     string[],
   ];
-  /** As a member of a share group: so many deliveries, each as its value and its count. It accepts all but two values. */
+  /**
+   * Consumes `count` deliveries as a member of a share group, and returns the value and delivery
+   * count of each. It releases the record whose value is `released`, rejects the one whose value is
+   * `rejected`, and accepts all others.
+   */
   consumeShared: [
     { topic: string; group: string; count: number; released: string; rejected: string },
     string[],
   ];
-  /** -1 where nothing is. */
+  /** Returns the group's committed offset for each partition, or -1 if the partition has none. */
   committed: [{ topic: string; group: string; partitions: number }, number[]];
   listGroups: [Record<string, never>, string[]];
-  /** Its state. */
+  /** Returns the state of the group. */
   describeGroup: [{ group: string }, string];
   deleteGroup: [{ group: string }, unknown];
   offsets: [{ topic: string }, { low: number; high: number }];
-  /** Of the first record at that time or later, or -1. */
+  /** Returns the offset of the first record at or after `timestamp`, or -1 if there is none. */
   offsetForTime: [{ topic: string; timestamp: number }, number];
-  /** The value at `offset`, by a seek of a consumer that has read elsewhere. */
+  /**
+   * Starts a consumer, seeks to `offset`, and returns the value of the record there. A client that
+   * supports it reads another record before the seek.
+   */
   readFrom: [{ topic: string; offset: number }, string];
   /**
-   * From the beginning until the client itself stands at the end of the log, `end`: the offsets of the records. A client
-   * that does not report its position reads `count` records, and those that follow within a second.
+   * Reads from the beginning until the client's position reaches the log end offset `end`. Returns
+   * the offsets of the records.
+   *
+   * A client that does not report its position reads `count` records instead, plus any that arrive
+   * within the next second.
    */
   readToEnd: [{ topic: string; end: number; count: number }, number[]];
   /**
-   * Leaves a transaction open, with an acknowledged value in each of the first partitions. The producer of that name stays
-   * between calls. With a group, the transaction also has the group's offset for partition 0 of `input`.
+   * Begins a transaction, writes `values[i]` to partition i, and waits for the acknowledgements.
+   * The transaction stays open. If `group` is set, the transaction also includes that group's
+   * `offset` for partition 0 of `input`.
+   *
+   * `producer` is a name that later calls use to refer to the same producer.
    */
   beginTransaction: [
     {
@@ -113,11 +152,15 @@ export interface Operations {
   endTransaction: [{ producer: string; commit: boolean }, unknown];
   closeProducer: [{ producer: string }, unknown];
   /**
-   * With read_committed, from the beginning until the client itself stands at `end`: the values. A client that does not tell
-   * where it stands reads `count` records, and what came with them.
+   * Reads the topic from the beginning with read_committed, and returns the record values. The
+   * client stops when its position reaches offset `end`. A client that does not expose its position
+   * stops after `count` records, but also returns any extra records that it has already fetched.
    */
   readCommitted: [{ topic: string; end: number; count: number }, string[]];
-  /** Of kafka-python: what it takes the broker for. */
+  /**
+   * Returns the Kafka version that the client has inferred for the broker. Only kafka-python
+   * implements this operation.
+   */
   inferredVersion: [Record<string, never>, string];
 }
 
@@ -136,21 +179,33 @@ export interface InteropClient {
   readonly version: string;
   readonly writes: readonly Codec[];
   readonly reads: readonly Codec[];
-  /** What the table has to say beside its cells. */
+  /** The known limitations of this client. The report lists each one as a skipped check. */
   readonly exceptions: readonly string[];
-  /** Whether records have the timestamps that they were given. */
+  /** True if this client can produce records with timestamps that the test specifies. */
   readonly setsTimestamps: boolean;
-  /** The form of snappy: one bare block, or the frames of snappy-java. */
+  /**
+   * The Snappy formats that this client writes and reads. `bare` is a single raw block, and
+   * `framed` is the framing that snappy-java uses.
+   */
   readonly snappy: { readonly writes: SnappyForm; readonly reads: readonly SnappyForm[] };
-  /** What it writes in the place of a record that it has no words for. */
+  /**
+   * Adapts a record to what this client can produce, for example by removing headers with null
+   * values.
+   */
   writable(record: InteropRecord): InteropRecord;
-  /** How it shows a record that it cannot show exactly. */
+  /**
+   * Returns the record as this client is expected to report it. For example, some clients report an
+   * empty value as null.
+   */
   visible(record: Shown): Shown;
   call<Op extends Operation>(op: Op, args: Arguments<Op>): Promise<Result<Op>>;
   close(): Promise<void>;
 }
 
-/** A client has no words for what was asked: an exception that is named, no failure. */
+/**
+ * Thrown when a client library does not support the requested operation. The test case is then
+ * reported as skipped, and does not fail.
+ */
 export class Unsupported extends Error {}
 
 export type ClientTraits = Pick<InteropClient, 'name' | 'version'> &
@@ -182,13 +237,15 @@ export function localClient(traits: ClientTraits, handlers: Handlers): InteropCl
   };
 }
 
-/** Of an npm package. */
+/** Returns the installed version of an npm package. */
 export function versionOf(name: string): string {
   const text = readFileSync(join(ROOT, 'node_modules', name, 'package.json'), 'utf8');
   return (JSON.parse(text) as { version: string }).version;
 }
 
-/** For clients that have no words for a header without a value: those records go without headers. */
+/**
+ * Removes the headers whose value is null. This is for clients that cannot represent such headers.
+ */
 export function withoutNullHeaders(record: InteropRecord): InteropRecord {
   return { ...record, headers: record.headers.filter(([, value]) => value !== null) };
 }

@@ -1,4 +1,7 @@
-/** Which clients there are, and how each is started. Those that are not on this machine are skipped by name. */
+/**
+ * Lists the Kafka clients under test and how to start each one. A client that is not installed on
+ * this machine is reported as skipped.
+ */
 import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +15,10 @@ import { lineClient } from './line-client.ts';
 import { BARE_SNAPPY, NO_SNAPPY_FRAMES, platformaticClient } from './platformatic.ts';
 import { type Results, said } from './results.ts';
 
-/** Debian's, which has Debian's packages; another Python may come first in the path. */
+/**
+ * The full path of Debian's Python, which can import the packages installed with apt. A different
+ * Python might come first in PATH.
+ */
 const DEBIAN_PYTHON = '/usr/bin/python3';
 
 const python = (program: string, brokers: readonly string[]): string[] => [
@@ -22,7 +28,10 @@ const python = (program: string, brokers: readonly string[]): string[] => [
   brokers.join(','),
 ];
 
-/** With the packages that `--install` brought in the place of Debian's. */
+/**
+ * Like `python`, but uses the client packages that `--install` downloaded rather than Debian's
+ * packages.
+ */
 const latestPython = (program: string, brokers: readonly string[]): string[] => [
   ...['env', `PYTHONPATH=${installed(PYTHON_PACKAGES)}`, 'python3', '-B'],
   ...[place(`python/${program}`), brokers.join(',')],
@@ -47,7 +56,10 @@ function installed(path: string): string {
   return path;
 }
 
-/** Built from the modules that are on this machine. */
+/**
+ * Builds a Go client program and returns the command that runs it. The build downloads nothing, so
+ * its Go modules must already be installed.
+ */
 async function go(program: string, brokers: readonly string[]): Promise<string[]> {
   const built = join(GO_PROGRAMS, program);
   const options = { cwd: place('go'), env: { ...process.env, GOPROXY: 'off' } };
@@ -67,7 +79,7 @@ const withEmptyAsNull: InteropClient['visible'] = (record) => ({
 const INSTALL = 'npm run suite -- interop --install';
 
 interface Starter {
-  /** What is to be installed; undefined: always there. */
+  /** What the user must install to run this client. Undefined if the client is always available. */
   readonly needs?: string;
   readonly start: (cluster: ClusterProcesses) => Promise<InteropClient> | InteropClient;
 }

@@ -1,6 +1,7 @@
 /**
- * Compacted topics whose records are thousands of offsets apart, or all gone: every client gets what is left, comes to the
- * end, and needs few fetches.
+ * Tests two compacted topics. In one, the remaining records are thousands of offsets apart. In the
+ * other, compaction has removed every record. Each client must receive all remaining records and
+ * reach the end of the log within a small number of fetches.
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -15,13 +16,16 @@ import type { Results } from './results.ts';
 
 interface CompactedTopic {
   readonly topic: string;
-  /** Of the records that are left. */
+  /** The offsets of the records that remain after compaction. */
   readonly offsets: readonly number[];
 }
 
 const RECORDS = 10_000;
 const APART = 2500;
-/** Records in a row with keys of their own. */
+/**
+ * How many consecutive records survive compaction out of every `APART` records. They survive
+ * because their keys are unique.
+ */
 const KEPT_EACH = 5;
 const CONFIGS = {
   'cleanup.policy': 'compact',
@@ -29,16 +33,26 @@ const CONFIGS = {
   'min.cleanable.dirty.ratio': '0',
   'delete.retention.ms': '0',
 };
-/** The brokers look for something to compact so often. */
+/** Broker settings that make the log cleaner check for work every 200 ms. */
 export const COMPACTS_OFTEN = { 'log.cleaner.backoff.ms': 200 };
-/** To start, and to find the end. */
+/**
+ * The number of fetches that a client is allowed to make, in addition to its long polls, to start
+ * reading and reach the end of the log.
+ */
 const FETCHES_SPARE = 12;
-/** A client at the end of the log fetches once in this time, however long the machine takes to stop it. */
+/**
+ * The assumed duration of a long poll. A client at the end of the log keeps polling until it is
+ * stopped, which can take a while on a slow machine. So the test allows one extra fetch for each
+ * such interval that elapses.
+ */
 const LONG_POLL_MS = 100;
 
 const isKept = (offset: number): boolean => offset % APART < KEPT_EACH;
 
-/** Resolves when every replica has compacted them. */
+/**
+ * Creates two compacted topics: one in which only a few records survive compaction, and one in
+ * which none do. Resolves once every replica has compacted both topics.
+ */
 export async function makeCompactedTopics(
   cluster: ClusterProcesses,
   writer: InteropClient,
@@ -49,7 +63,8 @@ export async function makeCompactedTopics(
   ];
   return Promise.all(
     kinds.map(async ([topic, isLeft]) => {
-      // The others are deleted by the last record, which goes itself in the end.
+      // The records that compaction should remove all have the key 'deleted'. The last record is a
+      // tombstone for that key, and is eventually removed too.
       const records = numberedRecords(RECORDS).map((record, at) => ({
         ...record,
         key: isLeft(at) ? record.key : Buffer.from('deleted'),
@@ -71,7 +86,11 @@ export async function makeCompactedTopics(
   );
 }
 
-/** What the replica of this broker has. It reads that for a client that fetches as kafkajs does. */
+/**
+ * Returns the offsets of the records in the replica on the broker at `address`. This function uses
+ * the same Fetch version as kafkajs, because the broker serves kafkajs from its local replica where
+ * possible, even if it is not the leader.
+ */
 async function offsetsAt(address: string, topic: string): Promise<number[]> {
   await using client = await KafkaClient.connect(address);
   const found: number[] = [];
@@ -118,7 +137,7 @@ export async function runCompactedCases(
   }
 }
 
-/** Of Kafka clients, so far. */
+/** Returns the total number of Kafka Fetch requests that the brokers have received so far. */
 async function fetchesOf({ places }: ClusterProcesses): Promise<number> {
   const counts = places.map(async ({ host, httpPort }) => {
     const metrics = await (await fetch(`http://${host}:${httpPort}/metrics`)).text();

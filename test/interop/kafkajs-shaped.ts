@@ -1,4 +1,7 @@
-/** kafkajs, and our client, which has the same words: one set of operations for both. */
+/**
+ * Implements the interop test operations for both kafkajs and Flotilla's own client. One
+ * implementation serves both, because they have the same API.
+ */
 import kafkajs, {
   CompressionTypes,
   Kafka as TheirKafka,
@@ -34,12 +37,17 @@ import { type Bytes, type InteropRecord, readCorpus, type Shown, shown } from '.
 const TOPIC: ConfigResourceTypes = 2;
 const WAIT_MS_MAX = 30_000;
 const SEND_RECORDS = 100;
-/** With a record as large as this one, others would make the batch larger than a topic allows. */
+/**
+ * A record of at least this size starts a new `send` call. If it were added to the earlier records,
+ * the batch could exceed the topic's size limit.
+ */
 const ALONE_BYTES = 500_000;
 
 const typeOf = (codec: Codec): CompressionTypes => CODECS.indexOf(codec);
 
-/** kafkajs has gzip; the others are plugged in, as its documentation says, with the packages that our client takes. */
+/**
+ * Registers our client's Snappy, LZ4 and ZSTD codecs with kafkajs, which has only gzip built in.
+ */
 function plugIn(): void {
   installCodecs();
   for (const type of [
@@ -49,14 +57,17 @@ function plugIn(): void {
   ] as const) {
     const ours = OurCodecs[type]!();
     kafkajs.CompressionCodecs[type] = () => ({
-      // kafkajs wants buffers; ours give plain bytes.
+      // kafkajs expects a Buffer, but our codecs return a Uint8Array.
       compress: async (encoder: { buffer: Buffer }) => Buffer.from(await ours.compress(encoder)),
       decompress: async (bytes: Buffer) => Buffer.from(await ours.decompress(bytes)),
     });
   }
 }
 
-/** Those of one name together, in the order in which the names came first. */
+/**
+ * Sorts the headers so that headers with the same name are adjacent. The names stay in the order of
+ * their first occurrence.
+ */
 function grouped<T>(headers: readonly (readonly [string, T])[]): [string, T][] {
   const names = [...new Set(headers.map(([name]) => name))];
   return names.flatMap((name) =>
@@ -204,7 +215,8 @@ class KafkajsShaped {
         const [first] = await admin.fetchTopicOffsets(topic);
         return { low: Number(first!.low), high: Number(first!.high) };
       }),
-    // Both clients give the end of the log where no record is as late as that; that is made -1 here.
+    // If no record is at or after the timestamp, both clients return the log end offset. Convert
+    // that result to -1.
     offsetForTime: ({ topic, timestamp }) =>
       this.asAdmin(async (admin) => {
         const [first] = await admin.fetchTopicOffsetsByTimestamp(topic, timestamp);
@@ -230,7 +242,10 @@ class KafkajsShaped {
     },
   };
 
-  /** Both clients read committed records only, unless they are told otherwise. */
+  /**
+   * Reads the topic from the beginning up to offset `end`. Both kafkajs and the Flotilla client
+   * default to read_committed, so this also implements the `readCommitted` operation.
+   */
   private async readToEnd({ topic, end }: Arguments<'readToEnd'>): Promise<KafkaMessage[]> {
     const consumer = this.kafka.consumer({ groupId: `end-${randomUUID()}`, maxWaitTimeInMs: 100 });
     await using _ = await connected(consumer);
@@ -255,7 +270,10 @@ class KafkajsShaped {
     return found;
   }
 
-  /** Until `count` messages were taken; what gives false does not count. */
+  /**
+   * Passes each consumed message to `take`, and stops after `count` messages. A message does not
+   * count if `take` returns false for it.
+   */
   private async consuming(
     consumer: Consumer,
     topics: (string | RegExp)[],
@@ -376,7 +394,10 @@ function topicsOf(open: (login: Login) => Kafka): NonNullable<Handlers['logIn']>
   };
 }
 
-/** The options that both have for it. */
+/**
+ * Returns the `ssl` and `sasl` options for a login. kafkajs and the Flotilla client accept the same
+ * options.
+ */
 function secured({
   caFile,
   mechanism,

@@ -1,4 +1,7 @@
-/** Transactions of kafkajs, and of our client with the same code. */
+/**
+ * The transaction operations for the interop tests, written against the kafkajs API. Both kafkajs
+ * and the Flotilla client run this code.
+ */
 import { Partitioners, type Kafka, type Producer, type Transaction } from 'kafkajs';
 import type { Handlers } from './client.ts';
 

@@ -1,4 +1,7 @@
-/** What people use kcat for: looking at the cluster, also when a broker dies; offsets by time; ways to read and to write. */
+/**
+ * Tests common uses of kcat: listing cluster metadata (including after a broker dies), looking up
+ * offsets by timestamp, and consuming and producing with various options.
+ */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';
@@ -18,7 +21,7 @@ const lines = (bytes: Buffer): string[] => String(bytes).split('\n').slice(0, -1
 class KcatCases {
   private readonly cluster: ClusterProcesses;
   private readonly kcat: Kcat;
-  /** Writes with given timestamps, which kcat cannot. */
+  /** A second client, used to produce records with explicit timestamps. kcat cannot set them. */
   private readonly reference: InteropClient;
   private readonly topic = 'kcat-cases';
   private readonly values = numberedRecords(RECORDS).map(({ value }) => String(value));
@@ -66,7 +69,9 @@ class KcatCases {
       for (const codec of CODECS) {
         const topic = `kcat-${codec}`;
         await this.cluster.createTopic(topic);
-        // librdkafka sends a batch plain if that is smaller, and on a busy machine its first batch has one line.
+        // Each line must be compressible on its own. On a busy machine, the first batch can hold
+        // just one line, and librdkafka sends a batch uncompressed if compression does not make it
+        // smaller.
         const input = Buffer.from(`${'the same words again and again '.repeat(40)}\n`.repeat(200));
         await this.kcat.run(['-P', '-t', topic, '-z', codec], input);
         assert.equal(await codecOfFirstBatch(this.cluster, topic), codec);
@@ -132,9 +137,11 @@ class KcatCases {
     const earliest = ['-q', '-X', 'auto.offset.reset=earliest', '-f', '%p %s\n'];
     const member = (...more: string[]) =>
       this.kcat.run(['-G', 'kcat-group', ...earliest, ...more, topic]).then(lines);
-    // Each goes on until it has seen the end of all its partitions; the second may come too late for any.
+    // With -e, each member exits at the end of its partitions. The second member might join so late
+    // that no records are left for it.
     const [first, second] = await Promise.all([member('-e'), member('-e')]);
-    // A member that ends during a rebalance may leave records, or cannot commit them.
+    // Run a third member to read whatever is left. A member that exits during a rebalance might
+    // leave records unread, or fail to commit its offsets.
     const rest = await member('-e');
     const values = new Set([...first, ...second, ...rest].map((line) => line.split(' ')[1]));
     assert.equal(values.size, 300);
@@ -163,7 +170,8 @@ class KcatCases {
     const input = (value: string): Buffer =>
       Buffer.from(Array.from({ length: RECORDS }, (_, at) => `${at}:${value}\n`).join(''));
     const { child, ended } = this.kcat.start(args);
-    // kcat reads its input in blocks, and sends nothing of one that is not full.
+    // Use large values, because kcat reads stdin in blocks and produces no records until it has
+    // filled a block.
     child.stdin.write(input('killed'.repeat(100)));
     await this.cluster.until('both partitions have an open transaction', async () => {
       const partitions = await contentsOf(this.cluster, topic);
@@ -176,7 +184,10 @@ class KcatCases {
     assert.deepEqual(values, Array(RECORDS).fill('committed'));
   }
 
-  /** `npm run suite -- scale kafka-failover` measures how long it takes. */
+  /**
+   * Kills the partition's leader and checks that kcat reports the new leader. The failover time is
+   * measured separately, by `npm run suite -- scale kafka-failover`.
+   */
   private async showsNewLeader(): Promise<string> {
     const killed = await this.cluster.leaderOf({ topic: this.topic, partition: 0 });
     await this.cluster.kill9(killed);

@@ -1,4 +1,4 @@
-/** kcat: a program that is started for every question. */
+/** Runs the kcat command-line tool. Each operation starts a new kcat process. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import {
   type Arguments,
@@ -11,9 +11,15 @@ import {
 import { type Bytes, type InteropRecord, readCorpus, type Shown, shown } from './records.ts';
 
 const RUN_MS_MAX = 40_000;
-/** Its own 5 s are too few for a busy machine. */
+/**
+ * The timeout for kcat's metadata requests. Its default of 5 seconds is too short on a busy
+ * machine.
+ */
 const METADATA_SECONDS_MAX = 30;
-/** Between records, and between key and value: nothing that is in a record by chance. */
+/**
+ * The delimiters that kcat uses after each record and after each key. They are chosen so that they
+ * will not appear in the test data.
+ */
 const RECORD_END = '<|record|>';
 const KEY_END = '<|key|>';
 const PRINTED_NULL = Buffer.from('NULL').toString('base64');
@@ -36,14 +42,14 @@ export class Kcat {
     this.brokers = brokers.join(',');
   }
 
-  /** Whatever its exit code is. */
+  /** Runs kcat and resolves with its output and exit code, even if the exit code is not 0. */
   attempt(args: readonly string[], input?: Uint8Array): Promise<Ran> {
     const { child, ended } = this.start(args);
     child.stdin.end(input);
     return ended;
   }
 
-  /** Its standard input stays open. */
+  /** Starts kcat and leaves its standard input open, so that the caller can write to it. */
   start(args: readonly string[]): Started {
     const common = ['-b', this.brokers, '-m', String(METADATA_SECONDS_MAX)];
     const child = spawn('kcat', [...common, ...args], { timeout: RUN_MS_MAX });
@@ -88,7 +94,10 @@ export interface KcatMetadata {
   }[];
 }
 
-/** Records in a row that one call of kcat can write: with the same headers, and with the same way to say null. */
+/**
+ * Groups consecutive records that a single kcat invocation can produce. Headers and null handling
+ * are command-line options, so they must be the same for all records in a group.
+ */
 function runs(records: readonly InteropRecord[]): InteropRecord[][] {
   const found: InteropRecord[][] = [];
   let before = '';
@@ -118,7 +127,7 @@ function produceArguments({ key, value, headers }: InteropRecord): string[] {
   return [
     ...['-D', RECORD_END],
     ...(key === null ? [] : ['-K', KEY_END]),
-    // Empty is null with it.
+    // With -Z, kcat sends an empty key or value as null.
     ...(value === null || key === null ? ['-Z'] : []),
     ...headers.flatMap(([name, header]) => [
       '-H',
@@ -129,7 +138,10 @@ function produceArguments({ key, value, headers }: InteropRecord): string[] {
 
 const FORMAT = '%o %T %K %S\n%k%s\n%h\n';
 
-/** What `-f FORMAT` prints; keys and values by their lengths, whatever bytes are in them. */
+/**
+ * Parses the output of `kcat -f FORMAT`. Keys and values are read by their printed lengths, so they
+ * can contain any bytes.
+ */
 export function parseFormat(out: Buffer): Shown[] {
   const found: Shown[] = [];
   let at = 0;
@@ -161,7 +173,7 @@ export function parseFormat(out: Buffer): Shown[] {
 }
 
 function handlersOf(kcat: Kcat): Handlers {
-  // librdkafka reads committed records only, unless it is told otherwise.
+  // This reads only committed records, because librdkafka defaults to `read_committed`.
   const linesToEnd = async (topic: string, format: string): Promise<string[]> => {
     const args = ['-C', '-q', '-e', '-t', topic, '-p', '0', '-o', 'beginning', '-f', `${format}\n`];
     return String(await kcat.run(args))
@@ -210,7 +222,10 @@ function handlersOf(kcat: Kcat): Handlers {
   };
 }
 
-/** `topic [0] offset 12`; -1 where no record is as late. */
+/**
+ * Returns the offset of the first record at or after `time`, or -1 if there is none. It is parsed
+ * from kcat's output, which looks like `topic [0] offset 12`.
+ */
 export async function offsetAt(kcat: Kcat, topic: string, time: number): Promise<number> {
   const answer = String(await kcat.run(['-Q', '-t', `${topic}:0:${time}`]));
   const offset = /offset (-?\d+)/.exec(answer)?.[1];
@@ -241,7 +256,7 @@ async function logIn({
   return topics.map(({ topic }) => topic);
 }
 
-/** Rejects where kcat is not installed. */
+/** Creates the kcat client. Throws if kcat is not installed. */
 export async function kcatClient(brokers: readonly string[]): Promise<InteropClient> {
   const kcat = new Kcat(brokers);
   const { stderr, stdout } = await kcat.attempt(['-V']);

@@ -1,4 +1,7 @@
-/** A client in another language: a process that takes requests as JSON lines, and answers in their order. */
+/**
+ * Drives a Kafka client that is written in another language. The client runs as a child process,
+ * which reads requests from stdin and writes responses to stdout, one JSON object per line.
+ */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import {
@@ -67,7 +70,10 @@ class LineProcess {
     return answer.result as T;
   }
 
-  /** Its standard input ends, and so does it; or it is made to. */
+  /**
+   * Closes the process's stdin, and waits for the process to exit. Kills it if it is still running
+   * after 5 seconds.
+   */
   async close(): Promise<void> {
     this.child.stdin!.end();
     const force = setTimeout(() => this.child.kill('SIGKILL'), 5000);

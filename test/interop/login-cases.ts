@@ -53,7 +53,8 @@ export async function runLoginCases(
       await results.try(`${client.name} logs in with ${mechanism}`, async () => {
         const [right, wrong] = await loginsWith(mechanism);
         const refusal = await refusalOf(client, wrong);
-        // The clients give up within seconds, so that a wrong secret ends soon. A busy machine can take longer.
+        // Retry the valid login, because it can time out on a busy machine. The clients use a
+        // timeout of only a few seconds, so that the login with the wrong secret fails quickly.
         await cluster.until(`${client.name} lists the topic`, async () =>
           (await client.call('logIn', right)).includes(TOPIC),
         );
@@ -61,7 +62,8 @@ export async function runLoginCases(
       });
     }
   };
-  // Some try a wrong secret for many seconds.
+  // Test the clients concurrently, because some of them keep retrying a wrong secret for many
+  // seconds.
   await Promise.all(clients.map(logIn));
 }
 
@@ -110,7 +112,10 @@ async function addUser(cluster: ClusterProcesses): Promise<void> {
 
 const keysIn = (directory: string): string => join(directory, 'keys.json');
 
-/** Writes the public key, and gives tokens for an audience. */
+/**
+ * Generates a key pair and writes the public key to a JWKS file. Returns a function that issues a
+ * signed JWT for a given audience.
+ */
 async function issueTokens(directory: string): Promise<(audience: string) => Promise<string>> {
   const { publicKey, privateKey } = await generateKeyPair('RS256');
   const key = { ...(await exportJWK(publicKey)), kid: 'one' };

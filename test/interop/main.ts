@@ -1,6 +1,8 @@
 /**
- * `npm run suite -- interop [--only a,b]`: the clients that people have, unchanged, against three broker processes. Says by name
- * what it skipped. Exit code 1 when something failed. With `--install` it brings the clients that npm has not, and ends.
+ * Tests unmodified third-party Kafka clients against three broker processes: `npm run suite --
+ * interop [--only a,b]`. It lists what it skipped, and exits with code 1 if anything failed.
+ *
+ * With `--install`, it only installs the clients that `npm ci` does not provide.
  */
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { commandLine } from '../support/command-line.ts';
@@ -18,10 +20,16 @@ import { Results } from './results.ts';
 import { runTransactionCases } from './transaction-cases.ts';
 
 const WAIT_MS_MAX = 90_000;
-/** The records have old times. Retention would delete them between a write and a read. */
+/**
+ * Disables retention. The test records have old timestamps, so retention could delete them before
+ * they are read.
+ */
 const KEEPS_RECORDS = { 'log.retention.ms': -1 };
 
-/** A busy machine must not start an election: a producer without sequences would write its batch twice. */
+/**
+ * Long election timeouts keep a busy test machine from causing a leader change. After a leader
+ * change, a non-idempotent producer could write its batch twice.
+ */
 const KEEPS_LEADERS = {
   'raft.election.timeout.min.ms': 4000,
   'raft.election.timeout.max.ms': 6000,

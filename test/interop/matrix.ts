@@ -1,4 +1,7 @@
-/** Every client writes, every client reads: the same bytes, times and offsets, whoever does which. */
+/**
+ * Tests every pair of clients, with one as the producer and the other as the consumer. Every
+ * consumer must read the same bytes, timestamps and offsets.
+ */
 import { join } from 'node:path';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';
 import { type Codec, CODECS, type InteropClient } from './client.ts';
@@ -20,7 +23,10 @@ const NEEDS_RAISED = '1 MiB';
 
 interface Written {
   readonly writer: InteropClient;
-  /** A codec, or 'limits raised'. */
+  /**
+   * The test case: either the compression codec that was used, or '1 MiB' for the large record that
+   * needs a higher `max.message.bytes`.
+   */
   readonly what: Codec | typeof NEEDS_RAISED;
   readonly topic: string;
   readonly expected: Shown[];
@@ -29,7 +35,10 @@ interface Written {
 export interface MatrixOptions {
   readonly cluster: ClusterProcesses;
   readonly clients: readonly InteropClient[];
-  /** Its word counts where a writer does not set timestamps. */
+  /**
+   * If a producing client cannot set record timestamps, this client reads the records back. The
+   * timestamps that it sees become the expected ones for all clients.
+   */
   readonly reference: InteropClient;
   readonly results: Results;
   readonly tell: (line: string) => void;
@@ -84,7 +93,10 @@ interface Write extends MatrixOptions {
   readonly maxBytes?: number;
 }
 
-/** What must be read; undefined where it was not written. */
+/**
+ * Creates the topic and produces the records to it. Returns the records that consumers should then
+ * read, or undefined if producing failed.
+ */
 async function write(one: Write): Promise<Shown[] | undefined> {
   const { writer, topic, codec, path, maxBytes, records, results, reference } = one;
   await one.cluster.createTopic(topic, 1, one.configs ?? {});
@@ -121,7 +133,7 @@ async function readAll(
       const all = await reader.call('read', { topics, ...(maxBytes && { maxBytes }) });
       for (const [topic, records] of Object.entries(all)) found.set(topic, records);
     } catch (error) {
-      // One by one, so that the table shows which it is.
+      // Read each topic separately, so that the results table shows which topic caused the error.
       if (some.length > 1) for (const one of some) await read([one], maxBytes);
       else found.set(some[0]!.topic, said(error));
     }

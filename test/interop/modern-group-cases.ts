@@ -1,4 +1,7 @@
-/** The new consumer protocol and share groups, with the clients that have them. */
+/**
+ * Interop tests for the KIP-848 consumer protocol and for share groups. They run only with the
+ * clients that support these features.
+ */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { changeGroupConfigs } from '../../src/broker/admin-operation-registry.ts';
@@ -15,9 +18,11 @@ const ALL = numberedRecords(RECORDS).map(({ value }) => String(value));
 interface Stage {
   readonly client: InteropClient;
   readonly cluster: ClusterProcesses;
-  /** Also the name of the group. It has three partitions. */
+  /**
+   * The name of the test topic, which has three partitions. The same name is used as the group id.
+   */
   readonly topic: string;
-  /** Writes `ALL`. */
+  /** Produces the test records, whose values are listed in `ALL`, to the topic. */
   readonly produce: () => Promise<unknown>;
 }
 
@@ -94,7 +99,8 @@ async function worksOffQueue({ client, cluster, topic, produce }: Stage): Promis
     return values.length >= 2 && values;
   });
   assert.deepEqual(dead.toSorted(), [work.released, work.rejected]);
-  // Nothing that is finished comes again.
+  // Produce another set of records. Only the new records must be delivered, because the earlier
+  // ones were all accepted or sent to the dead-letter topic.
   await produce();
   const next = await client.call('consumeShared', { ...work, released: '', count: RECORDS });
   assert.deepEqual(next.toSorted(), once.toSorted());

@@ -1,4 +1,7 @@
-/** @platformatic/kafka in a process of its own, for its releases that need a newer Node than the tests run on. */
+/**
+ * Runs the @platformatic/kafka client in a separate process, because some of its releases need a
+ * newer Node version than the tests use.
+ */
 import { createInterface } from 'node:readline';
 import { Unsupported, type Operation } from './client.ts';
 import { platformaticClient } from './platformatic.ts';

@@ -1,4 +1,8 @@
-/** Transactions of @platformatic/kafka. It takes offsets only from messages of a member of the group. */
+/**
+ * Runs transactions with @platformatic/kafka. That library can add an offset to a transaction only
+ * from a message that a group member has consumed, so this module joins the group and consumes up
+ * to the offset.
+ */
 import type { Consumer, Message, Producer } from '@platformatic/kafka';
 import type { Handlers } from './client.ts';
 
@@ -60,7 +64,10 @@ export function platformaticTransactions(library: Library, bootstrapBrokers: str
   };
 }
 
-/** Its errors keep the broker's code some levels down. */
+/**
+ * Returns the messages of all nested errors. @platformatic/kafka wraps the broker's error in
+ * several levels of AggregateError.
+ */
 function causesOf(error: unknown): string[] {
   if (error instanceof AggregateError) return error.errors.flatMap(causesOf);
   return [String(error)];

@@ -1,4 +1,7 @@
-/** @platformatic/kafka: almost only flexible requests, in the newest versions. */
+/**
+ * The interoperability test driver for @platformatic/kafka. This client uses the newest API
+ * versions, so almost all of its requests use the flexible encoding (KIP-482).
+ */
 import type { Admin, ConsumeOptions, Message } from '@platformatic/kafka';
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -62,7 +65,8 @@ class Platformatic {
             topic,
             key: key as Buffer,
             value: value as Buffer,
-            // A map from buffers has room for a name twice.
+            // A Map compares Buffer keys by identity, so this keeps headers that have the same
+            // name.
             headers: new Map(headers.map(([name, header]) => [Buffer.from(name), header!])),
             timestamp: BigInt(timestampMs),
           }));
@@ -113,7 +117,7 @@ class Platformatic {
     },
     describeTopic: async ({ topic }) => {
       const { topics } = await this.admin.metadata({ topics: [topic], forceUpdate: true });
-      // It does not keep the in-sync replicas.
+      // The library's metadata does not include the ISR, so report all replicas as in sync.
       return topics
         .get(topic)!
         .partitions.map(({ leader, replicas }) => ({ leader, replicas, isr: replicas }));
@@ -182,7 +186,10 @@ class Platformatic {
     await this.admin.close();
   }
 
-  /** It reads committed records only, unless it is told otherwise. */
+  /**
+   * Reads the topic up to offset `end`. This library defaults to the read_committed isolation
+   * level.
+   */
   private async readToEnd({ topic, end }: Arguments<'readToEnd'>): Promise<Taken[]> {
     const { bootstrapBrokers, library } = this;
     const groupId = `end-${randomUUID()}`;
@@ -233,7 +240,8 @@ class Platformatic {
       ...SESSION,
       ...options,
     });
-    // A rebalance may be under way when it is closed. It then reports that it could not join again.
+    // Ignore errors while the consumer is closing. If it is closed during a rebalance, it reports
+    // that it could not rejoin the group.
     let isClosing = false;
     consumer.on('error', (error: Error) => {
       if (!isClosing) stream.destroy(error);
@@ -274,7 +282,7 @@ function* inSends(records: readonly InteropRecord[]): Iterable<InteropRecord[]> 
 }
 
 export interface PlatformaticRelease {
-  /** What `import` takes. */
+  /** The module specifier to pass to `import()` to load this release. */
   readonly library: string;
   readonly version: string;
 }

@@ -1,6 +1,7 @@
 /**
- * What every client is given to write, and the form in which every client shows what it has read. Both are JSON lines, so
- * that a client in another language needs nothing of ours (test/interop/python/lines.py has the same words).
+ * Defines the format of the records that each client under test is given to produce, and the format
+ * in which the client reports what it has consumed. Both are JSON lines, so that clients in other
+ * languages need no Flotilla code. test/interop/python/lines.py implements the same formats.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -15,7 +16,10 @@ export interface InteropRecord {
   readonly timestampMs: number;
 }
 
-/** Offset, timestamp, key, value, headers; bytes as `shownBytes` has them. */
+/**
+ * A record as a client reports it after reading. The fields are the offset, timestamp, key, value
+ * and headers. Byte values are converted to text by `shownBytes`.
+ */
 export interface Shown {
   readonly o: number;
   readonly t: number;
@@ -27,7 +31,7 @@ export interface Shown {
 const LARGE_BYTES = 1024;
 const FIRST_MS = 1_700_000_000_000;
 
-/** Base64; of what is large its length and hash. */
+/** Returns the bytes as Base64. For more than `LARGE_BYTES`, returns only their length and hash. */
 export function shownBytes(bytes: Uint8Array | null | undefined): string | null {
   if (bytes === null || bytes === undefined) return null;
   if (bytes.length <= LARGE_BYTES) return Buffer.from(bytes).toString('base64');
@@ -50,7 +54,10 @@ export function hashOf(records: readonly Shown[]): string {
   return hash.digest('hex').slice(0, 12);
 }
 
-/** Of the first record that is not as expected, or undefined. */
+/**
+ * Describes the first difference between the expected records and the records that were read.
+ * Returns undefined if they match.
+ */
 export function difference(
   expected: readonly Shown[],
   found: readonly Shown[],
@@ -98,7 +105,10 @@ export function readCorpus(path: string): InteropRecord[] {
     });
 }
 
-/** Records of few shapes in a row, so that kcat needs one call a shape. */
+/**
+ * The kinds of test records, such as those with a null key or with headers. Records of the same
+ * kind are consecutive, because kcat has to be run separately for each kind.
+ */
 const SHAPES: readonly { count: number; shape: Partial<InteropRecord> }[] = [
   { count: 300, shape: {} },
   { count: 150, shape: { key: null } },
@@ -128,7 +138,10 @@ const SHAPES: readonly { count: number; shape: Partial<InteropRecord> }[] = [
   { count: 50, shape: { headers: [['nothing', null]] } },
 ];
 
-/** 1,000: keys and values of any bytes, with and without; in the end one of 900,000 bytes that no codec makes smaller. */
+/**
+ * Returns 1,000 records with random binary values. Some have a null or empty key or value, and some
+ * have headers. The last record has a 900,000-byte value that cannot be compressed.
+ */
 export function mixedRecords(): InteropRecord[] {
   const random = new SeededRandom(20_240_229);
   const bytes = (length: number): Buffer => {
@@ -138,7 +151,7 @@ export function mixedRecords(): InteropRecord[] {
   };
   const records: InteropRecord[] = [];
   const add = (record: Partial<InteropRecord>): void => {
-    // Milliseconds that mostly go on, and now and then go back.
+    // Timestamps increase by 7 ms per record, but every 50th record is out of order.
     const timestampMs = FIRST_MS + records.length * 7 - (records.length % 50 === 49 ? 123 : 0);
     const key = Buffer.from(`key-${records.length}`);
     const value = bytes(1 + (random.uint32() % 200));
@@ -149,7 +162,10 @@ export function mixedRecords(): InteropRecord[] {
   return records;
 }
 
-/** `value-0`, `value-1`, ... with `stepMs` between two. */
+/**
+ * Returns records with the values `value-0`, `value-1` and so on. Their timestamps are `stepMs`
+ * apart.
+ */
 export function numberedRecords(count: number, firstMs = FIRST_MS, stepMs = 10): InteropRecord[] {
   return Array.from({ length: count }, (_, at) => ({
     key: Buffer.from(String(at)),

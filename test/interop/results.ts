@@ -1,7 +1,9 @@
-/** What was tried and how it went: told line by line, counted in the end. */
+/**
+ * Prints the result of each test case as it finishes, and counts the results for the final summary.
+ */
 import { Unsupported } from './client.ts';
 
-/** Of an error: some bring the logs of the brokers along. */
+/** Error messages are truncated to this length, because some of them include the brokers' logs. */
 const SHOWN_CHARACTERS = 400;
 
 export class Results {
@@ -14,7 +16,10 @@ export class Results {
     this.tell = tell;
   }
 
-  /** A case that says in words what it has seen, if that is worth a word. */
+  /**
+   * Runs one test case, records its result, and returns true if it passed. If `run` returns a
+   * string, that string is printed with the result.
+   */
   async try(name: string, run: () => Promise<string | void>): Promise<boolean> {
     const beganMs = performance.now();
     try {
@@ -34,7 +39,9 @@ export class Results {
     this.tell(`  ok    ${line}`);
   }
 
-  /** Counted without a line of its own: the table has it. */
+  /**
+   * Counts a passed case without printing a line. Use this for results that are printed in a table.
+   */
   passQuietly(): void {
     this.passed += 1;
   }
@@ -68,7 +75,7 @@ export function said(error: unknown): string {
   return error.cause === undefined ? words : `${said(error.cause)} (${words})`;
 }
 
-/** Columns as wide as what stands in them. */
+/** Formats the rows as lines of text. Each column is as wide as its longest cell. */
 export function table(rows: readonly (readonly string[])[]): string[] {
   const widths = rows[0]!.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
   return rows.map((row) =>

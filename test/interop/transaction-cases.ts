@@ -1,4 +1,7 @@
-/** Each client commits, aborts and is fenced, and reads only what is committed. No case waits for a time-out. */
+/**
+ * The transaction test cases that run for each client library: committing, aborting, being fenced,
+ * and reading only committed records. No case waits for a timeout to expire.
+ */
 import assert from 'node:assert/strict';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';
 import { contentsOf, settledContentsOf, valuesOf } from '../support/partition-contents.ts';
@@ -7,7 +10,10 @@ import { type Results, said } from './results.ts';
 
 export interface TransactionStage {
   readonly cluster: ClusterProcesses;
-  /** Writes what the readers get, because some of them cannot write it themselves. */
+  /**
+   * The client that produces the input for the consumer checks. The client under test cannot always
+   * do that itself, because some clients lack the required producer features.
+   */
   readonly writer: InteropClient;
   readonly results: Results;
 }
@@ -76,7 +82,10 @@ async function commitsAndAborts(
   assert.deepEqual(all.map(valuesOf), of('a', 'b', 'c'));
 }
 
-/** Of partition 0, as soon as no transaction has another one for it. */
+/**
+ * Returns the group's committed offset for partition 0. If a transaction has a pending offset
+ * commit for that partition, this first waits for the transaction to end.
+ */
 async function settledOffset(
   cluster: ClusterProcesses,
   groupId: string,

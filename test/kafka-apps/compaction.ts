@@ -1,11 +1,11 @@
-/** Has the topics of an application compacted at once, and says how many records that removed. */
+/** Forces compaction of an application's topics, and reports how many records remain in each. */
 import type { FlotillaConnection } from '../../src/client/connection/connect-from-nodejs.ts';
 import { recordsCountAt } from '../../src/record/batch-header.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
 import { endOffsetOf } from '../../src/storage/reading/find-record-by-timestamp.ts';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';
 
-/** The brokers look for something to compact so often. */
+/** A broker setting that makes the log cleaner check for logs to compact every 200 ms. */
 export const COMPACTS_OFTEN = { 'log.cleaner.backoff.ms': 200 };
 const SOON = { 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0' };
 
@@ -15,7 +15,10 @@ interface Left {
   readonly keys: number;
 }
 
-/** Resolves when something was removed, and no key has two records. */
+/**
+ * Triggers compaction of the topics. Resolves with a summary once each topic has shrunk to one
+ * record per key.
+ */
 export async function compact(cluster: ClusterProcesses, ...topics: string[]): Promise<string> {
   const told = topics.map(async (topic) => {
     await cluster.ask((client) => client.alterTopicConfig(topic, SOON));

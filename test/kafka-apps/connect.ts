@@ -1,7 +1,9 @@
 /**
- * Kafka Connect, distributed: two workers carry the lines of one file to another. Whatever dies on the way, every line
- * arrives. The source writes each exactly once; the sink may repeat some, as Connect promises. Its three topics have to be
- * compacted, or it does not start.
+ * Tests Kafka Connect in distributed mode. Two workers copy the lines of one file to another file
+ * through a topic. Every line must arrive, even though workers and a broker are killed.
+ *
+ * The source connector writes each line exactly once. The sink connector might write duplicates, as
+ * Connect allows. Connect starts only if its three internal topics are compacted.
  */
 import assert from 'node:assert/strict';
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -30,7 +32,7 @@ class Worker extends JavaProcess {
       'offset.storage.topic': TOPICS[1],
       'status.storage.topic': TOPICS[2],
       'offset.flush.interval.ms': 1000,
-      // How long the tasks of a worker that is gone wait for it.
+      // How long Connect waits for a lost worker to return before it reassigns that worker's tasks.
       'scheduled.rebalance.max.delay.ms': 2000,
       listeners: `http://${HOST}:${port}`,
       'rest.advertised.host.name': HOST,
@@ -42,14 +44,20 @@ class Worker extends JavaProcess {
     this.id = `${HOST}:${port}`;
   }
 
-  /** Undefined while it does not answer, or is still reading its topics. */
+  /**
+   * Sends a GET request to the worker's REST API and returns the JSON response. Returns undefined
+   * if the request fails, for example because the worker is still starting.
+   */
   async get(path: string): Promise<unknown> {
     if (!this.isRunning) throw new Error(`a worker has ended: ${this.lastWords}`);
     const answer = await fetch(`http://${this.id}${path}`).catch(() => undefined);
     return answer?.ok === true ? answer.json() : undefined;
   }
 
-  /** Refused while the workers share out their tasks. */
+  /**
+   * Creates or updates a connector. Throws if Connect rejects the request, which it does while the
+   * workers are rebalancing.
+   */
   async connect(name: string, config: Readonly<Record<string, string>>): Promise<true> {
     const answer = await fetch(`http://${this.id}/connectors/${name}/config`, {
       method: 'PUT',
@@ -101,7 +109,8 @@ export async function showConnect(cluster: ClusterProcesses): Promise<string> {
   await cluster.until('the source is there', () => first.connect('source', source));
   await cluster.until('the sink is there', () => first.connect('sink', sink));
   await arrive('at first');
-  // So that each topic has something to remove.
+  // Submit the sink's config a second time, so that each of Connect's internal topics has an
+  // outdated record for compaction to remove.
   await cluster.until('the sink is set up again', () => first.connect('sink', sink));
   const compacted = await compact(cluster, ...TOPICS);
   const busy = await first.workerOf('source');

@@ -1,4 +1,7 @@
-/** Debezium's engine goes on where it was killed: its offsets are in a topic that was compacted meanwhile. */
+/**
+ * Checks that a restarted Debezium engine resumes where it stopped, even though its offsets topic
+ * was compacted in the meantime.
+ */
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';

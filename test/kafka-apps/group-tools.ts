@@ -1,4 +1,7 @@
-/** Kafka's console consumers and its tools for groups, with the new consumer protocol and with a share group. */
+/**
+ * Runs Kafka's console consumers and group admin tools against Flotilla. It covers both the new
+ * consumer protocol (KIP-848) and share groups.
+ */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
@@ -24,7 +27,10 @@ class Stage {
     this.servers = ['--bootstrap-server', cluster.kafkaAddresses.join(',')];
   }
 
-  /** What it prints, with single spaces between columns. */
+  /**
+   * Runs one of Kafka's command-line tools and returns its output, with a single space between
+   * columns.
+   */
   async tool(main: string, args: string): Promise<string> {
     const command = [...javaOptions(), `${TOOLS}.${main}`, ...this.servers, ...args.split(' ')];
     const { stdout } = await promisify(execFile)('java', command);
@@ -53,7 +59,10 @@ class Stage {
     assert.deepEqual(this.read.toSorted(), this.written.toSorted());
   }
 
-  /** Until the group is stable, and then until it has read more. */
+  /**
+   * Waits until the group is stable with the given type and number of members. Then produces new
+   * records, and checks that the group reads each record exactly once.
+   */
   async worksAs(type: string, members: number): Promise<void> {
     await this.cluster.until(`the group is ${type}, with ${members} members`, async () => {
       const { groups } = await this.cluster.ask((one) =>

@@ -1,4 +1,7 @@
-/** `npm run suite -- kafka-apps --install`: brings the programs from Maven Central and PyPI. */
+/**
+ * `npm run suite -- kafka-apps --install`: downloads and installs the Kafka applications that the
+ * suite tests, from Maven Central and PyPI.
+ */
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { classPathOf, fromMaven, runSteps } from '../interop/install.ts';
@@ -7,11 +10,14 @@ export const APPS_CLASS_PATH = classPathOf('apps');
 
 const POM = new URL('pom.xml', import.meta.url).pathname;
 
-/** A virtual environment, which has to stay where it was made. */
+/**
+ * The directory of the Python virtual environment. A virtual environment cannot be moved after it
+ * has been created.
+ */
 const ENVIRONMENT = join(homedir(), '.cache/flotilla-kafka-apps');
 export const APPS_PYTHON = join(ENVIRONMENT, 'bin/python');
 
-/** This Faust does not start with a newer aiokafka. */
+/** aiokafka is pinned because this version of Faust does not start with a newer one. */
 const PIP = ['faust-streaming==0.15.3', 'aiokafka==0.14.0', 'quixstreams==3.28.1'];
 
 export async function installApps(tell: (line: string) => void): Promise<void> {

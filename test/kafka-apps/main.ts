@@ -1,6 +1,9 @@
 /**
- * `npm run suite -- kafka-apps`: programs that need compacted topics, transactions or the new kinds of groups, unchanged, against three
- * broker processes. Without Java, Python or the programs it skips them by name. Exit code 1 when one fails.
+ * `npm run suite -- kafka-apps` runs unmodified Kafka applications against three broker processes.
+ * The applications rely on compacted topics, transactions or the newer group protocols.
+ *
+ * If an application or its runtime (Java or Python) is not installed, it is reported as skipped.
+ * The exit code is 1 if any application fails.
  */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';

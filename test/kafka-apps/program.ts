@@ -1,4 +1,7 @@
-/** An application in a process of its own, whose log goes to a file. It ends with this process. */
+/**
+ * Runs an application as a child process, and writes its standard error to a log file. The child is
+ * killed when the test process exits.
+ */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { createInterface, type Interface } from 'node:readline';
@@ -16,7 +19,7 @@ export class Program implements AsyncDisposable {
   private readonly ended: Promise<void>;
   private readonly lines: Interface;
 
-  /** `env` is added to what this process has. */
+  /** The program inherits this process's environment variables, plus those in `env`. */
   constructor(
     [command, ...args]: readonly [string, ...string[]],
     logPath: string,
@@ -45,7 +48,7 @@ export class Program implements AsyncDisposable {
     return this.child.exitCode === null && this.child.signalCode === null;
   }
 
-  /** The end of what it has logged. */
+  /** The last part of the program's log file. */
   get lastWords(): string {
     return readFileSync(this.logPath, 'utf8').slice(-LOG_SHOWN_CHARACTERS);
   }
@@ -60,12 +63,12 @@ export class Program implements AsyncDisposable {
     return Promise.race([answer, ended]);
   }
 
-  /** Calls it with each line of the output. */
+  /** Calls `take` with each line of the program's output. */
   onLine(take: (line: string) => void): void {
     this.lines.on('line', take);
   }
 
-  /** Its input ends, and so does it. */
+  /** Closes the program's stdin, and waits for the program to exit. */
   async finish(): Promise<void> {
     this.child.stdin!.end();
     await this.ended;
@@ -87,7 +90,10 @@ export class Program implements AsyncDisposable {
   }
 }
 
-/** `classPath` is a file that Maven wrote. */
+/**
+ * Returns the JVM options. `classPath` is the path of a text file to which Maven wrote the class
+ * path.
+ */
 export function javaOptions(classPath = APPS_CLASS_PATH): string[] {
   return [...SMALL_JVM, '-cp', readFileSync(classPath, 'utf8')];
 }

@@ -1,4 +1,7 @@
-/** Faust and Quix Streams: counts come back from their changelog after it was compacted and the local state deleted. */
+/**
+ * Tests that Faust and Quix Streams restore their per-key counts from a compacted changelog topic
+ * after their local state is deleted.
+ */
 import { removeSync } from 'fs-extra/esm';
 import { join } from 'node:path';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
@@ -11,7 +14,7 @@ const ROUNDS = 20;
 
 interface Table {
   readonly topic: string;
-  /** With its arguments. */
+  /** The file name of the Python script, followed by its arguments. */
   readonly program: readonly [string, ...string[]];
 }
 
@@ -39,7 +42,10 @@ async function showTable(cluster: ClusterProcesses, { topic, program }: Table): 
     });
     return started;
   };
-  /** Everything is counted before the next records come, so that the changelog has each count. */
+  /**
+   * Sends one record per key, and waits until the application has counted them all. Waiting after
+   * each round ensures that every intermediate count is written to the changelog.
+   */
   const count = async (running: PythonProcess, round: number): Promise<void> => {
     await send(cluster, topic);
     const isCounted = (): boolean => KEYS.every((key) => counts.get(key) === round);

@@ -1,4 +1,7 @@
-/** A schema registry comes back with every schema after its topic was compacted. */
+/**
+ * Checks that a schema registry still has all of its schemas when it restarts after its topic has
+ * been compacted.
+ */
 import { join } from 'node:path';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';
 import { compact } from './compaction.ts';

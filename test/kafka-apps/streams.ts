@@ -1,6 +1,6 @@
 /**
- * Kafka Streams: tables come back from their changelogs after the directory with their state was deleted. A lost or stale
- * record there would show as a wrong sum.
+ * Checks that Kafka Streams restores its tables from their changelog topics after its state
+ * directory is deleted. A lost or stale changelog record would show up as a wrong total.
  */
 import { removeSync } from 'fs-extra/esm';
 import { join } from 'node:path';

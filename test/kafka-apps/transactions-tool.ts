@@ -1,4 +1,7 @@
-/** kafka-transactions.sh finds the open transactions of a producer, and ends them in both of its ways. */
+/**
+ * Tests Kafka's kafka-transactions.sh against the cluster. The tool must find a producer's open
+ * transactions, and end them with both `forceTerminateTransaction` and `abort`.
+ */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
@@ -32,7 +35,8 @@ export async function showTransactionsTool(cluster: ClusterProcesses): Promise<s
   const [producer] = await tool('describe-producers', ...PARTITION);
   assert.equal(producer?.['ProducerId'], listed?.['ProducerId']);
   assert.equal(producer?.['CurrentTransactionStartOffset'], '0');
-  // With a limit of 0 every open transaction is suspect, and the tool asks its coordinator.
+  // A timeout of 0 makes the tool check every open transaction with its coordinator. The
+  // coordinator knows this transaction, so the tool does not report it as hanging.
   assert.deepEqual(await tool('find-hanging', ...PARTITION, '--max-transaction-timeout', '0'), []);
   await tool('forceTerminateTransaction', '--transactionalId', ID);
   assert.deepEqual(await committed(), []);
@@ -49,7 +53,10 @@ export async function showTransactionsTool(cluster: ClusterProcesses): Promise<s
   return 'list, describe, describe-producers, find-hanging, forceTerminateTransaction and abort';
 }
 
-/** Gives the table that it prints, by the names of the columns. */
+/**
+ * Runs the tool and parses the table that it prints. Returns one object per row, keyed by column
+ * name.
+ */
 async function runTool(cluster: ClusterProcesses, args: readonly string[]): Promise<Row[]> {
   const command = [MAIN, '--bootstrap-server', cluster.kafkaAddresses.join(','), ...args];
   const { stdout } = await promisify(execFile)('java', [...javaOptions(), ...command]);

@@ -1,6 +1,7 @@
 /**
- * The word count of Kafka Streams' examples with exactly_once_v2, through 20 kills. It writes every step of every count, so a
- * word that was counted twice or not at all shows in the output.
+ * Runs the Kafka Streams word count example with exactly_once_v2, while processes are killed 20
+ * times. The example writes every intermediate count, so its output reveals any word that was
+ * skipped or counted twice.
  */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
@@ -12,7 +13,7 @@ import { contentsOf, settledContentsOf, valuesOf } from '../support/partition-co
 import { JavaProcess } from './program.ts';
 
 const MAIN = 'org.apache.kafka.streams.examples.wordcount.WordCountDemo';
-/** The example has chosen them. */
+/** These names are hard-coded in WordCountDemo. */
 const NAMES = {
   group: 'streams-wordcount',
   input: 'streams-plaintext-input',
@@ -59,14 +60,15 @@ function add(counts: Map<string, number>, word: string): number {
   return count;
 }
 
-/** Gives the path of the file. */
+/** Writes the application's properties file, and returns its path. */
 function writeSettings(cluster: ClusterProcesses): string {
   const path = join(cluster.directory, 'count.properties');
   const lines = [
     `bootstrap.servers=${cluster.kafkaAddresses.join(',')}`,
     `state.dir=${join(cluster.directory, 'state')}`,
     'processing.guarantee=exactly_once_v2',
-    // The group does not wait for the session of a killed application to end.
+    // Use static membership, so that a restarted application can rejoin without waiting for its old
+    // session to time out.
     'group.instance.id=only',
   ];
   writeFileSync(path, `${lines.join('\n')}\n`);

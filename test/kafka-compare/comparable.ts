@@ -1,20 +1,30 @@
 /**
- * An answer without what differs between any two brokers: ids, ports, times and the words of messages. Elements of a list
- * that have a name or number are found by it, so one that is missing does not shift the others.
+ * Normalizes a response so that Flotilla's and Kafka's responses can be compared. Values that
+ * differ between any two brokers, such as ids, ports, timestamps and error messages, are replaced
+ * by placeholders.
+ *
+ * List elements are keyed by their name or id if they have one. That way, one missing element does
+ * not make all later elements differ.
  */
 import { splitBatches } from '../../src/client/connection/split-fetched-record-batches.ts';
 import { NO_ID } from '../../src/gateway/kafka/topic-id-lookup-and-errors.ts';
 
 export type Answer = string | number | boolean | null | { readonly [field: string]: Answer };
 
-/** What says nothing about the answer if it is there at all; -1, null and no id are left as they are. */
+/**
+ * The fields whose values are expected to differ between brokers. For these, the comparison checks
+ * only whether a value is present. The values -1, null and the zero UUID mean that it is absent.
+ */
 const ANY_VALUE: ReadonlySet<string> = new Set([
   ...['throttleTimeMs', 'producerId', 'logDir', 'partitionSize', 'totalBytes', 'usableBytes'],
   ...['topicId', 'replicaDirectoryId', 'port', 'leaderEpoch', 'errorMessage', 'documentation'],
   ...['logEndOffset', 'acknowledgeErrorMessage', 'memberEpoch', 'groupEpoch', 'assignmentEpoch'],
 ]);
 const NOTHING: ReadonlySet<unknown> = new Set([-1, null, '', NO_ID]);
-/** The fields by which elements of a list are told apart; the first that is there. */
+/**
+ * The fields that can identify an element of a list, in order of preference. The first of these
+ * fields that has a value becomes the element's key in the comparison.
+ */
 const NAMES = [
   ...['name', 'topic', 'topicName', 'resourceName', 'groupId', 'group', 'key', 'apiKey', 'user'],
   ...['partitionIndex', 'partition', 'index', 'nodeId', 'brokerId', 'replicaId', 'memberId'],
@@ -69,7 +79,10 @@ function nameOf(element: unknown, words: ReadonlyMap<string | number, string>): 
   return found === undefined ? undefined : String(words.get(found) ?? found);
 }
 
-/** The leader epoch differs: Flotilla counts elections, and Kafka begins at 0. */
+/**
+ * Returns the batches as hex, with their leader epochs zeroed. The epochs cannot be compared,
+ * because Flotilla's is the Raft term and Kafka's starts at 0.
+ */
 function recordsOf(records: Uint8Array): Answer {
   const batches = splitBatches(records).map((batch) => {
     const copy = Buffer.from(batch);

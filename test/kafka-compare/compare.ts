@@ -1,17 +1,30 @@
-/** What two answers do not have in common, field by field, and which of it is known. */
+/**
+ * Compares the responses of Kafka and Flotilla field by field, and separates known differences from
+ * unexpected ones.
+ */
 import type { Answer } from './comparable.ts';
 import type { KnownDifference } from './known-differences.ts';
 
 export interface Difference {
-  /** Such as `Metadata 13, all topics: topics.a.partitions.0.leaderId`. */
+  /**
+   * Identifies the response field that differs. It consists of the API name and version, the test
+   * step's title, and the path to the field. For example: `Metadata 13, all topics:
+   * topics.a.partitions.0.leaderId`.
+   */
   readonly where: string;
   readonly kafka: Answer | undefined;
   readonly flotilla: Answer | undefined;
-  /** Both have the same error, and this is a field beside it. */
+  /**
+   * True if both brokers returned the same error code, and the difference is in another field of
+   * that error response.
+   */
   readonly isBesideError: boolean;
 }
 
-/** Each broker has a metadata log of its own. */
+/**
+ * Matches the high watermark of the metadata log. It is left out of the comparison, because Kafka
+ * and Flotilla write different metadata logs.
+ */
 const OF_EACH_BROKER = /^DescribeQuorum .*of the metadata:.*highWatermark$/;
 
 export function compare(
@@ -33,11 +46,12 @@ function differencesOf(
   if (kafka === flotilla) return [];
   if (!isObject(kafka) || !isObject(flotilla)) return [{ where, kafka, flotilla, isBesideError }];
   const error = kafka['errorCode'];
-  // The rest of an answer follows from its error.
+  // If the error codes differ, report only that difference. The other fields of a response depend
+  // on its error code.
   const isSameError = error === flotilla['errorCode'];
   const fields = isSameError ? Object.keys({ ...kafka, ...flotilla }) : ['errorCode'];
   return fields.flatMap((field) => {
-    // More words are no difference.
+    // If Kafka sends no error message, Flotilla is allowed to send one.
     if (field === 'errorMessage' && kafka[field] === null) return [];
     const inner = where.endsWith(':') ? `${where} ${field}` : `${where}.${field}`;
     const isBeside = isSameError && error !== undefined && error !== 0;
@@ -51,7 +65,7 @@ function isObject(answer: Answer | undefined): answer is { readonly [field: stri
 
 export interface Judgement {
   readonly unknown: readonly Difference[];
-  /** How often each occurred. */
+  /** How many times each known difference occurred. */
   readonly counts: ReadonlyMap<KnownDifference, number>;
 }
 

@@ -1,4 +1,7 @@
-/** `npm run suite -- kafka-compare --install`: brings Apache Kafka's broker from Maven Central. */
+/**
+ * Downloads the Apache Kafka broker from Maven Central. Run it with `npm run suite -- kafka-compare
+ * --install`.
+ */
 import { classPathOf, fromMaven, runSteps } from '../interop/install.ts';
 
 export const KAFKA_CLASS_PATH = classPathOf('kafka');

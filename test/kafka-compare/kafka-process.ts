@@ -1,6 +1,6 @@
 /**
- * One broker of Apache Kafka, in KRaft mode and in a directory of its own. Its JVM stays below 512 MB, and ends with
- * this process.
+ * Runs one Apache Kafka broker in KRaft mode, in a temporary directory. Its JVM is tuned to use
+ * less than 512 MB, and is killed when the test process exits.
  */
 import { removeSync } from 'fs-extra/esm';
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
@@ -18,7 +18,10 @@ const JVM = [
   ...['-Xms64m', '-Xmx256m', '-XX:MaxMetaspaceSize=128m', '-XX:ReservedCodeCacheSize=64m'],
   ...['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Xss512k'],
 ];
-/** With it, min.insync.replicas would be a config that somebody has set for the cluster. */
+/**
+ * Disables Eligible Leader Replicas. With that feature enabled, Kafka would report
+ * min.insync.replicas as an explicitly set cluster-wide config.
+ */
 const FEATURES = ['--feature', 'eligible.leader.replicas.version=0'];
 const START_MS_MAX = 60_000;
 const STOP_MS_MAX = 15_000;
@@ -39,7 +42,10 @@ export class KafkaProcess implements AsyncDisposable {
     this.ended = new Promise((resolve) => child.once('exit', () => resolve()));
   }
 
-  /** What is missing on this machine, in words. */
+  /**
+   * Returns undefined if Kafka can run on this machine. Otherwise returns what the user still
+   * needs: either Java, or the command that installs Kafka.
+   */
   static async missing(): Promise<string | undefined> {
     try {
       await promisify(execFile)('java', ['-version']);

@@ -1,14 +1,28 @@
-/** What differs on purpose. The command reports a difference that no longer occurs, and a sentence that the manual lost. */
+/**
+ * The intentional differences between Flotilla and Kafka. Each entry quotes the sentence of the
+ * manual that documents the difference. The comparison reports an entry if the difference does not
+ * occur, or if the sentence is missing from the manual.
+ */
 import type { Answer } from './comparable.ts';
 
 export interface KnownDifference {
-  /** As it stands in docs/reference/kafka-compatibility.md. */
+  /**
+   * The sentence that documents this difference, quoted exactly from
+   * docs/reference/kafka-compatibility.md.
+   */
   readonly sentence: string;
-  /** Matches `Api version, title: path`. */
+  /**
+   * A pattern for the request and the response field that differ. It is matched against text such
+   * as `Metadata 13, all topics: topics.a.partitions.0.leaderId` (API and version, test case, field
+   * path).
+   */
   readonly where: RegExp;
-  /** If only this answer of Kafka's is meant. */
+  /** If set, this entry matches only when Kafka returned this value. */
   readonly kafka?: Answer;
-  /** If only fields beside an error are meant that both have. */
+  /**
+   * If set, this entry applies only if both brokers return the same error code, and the difference
+   * is in another field of that error response.
+   */
   readonly isBesideError?: true;
 }
 
@@ -19,7 +33,7 @@ const ERROR_RESPONSE_FIELDS =
 const NO_CONFIGS = 'Loggers and client metrics have no configs, and groups support only [some]';
 const STATIC_SETTINGS = 'Broker settings cannot be changed at run time';
 
-/** The first that matches counts. */
+/** If a difference matches several entries, the first one is used. */
 export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   { sentence: SPECIFIC_ERROR, where: /errorCode$/, kafka: -1 },
   { sentence: SPECIFIC_ERROR, where: /^DescribeAcls/, kafka: 'disconnected' },

@@ -1,6 +1,9 @@
 /**
- * `npm run suite -- kafka-compare`: the same requests to Apache Kafka and to Flotilla, one broker each, and what differs between
- * their answers. Exit code 1 if a difference is not known or a known one is gone. Without Java or Kafka it skips all.
+ * `npm run suite -- kafka-compare` sends the same requests to one Apache Kafka broker and one
+ * Flotilla broker, and reports how their responses differ.
+ *
+ * It exits with code 1 if it finds a new difference, or if a known difference has disappeared. The
+ * comparison is skipped if Java or Kafka is not installed.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +16,10 @@ import { KafkaProcess } from './kafka-process.ts';
 import { type Findings, reportOf } from './report.ts';
 import { Side } from './side.ts';
 
-/** What both brokers are told, so that their answers can be the same. */
+/**
+ * The settings that both Kafka and Flotilla are started with, so that their responses are
+ * comparable.
+ */
 const SETTINGS = {
   'offsets.topic.num.partitions': 1,
   'offsets.topic.replication.factor': 1,
@@ -21,7 +27,10 @@ const SETTINGS = {
   'group.initial.rebalance.delay.ms': 0,
   'auto.create.topics.enable': true,
 };
-/** Only Kafka has these. They keep it small, let it answer with one broker, and give it ACLs, which Flotilla always has. */
+/**
+ * Settings for the Apache Kafka broker only. They reduce its memory use, let it run as a single
+ * broker, and enable ACLs, which are always enabled in Flotilla.
+ */
 const OF_KAFKA = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:ANONYMOUS',
@@ -81,7 +90,7 @@ async function converse(only: readonly string[]): Promise<Pick<Findings, 'kafka'
   return { kafka: ofKafka.answers, flotilla: ofFlotilla.answers };
 }
 
-// So that Kafka ends, too.
+// Call `process.exit` on a signal, so that the 'exit' handler runs and kills the Kafka process.
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130));
 
 const beganMs = performance.now();

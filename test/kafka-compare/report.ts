@@ -1,16 +1,24 @@
-/** What the command says in the end: each difference that is not meant, and what is wrong with the list of those that are. */
+/**
+ * Builds the final report of the comparison with Kafka. It lists unexpected differences, known
+ * differences that no longer occur or are not documented, and APIs that were not compared.
+ */
 import { SERVED } from '../../src/gateway/kafka/dispatch-request-to-api-handler.ts';
 import type { Answer } from './comparable.ts';
 import { compare, judge, type Difference } from './compare.ts';
 import { KNOWN_DIFFERENCES } from './known-differences.ts';
 
 export interface Findings {
-  /** The answers, by what was asked. */
+  /** Kafka's responses, keyed by the API, version and title of the request. */
   readonly kafka: ReadonlyMap<string, Answer>;
   readonly flotilla: ReadonlyMap<string, Answer>;
-  /** The page that names the known differences. */
+  /**
+   * The text of docs/reference/kafka-compatibility.md, which must mention every known difference.
+   */
   readonly manual: string;
-  /** Everything was asked, so what did not come up is gone. */
+  /**
+   * True if the full comparison was run. Only then can the report conclude that a known difference
+   * no longer occurs, or that an API was never compared.
+   */
   readonly isWhole: boolean;
 }
 
@@ -39,7 +47,10 @@ export function reportOf({ kafka, flotilla, manual, isWhole }: Findings): {
   return { lines: [...faults, sum], isFine: faults.length === 0 };
 }
 
-/** One for the versions of an API that differ in the same way. */
+/**
+ * Formats the differences for the report. If several versions of an API show the same difference,
+ * they share one entry.
+ */
 function linesOf(differences: readonly Difference[]): string[] {
   const versions = new Map<string, string[]>();
   for (const { where, kafka, flotilla } of differences) {

@@ -1,20 +1,29 @@
-/** One of the two brokers: takes requests, and writes down every answer in a form that can be compared. */
+/**
+ * Sends requests to one of the two brokers under comparison (Kafka or Flotilla), and records each
+ * response in a normalized form.
+ */
 import type { ApiName, RequestDraft, ResponseBody } from '../../src/protocol/kafka/api-registry.ts';
 import { TcpNetwork } from '../../src/transport/tcp-network.ts';
 import { KafkaClient } from '../support/kafka-client.ts';
 import { comparable, type Answer } from './comparable.ts';
 
-/** Behind the correlation id, in the answer to ApiVersions. */
+/** The byte offset of the error code in an ApiVersions response, right after the correlation id. */
 const ERROR_AT = 4;
 const ANSWER_MS_MAX = 20_000;
 
 export type Versions = ReadonlyMap<ApiName, { readonly min: number; readonly max: number }>;
 
 export class Side {
-  /** In the order of the requests, by what was asked. */
+  /**
+   * The broker's responses, in request order. Each key consists of the request's API name, version
+   * and title.
+   */
   readonly answers = new Map<string, Answer>();
   private readonly address: string;
-  /** What only this broker calls so, such as its ids, and the word that both have for it. */
+  /**
+   * Maps values that are specific to this broker, such as its port and ids, to placeholders such as
+   * `<port>`. This makes the responses of the two brokers comparable.
+   */
   private readonly words = new Map<string | number, string>();
   private client: KafkaClient | undefined;
 
@@ -27,7 +36,10 @@ export class Side {
     this.words.set(own, `<${word}>`);
   }
 
-  /** Undefined if the broker closes the connection instead. */
+  /**
+   * Sends a request and records its response for the comparison. Returns undefined if the broker
+   * closes the connection without responding.
+   */
   async ask<Name extends ApiName>(
     title: string,
     api: Name,
@@ -41,7 +53,10 @@ export class Side {
     return body;
   }
 
-  /** Without a trace in the comparison: for what a request needs to be there. */
+  /**
+   * Sends a request without recording its response for the comparison. Use this for setup requests
+   * that a later request depends on.
+   */
   async askQuietly<Name extends ApiName>(
     api: Name,
     version: number,
@@ -62,7 +77,10 @@ export class Side {
     }
   }
 
-  /** A frame without its size, over a connection of its own. Only the error of an answer is compared. */
+  /**
+   * Sends a raw request frame, given without its size prefix, on a new connection. Only the error
+   * code of the response is recorded for the comparison.
+   */
   async send(api: string, version: number, frame: Uint8Array): Promise<void> {
     const [host, port] = this.address.split(':');
     const connection = await new TcpNetwork().connect({ host: host!, port: Number(port) });

@@ -50,7 +50,10 @@ export class Clients {
     return { stop: () => (stop.abort(), running) };
   }
 
-  /** Writes each value in its own transaction, and commits all but `aborted`. */
+  /**
+   * Writes each value in its own transaction. The transaction is aborted if the value is the string
+   * 'aborted', and committed otherwise.
+   */
   async transact(topic: string, values: readonly string[]): Promise<void> {
     const producer = this.kafka.producer({ ...PRODUCER, transactionalId: topic });
     await producer.connect();
@@ -75,7 +78,10 @@ export class Clients {
     return { stop: () => consumer.disconnect() };
   }
 
-  /** Reads the topic until `wait` resolves, with a group name that MirrorMaker excludes. */
+  /**
+   * Reads the topic until `wait` resolves. The group id starts with `console-consumer-`, so that
+   * MirrorMaker does not mirror this group's offsets.
+   */
   async read(
     topic: string,
     wait: (records: readonly EachMessagePayload[]) => Promise<unknown>,

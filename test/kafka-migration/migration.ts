@@ -1,4 +1,7 @@
-/** One migration as the guide describes it. The way back is the same with the clusters swapped. */
+/**
+ * Migrates from one cluster to another by following docs/operate/from-kafka.md. Migrating back uses
+ * the same steps, with the source and target swapped.
+ */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import kafkajs, { type EachMessagePayload } from 'kafkajs';
@@ -9,7 +12,10 @@ import type { Clients } from './clients.ts';
 const GROUP = 'billing';
 const PARTITIONS = 3;
 const DELETED_PER_PARTITION = 500;
-/** Two of the guide's checkpoint intervals. */
+/**
+ * How long to wait for MirrorMaker to sync the group offsets: twice the checkpoint interval that
+ * the migration guide configures.
+ */
 const OFFSET_SYNC_MS = 10_000;
 
 const CONFIGS = {
@@ -24,7 +30,10 @@ const CONFIGS = {
 const NOT_COPIED = { 'message.timestamp.type': 'LogAppendTime' };
 export const TOPICS = Object.keys(CONFIGS);
 
-/** The values of `orders`, across both migrations. */
+/**
+ * The record values that were acknowledged and consumed in the `orders` topic, during both the
+ * migration to Flotilla and the migration back to Kafka.
+ */
 export interface History {
   readonly acknowledged: string[];
   readonly consumed: Set<string>;
@@ -48,7 +57,9 @@ export async function createTopics(kafka: Clients, until: Migration['until']): P
   for (const topic of TOPICS) {
     await until(`${topic} has leaders`, () => kafka.admin.fetchTopicOffsets(topic));
   }
-  // These make the offsets of the clusters differ, so an untranslated offset would skip records.
+  // Write some records and delete them, so that the same record has different offsets in the two
+  // clusters. A consumer would then skip records if its committed offset were copied without
+  // translation.
   const messages = Array.from({ length: PARTITIONS * DELETED_PER_PARTITION }, (_, at) => ({
     partition: at % PARTITIONS,
     value: 'deleted',
@@ -72,7 +83,10 @@ export async function createTopics(kafka: Clients, until: Migration['until']): P
   await kafka.transact('payments', ['first', 'aborted', 'last']);
 }
 
-/** Returns a summary. */
+/**
+ * Migrates the topics and a consumer group from the source cluster to the target with MirrorMaker,
+ * and checks that the group skips no records. Returns a one-line summary.
+ */
 export async function migrate(migration: Migration): Promise<string> {
   const { source, target, history, until } = migration;
   const { acknowledged, consumed } = history;
@@ -84,7 +98,8 @@ export async function migrate(migration: Migration): Promise<string> {
   });
   await checkConfigs(migration);
 
-  // The group stops first, so that it moves over with a backlog.
+  // Stop the consumer before the producer, so that the group still has unread records when it moves
+  // to the target cluster.
   await consumer.stop();
   const stoppedAt = acknowledged.length;
   await until('there is a backlog', () => Promise.resolve(acknowledged.length > stoppedAt + 1000));

@@ -9,7 +9,10 @@ import { codeBlocks } from '../support/code-blocks.ts';
 export const MIRROR_CLASS_PATH = classPathOf('mirror-maker');
 
 const GUIDE = join(ROOT, 'docs/operate/from-kafka.md');
-/** The suite's Kafka has only one broker. */
+/**
+ * Sets every replication factor to 1, because the Kafka cluster in this test suite has only one
+ * broker.
+ */
 const SINGLE_REPLICA = [
   ...['', 'checkpoints.topic.', 'heartbeats.topic.', 'offset-syncs.topic.'],
   ...['config.storage.', 'offset.storage.', 'status.storage.'],

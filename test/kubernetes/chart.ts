@@ -1,6 +1,7 @@
 /**
- * The life of a release with TLS and users, under load. After each step, every acknowledged record
- * must be readable, and all volumes must belong to one cluster.
+ * Tests the Helm chart with TLS and authentication. It installs a release, and then restarts,
+ * scales and repairs it under load. After each step, every acknowledged record must be readable,
+ * and all volumes must belong to the same cluster.
  */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
@@ -21,7 +22,10 @@ const VALUES = [
   'external.enabled=true,external.type=NodePort',
 ].join();
 
-/** Only the kind has to exist. The Prometheus Operator does not run here. */
+/**
+ * A minimal CustomResourceDefinition, so that the API server accepts the chart's PodMonitor. No
+ * real schema is needed, because this test does not run the Prometheus Operator.
+ */
 const POD_MONITOR_DEFINITION = {
   metadata: { name: 'podmonitors.monitoring.coreos.com' },
   spec: {
@@ -167,7 +171,10 @@ class Release {
     for (const id of this.brokers().map((pod) => this.identityOf(pod))) assert(!old.includes(id));
   }
 
-  /** With three replicas, a partition could lose its majority here. */
+  /**
+   * Destroys the volumes of two brokers at once. The replication factor is raised to 5 first,
+   * because a partition with three replicas could lose its majority.
+   */
   async healTwo(): Promise<void> {
     await this.flotilla('topic', 'set-replication-factor', 'orders', '5', '--watch');
     await this.heal(1, 3);

@@ -1,4 +1,7 @@
-/** A real etcd, API server and controller manager. They end with the suite's PID namespace. */
+/**
+ * Starts a real Kubernetes control plane: etcd, the API server and the controller manager. These
+ * processes run in the test suite's PID namespace, so they are killed when the suite exits.
+ */
 import { spawn } from 'node:child_process';
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { openSync, readFileSync, writeFileSync } from 'node:fs';
@@ -12,7 +15,10 @@ export const NAMESPACE = 'streams';
 const SERVER = 'https://127.0.0.1:6443';
 const CONTROLLERS = 'statefulset,job,serviceaccount,garbagecollector,disruption,pvc-protection';
 
-/** Calls the API server. A path that does not start with a slash is inside the namespace. */
+/**
+ * Sends a request to the Kubernetes API server. A path without a leading slash is relative to the
+ * suite's Kubernetes namespace (`NAMESPACE`).
+ */
 export type Api = <T>(method: string, path: string, body?: object) => Promise<T>;
 
 export async function startControlPlane(work: string): Promise<Api> {

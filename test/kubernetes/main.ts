@@ -35,7 +35,8 @@ const { values: options } = parseArgs({
     cache: { type: 'string', default: join(homedir(), '.cache/flotilla-kubernetes') },
     'no-build': { type: 'boolean' },
     help: { type: 'boolean' },
-    // The work directory, which only the process inside the namespaces gets.
+    // Internal option. The script passes its work directory here when it restarts itself inside the
+    // namespaces.
     inside: { type: 'string' },
   },
 });
@@ -60,7 +61,8 @@ async function outside(): Promise<number> {
   mkdirSync(cache, { recursive: true });
   await step('download the base image and the packages', () => download(cache));
   const work = mkdtempSync(join(tmpdir(), 'flotilla-kubernetes-'));
-  // These signals end the namespaces, and this process then cleans up.
+  // Ignore these signals in this process, so that it can still clean up after they stop the child
+  // process.
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => undefined);
   const namespaces = ['--net', '--mount', '--pid', '--fork', '--mount-proc', '--kill-child'];
   const self = [process.execPath, ...process.execArgv, ...process.argv.slice(1), '--inside', work];

@@ -56,7 +56,7 @@ interface Pod {
 
 export interface RunningPod {
   readonly name: string;
-  /** Also the name of the container. */
+  /** The pod's UID, which is also used as the name of its container. */
   readonly uid: string;
   readonly ip: string;
   readonly host: string | undefined;
@@ -112,7 +112,8 @@ export class PodRunner {
 
   private async loop(): Promise<void> {
     const report = (error: unknown): void => {
-      // A controller may delete a pod at any time.
+      // Ignore HTTP 404 and 409 errors, because a Kubernetes controller can delete a pod at any
+      // time.
       if (this.isStopped || /"code":40[49]/.test(String(error))) return;
       console.log(`       ${String(error).slice(0, 300)}`);
     };
@@ -158,7 +159,9 @@ export class PodRunner {
     const claim = pod.spec.volumes.find((one) => one.persistentVolumeClaim)?.persistentVolumeClaim;
     const found = claim && (await this.claim(claim.claimName).catch(() => undefined));
     if (claim !== undefined && (found === undefined || found.deletionTimestamp !== undefined)) {
-      // As with the real scheduler, this update makes the controller create the missing claim.
+      // The pod's volume claim is missing or is being deleted. Mark the pod as unschedulable, as
+      // the real scheduler does. This status update prompts the StatefulSet controller to create
+      // the claim.
       const message = `no claim at ${Date.now()}`;
       return this.setStatus(pod, {
         conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }],
@@ -181,7 +184,8 @@ export class PodRunner {
     const args = ['run', '--rm', '--name', uid, '--network', 'pods', '--ip', ip, '--pull', 'never'];
     args.push('--cgroup-parent', this.sandbox.cgroup, '--no-healthcheck', '--image-volume=ignore');
     args.push('--no-hosts', '--volume', `${HOSTS_FILE}:/etc/hosts:ro`, '--dns', '127.0.0.1');
-    // The API server has enforced the "restricted" policy, which these options implement.
+    // These options apply the "restricted" Pod Security Standard. The API server has already
+    // checked that the pod's spec meets that standard.
     args.push('--user', `${securityContext.runAsUser}:${securityContext.runAsGroup}`);
     args.push('--read-only', '--read-only-tmpfs=false', '--cap-drop', 'all');
     args.push('--security-opt', 'no-new-privileges');

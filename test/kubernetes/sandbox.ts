@@ -8,11 +8,17 @@ export interface Sandbox {
   readonly cache: string;
   /** Deleted after the run. */
   readonly work: string;
-  /** A relative path, so that the containers stay within the limits of the caller. */
+  /**
+   * The parent cgroup of the containers. The path is relative, so the containers stay under the
+   * resource limits of the process that runs the suite.
+   */
   readonly cgroup: string;
 }
 
-/** Shared by the suite and the pods, in place of cluster DNS. */
+/**
+ * The hosts file that the test suite and the pods share. It takes the place of the Kubernetes
+ * cluster's DNS.
+ */
 export const HOSTS_FILE = '/run/hosts';
 export const LOCALHOST_LINE = '127.0.0.1 localhost\n';
 
@@ -31,7 +37,8 @@ export async function prepareSandbox({ cache, work }: Sandbox): Promise<void> {
   };
   mkdirSync('/run/podman-networks');
   const files = {
-    // crun rejects hybrid cgroups, and there is no systemd to manage them.
+    // Use runc, because podman's other runtime, crun, rejects hosts that mix cgroups v1 and v2. Use
+    // cgroupfs to manage cgroups, because the sandbox has no systemd.
     CONTAINERS_CONF: `[containers]
 cgroups = "no-conmon"
 log_driver = "k8s-file"
@@ -54,11 +61,14 @@ runroot = "/run/containers/storage"
     process.env[variable] = join(work, variable);
     writeFileSync(join(work, variable), text);
   }
-  // An interrupted run may have left some behind.
+  // Remove any containers that an interrupted run left behind.
   await removeContainers();
 }
 
-/** Affects only the suite's own storage. */
+/**
+ * Removes all containers and volumes of this test suite. Other containers on the machine are not
+ * affected, because the suite has its own podman storage directory.
+ */
 export async function removeContainers(): Promise<void> {
   await run('podman', 'rm', '--all', '--force', '--volumes', '--time', '0');
   await run('podman', 'volume', 'rm', '--all', '--force');

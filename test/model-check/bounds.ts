@@ -3,18 +3,24 @@ import type { Membership } from '../../src/model/log-entry.ts';
 /** The bounds of a model. Within them, every ordering of events is explored. */
 export interface Bounds {
   readonly servers: number;
-  /** The highest term. Up to it, any server may start an election at any time. */
+  /**
+   * The highest term that the model explores. Until this term is reached, any server can start an
+   * election at any time.
+   */
   readonly termMax: number;
   /**
-   * The number of offsets that a proposal can span. With both 1 and 2, two leaders' batches can
-   * start at the same offset and end at different ones.
+   * The batch sizes, in offsets, that a leader can propose. With [1, 2], for example, the batches
+   * of two leaders can start at the same offset but end at different offsets.
    */
   readonly batchSizes: readonly number[];
   /** If false, every write is durable immediately. */
   readonly areDisksSlow: boolean;
-  /** Leaders send heartbeats at any time, not only entries. */
+  /** If true, a leader can send a heartbeat at any time. */
   readonly hasHeartbeats: boolean;
-  /** If false, each message carries all available entries. */
+  /**
+   * If true, each AppendEntries request carries at most one entry. If false, it carries all
+   * available entries.
+   */
   readonly hasShortMessages: boolean;
   /**
    * The initial members, and the configurations that a leader may switch to at any time. This
@@ -25,7 +31,10 @@ export interface Bounds {
   readonly budget: Readonly<Record<Spending, number>>;
 }
 
-/** Events with a budget that is shared by all servers. An `UNLIMITED` budget is never used up. */
+/**
+ * The kinds of events whose number is limited in a run. Each kind has one budget, which all servers
+ * share. A budget of `UNLIMITED` never runs out.
+ */
 export const SPENDINGS = [
   'campaigns',
   'proposals',
@@ -44,7 +53,10 @@ export function packBudget(budget: Bounds['budget']): number {
   return SPENDINGS.reduce((packed, name, i) => packed | (budget[name] << (4 * i)), 0);
 }
 
-/** Undefined when nothing is left. */
+/**
+ * Subtracts one from the budget for `spending`, and returns the new packed budgets. Returns
+ * undefined if that budget is already used up.
+ */
 export function spend(packed: number, spending: Spending | undefined): number | undefined {
   if (spending === undefined) return packed;
   const shift = 4 * SPENDINGS.indexOf(spending);

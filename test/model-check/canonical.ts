@@ -6,7 +6,9 @@ import type { Renaming } from './server-text.ts';
 import type { Sites } from './sites.ts';
 
 export interface CanonicalForm {
-  /** The servers' states, without their inboxes. */
+  /**
+   * One number per server that identifies its local state, excluding the messages in flight to it.
+   */
   readonly locals: readonly number[];
   readonly history: number;
   readonly sites: readonly number[];

@@ -33,12 +33,15 @@ interface Committed {
 
 interface History {
   readonly leaderOfTerm: ReadonlyMap<number, number>;
-  /** By the position where the entry begins. */
+  /** The committed entries, keyed by the log position at which each entry begins. */
   readonly committed: ReadonlyMap<string, Committed>;
   /** The voters of the latest committed configuration, or the new voters if it is joint. */
   readonly voters: readonly number[];
   readonly after: Map<number, number>;
-  /** By server state: a bit set of the committed entries on its disk. */
+  /**
+   * Caches which of the committed entries a server has on its disk. The key is the id of the
+   * server's state, and the value has one bit per committed entry.
+   */
   readonly durable: Map<number, number>;
   readonly codes: (number | undefined)[];
 }
@@ -184,8 +187,11 @@ export class Histories {
 }
 
 /**
- * "If two logs contain an entry with the same index and term, then the logs are identical in all entries up through the
- * given index": then each has the same entry before it, with the same term.
+ * Checks Raft's Log Matching Property: "If two logs contain an entry with the same index and term,
+ * then the logs are identical in all entries up through the given index."
+ *
+ * By induction, it is enough to check that the two entries are equal, and that the entries just
+ * before them have the same term.
  */
 function checkLogMatching(a: LogContent, b: LogContent): void {
   for (const [i, entry] of a.entries.entries()) {

@@ -1,7 +1,9 @@
 /**
- * `npm run suite -- model-check [WORLD...] [--seconds N] [--states N] [--breadth-first]
- * [--planted]`: prints statistics for each world or planted bug. Exits with code 1 if a property is
- * violated or a planted bug is missed.
+ * Runs the model checker on each model (a "world") and prints statistics. With `--planted`, it
+ * checks that deliberately injected bugs are found. Exits with code 1 if a property is violated or
+ * an injected bug is missed.
+ *
+ *   npm run suite -- model-check [WORLD...] [--seconds N] [--states N] [--breadth-first] [--planted]
  */
 import { commandLine } from '../support/command-line.ts';
 import { PLANTED_BUGS, withPlanted } from './planted.ts';

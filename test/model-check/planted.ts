@@ -1,7 +1,7 @@
 /**
- * Known bugs of Raft implementations, planted in a temporary copy of src/raft so that production
- * code needs no switches. A search text must match exactly once, which keeps this table in sync
- * with the sources.
+ * Known bugs from Raft implementations, which the model checker must find. Each bug is injected by
+ * search and replace in a temporary copy of src/raft, so production code needs no test flags. The
+ * `search` text must match exactly once, so an outdated entry is noticed when the source changes.
  */
 import { copySync, removeSync } from 'fs-extra/esm';
 import { mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -14,7 +14,10 @@ import type { KnownFault } from '../support/known-faults.ts';
 
 export interface PlantedBug {
   readonly what: string;
-  /** The world in which to search for the bug. */
+  /**
+   * The name of the model configuration in which to search for the bug (a key of `WORLDS` in
+   * worlds.ts).
+   */
   readonly world: string;
   readonly file: string;
   readonly search: string;
@@ -216,7 +219,10 @@ export const PLANTED_BUGS: Readonly<Record<string, PlantedBug>> = {
 
 const SOURCES = fileURLToPath(new URL('../../src', import.meta.url));
 
-/** Calls `use` with the core that has the bug. */
+/**
+ * Inserts the bug into a temporary copy of src/raft, and calls `use` with the `Raft` class from
+ * that copy.
+ */
 export async function withPlanted<T>(
   { file, search, replace }: PlantedBug,
   use: (core: typeof Raft) => T,

@@ -1,4 +1,7 @@
-/** A step of a model as a line of a golden trace (docs/internals/testing.md has the legend). */
+/**
+ * Formats one step of the model checker as text, in the same notation as the golden traces.
+ * docs/internals/testing.md explains the notation.
+ */
 import { showEffect, showMessage, showState } from '../support/raft-print.ts';
 import type { ServerStates } from './server-states.ts';
 import type { Action } from './server.ts';

@@ -1,10 +1,16 @@
 /**
- * Explores all states of a model. A state is a few numbers (sites.ts, histories.ts), stored with
- * the step that led to it. Three reductions keep the search small. States that differ only in
- * server names are explored once (canonical.ts). States subsumed by another are skipped
- * (visited-states.ts). Responses that do not change their sender are sent immediately, since extra
- * messages never disable a step. Depth-first search finds subsuming states early, and breadth-first
- * search finds a shortest counterexample.
+ * Explores all states of a model. Each state is encoded as a few numbers (sites.ts, histories.ts),
+ * and is stored with the step that led to it.
+ *
+ * Three reductions keep the search small:
+ * - States that differ only in server names are explored once (canonical.ts).
+ * - A state is skipped if another state subsumes it, meaning that the other state differs only by
+ * having more messages in flight (visited-states.ts).
+ * - If a server can respond to a message without changing its own state, it responds immediately.
+ * This is safe because an extra message never prevents a step.
+ *
+ * Depth-first search lets more states be skipped early. Breadth-first search finds a shortest
+ * counterexample.
  */
 import { InvariantViolation } from '../../src/base/invariant.ts';
 import { Raft } from '../../src/raft/raft-node.ts';
@@ -21,7 +27,7 @@ export interface SearchOptions {
   readonly order?: 'depth-first' | 'breadth-first';
   readonly statesMax?: number;
   readonly secondsMax?: number;
-  /** The class to check. Defaults to the production core. */
+  /** The Raft implementation to check. Defaults to the production one. */
   readonly core?: typeof Raft;
   /** Disables all reductions except symmetry, to verify that they lose no states. */
   readonly isPlain?: boolean;
@@ -34,14 +40,20 @@ export interface SearchResult {
   /** How many of those states remain distinct if messages in flight are ignored. */
   readonly kernels: number;
   readonly transitions: number;
-  /** The length of the longest path. For breadth-first search, the longest shortest path. */
+  /**
+   * The most steps that the search took from the initial state to reach any state. Breadth-first
+   * search reaches each state in the fewest possible steps.
+   */
   readonly depth: number;
   /** States that were found but not yet explored. */
   readonly frontier: number;
   readonly seconds: number;
   /** The number of distinct single-server states. */
   readonly serverStates: number;
-  /** How many (server state, obsolete response) pairs were verified to have no effect. */
+  /**
+   * The search drops obsolete responses, on the assumption that they have no effect. This is the
+   * number of test deliveries that were made to verify that assumption.
+   */
   readonly voidTried: number;
   /** The violation, with the steps that lead to it. */
   readonly violation: { readonly message: string; readonly way: readonly string[] } | undefined;
@@ -58,12 +70,23 @@ class Search {
   private readonly histories: Histories;
   private readonly canonical: Canonical;
   private readonly covered: Covered;
-  /** Sites, history, budget; depth, parent, server and place of the step. */
+  /**
+   * One row of numbers for each state that the search has found. A row starts with the state
+   * itself: one number per server (sites.ts), the history variables, and the remaining event
+   * budget. The rest records how the state was reached: its depth, its parent row, the server that
+   * took the step, and the index of that step.
+   */
   private readonly records: Records;
-  /** The records left to explore, starting at `head`. */
+  /**
+   * The states that are waiting to be explored, as indexes into `records`. The queue starts at
+   * `head`.
+   */
   private readonly pending: number[] = [];
   private head = 0;
-  /** The records in the agenda that have since been subsumed. */
+  /**
+   * The states in `pending` that will be skipped, because a state that was found later subsumes
+   * them.
+   */
   private readonly idle = new Set<number>();
   private readonly startedAtMs = performance.now();
   private transitions = 0;
@@ -175,7 +198,9 @@ class Search {
     this.pending.push(record);
     const isShortest = this.options.order === 'breadth-first';
     for (const other of below) {
-      // A shorter path is still explored.
+      // The new state subsumes `other`, so `other` can be skipped. The exception is a breadth-first
+      // search that reached `other` in fewer steps, because `other` might lead to a shorter
+      // counterexample.
       if (!isShortest || this.depthOf(other) === way[0]) this.idle.add(other);
     }
   }
@@ -199,7 +224,10 @@ class Search {
     return describeStep(this.sites.locals, this.sites.localOf(site), server + 1, key);
   }
 
-  /** Requires a completed search. */
+  /**
+   * The search skips responses that it considers obsolete. This method verifies that delivering
+   * them really has no effect. Call it only after the search has completed.
+   */
   private checkVoid(): Pick<SearchResult, 'voidTried' | 'violation'> {
     try {
       return { voidTried: this.sites.locals.checkVoid(), violation: undefined };

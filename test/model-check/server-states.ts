@@ -19,7 +19,9 @@ export interface Local {
 }
 
 /**
- * The externally visible result of an action, or a description of the invariant that it violates.
+ * The result of one action on one server. If the action violates an invariant, the result is the
+ * error message. Otherwise it holds the ids of the server's new state (`local`), of the messages
+ * that it sent, and of the history event, if there is one.
  */
 export type Move =
   | string
@@ -59,7 +61,11 @@ export class ServerStates {
     return this.events.values[event]!;
   }
 
-  /** `key` is a packet, or `~index` of one of the server's own actions. */
+  /**
+   * Returns the transition that server state `number` makes for one input. If `key` is 0 or more,
+   * it identifies a received message. If `key` is negative, `~key` is the index of a local action,
+   * such as a timeout.
+   */
   move(number: number, key: number): Move {
     const { moves } = this.at(number);
     let move = moves.get(key);
@@ -75,7 +81,10 @@ export class ServerStates {
     return { kind: 'receive', from: senderOf(key), message: this.messageIn(key) };
   }
 
-  /** The full outcome, for a report. */
+  /**
+   * Runs the action again and returns its full outcome, including details that the cache omits.
+   * This is used to print a counterexample.
+   */
   outcomeOf(number: number, key: number): Outcome {
     return this.model.act(this.at(number).server, this.actionOf(number, key));
   }
@@ -89,16 +98,19 @@ export class ServerStates {
   }
 
   /**
-   * Whether a response is obsolete: its term is durably over, or this server is not and never will
-   * be a candidate in that term. checkVoid verifies this against the core.
+   * True if the response in `packet` can never affect a server in state `number`. For example, the
+   * server has already persisted a higher term, or it did not campaign in the response's term and
+   * no longer can.
+   *
+   * `checkVoid` verifies that the Raft core really ignores these responses.
    */
   isVoid(number: number, packet: number): boolean {
     return isVoid(this.at(number).server, this.messageIn(packet));
   }
 
   /**
-   * Delivers every obsolete message to every server state, verifies that it has no effect, and
-   * returns the count.
+   * Verifies that obsolete messages have no effect. It delivers each message to every server state
+   * in which that message is obsolete, and returns the number of deliveries.
    */
   checkVoid(): number {
     let tried = 0;
@@ -169,7 +181,9 @@ function isVoid({ raft, disk }: ModelServer, message: Message): boolean {
   if (!isOfVote && message.kind !== 'append-entries-response') return false;
   const durableTerm = disk.hardState.currentTerm;
   if (message.term !== durableTerm) return message.term < durableTerm;
-  // A granted pre-vote carries the candidate's next term, and a rejected one its current term.
+  // A granted pre-vote carries the term that the candidate wants to start. Here the server has
+  // already reached that term, so the response is obsolete. A rejected pre-vote can carry the
+  // server's current term, so it still matters.
   if (isOfVote && message.isPreVote) return message.voteGranted;
   const isCandidate = raft.role === 'candidate' || raft.role === 'leader';
   return !(isCandidate && raft.currentTerm === durableTerm);
@@ -190,7 +204,10 @@ export function receiverOf(packet: number): number {
   return packet % IDS;
 }
 
-/** The packet without its receiver, after a renaming. */
+/**
+ * Renames the packet's sender, and returns one number that encodes only the message and that
+ * sender. The receiver is left out.
+ */
 export function renamedFrom(packet: number, { ids }: Renaming): number {
   return Math.floor(packet / (IDS * IDS)) * IDS + ids[senderOf(packet)]!;
 }

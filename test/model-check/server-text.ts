@@ -1,7 +1,7 @@
 /**
- * Serializes a model server as text, such that servers with equal text behave identically.
- * References to other servers are placeholders, so that states that differ only in server names can
- * be merged.
+ * Serializes a server's state as text for the model checker. Two servers with the same text behave
+ * identically. Server ids are written as placeholders, so that the checker can recognize states
+ * that differ only in how the servers are numbered.
  */
 import type { ReplicaId } from '../../src/model/log-entry.ts';
 import type { Position } from '../../src/model/log-position.ts';
@@ -9,7 +9,8 @@ import { ConfigurationHistory } from '../../src/raft/membership-configuration-hi
 import type { ModelServer } from './server.ts';
 
 /**
- * Omitted: tick counters, since timeouts are actions in the model, and fields that never change.
+ * The fields that are left out of the serialized state. Tick counters are not needed, because the
+ * model triggers timeouts explicitly. Fields that never change are not needed either.
  */
 const LEFT_OUT = new Set([
   'settings',
@@ -25,25 +26,28 @@ const LEFT_OUT = new Set([
   'electionTicks',
   'electionTicksElapsed',
   'directoryId',
-  // The log end a few ticks ago, used only for display.
+  // These two fields only track a follower's replication progress for display.
   'target',
   'copiedBytes',
-  // Only read by ticks without a heartbeat, by idle heartbeats, and on a full disk. The model has
-  // none of these.
+  // These fields matter only in situations that the model never has: a tick that sends no
+  // heartbeat, a heartbeat of an idle Raft group, and a full disk.
   'commitSent',
   'reportedHasSpace',
-  // The window of 256 messages and 8 MiB, which no model comes close to filling.
+  // These fields enforce the in-flight limit of 256 messages and 8 MiB per follower. No model comes
+  // close to that limit.
   'inflight',
   'inflightBytes',
 ]);
 /**
- * These fields hold plain ids, because servers are not renamed in models with membership changes.
+ * The fields that list a Raft group's members. They are serialized with real server ids instead of
+ * placeholders. This is safe because the model checker never renames servers in a model whose
+ * membership can change.
  */
 const NAMES_REPLICAS = new Set(['voters', 'oldVoters', 'learners']);
 const NAMES_A_SERVER = new Set(['votedFor', 'leader', 'nodeId', 'to', 'transferTo']);
 const KEYED_BY_SERVER = new Set(['votes', 'peers']);
 
-/** `ids[id]` is the name that server `id` gets. */
+/** A permutation of the server ids: server `id` is renamed to `ids[id]`. */
 export interface Renaming {
   readonly index: number;
   readonly ids: readonly number[];
@@ -96,13 +100,18 @@ function encode(value: unknown, key: string): string {
       const shown = isByServer ? `§${String(name)}` : name;
       return `${String(shown)}:${encode(item, key)}`;
     });
-    // The items can only be sorted after renaming.
+    // If the map is keyed by server id, the order of its items changes when the servers are
+    // renamed. So leave the items unsorted and enclose them in ⟦ ⟧. `named` sorts them after it has
+    // renamed the servers.
     return isByServer ? `⟦${items.join('¦')}⟧` : `{${items.sort(compare).join()}}`;
   }
   return encodeFields(value);
 }
 
-/** The end position of the first configuration is irrelevant. */
+/**
+ * Serializes each Raft configuration in the history together with its log position. The position of
+ * the oldest configuration is omitted, because it does not affect the server's behavior.
+ */
 function textOfHistory(history: ConfigurationHistory): string {
   const items = history.toArray().map(({ position, configuration }, i) => {
     return `${i === 0 ? '' : encode(position, '')}${textOfConstant(configuration)}`;

@@ -38,17 +38,19 @@ export type Action =
   | { readonly kind: 'change'; readonly membership: Membership }
   | { readonly kind: 'receive'; readonly from: number; readonly message: Message };
 
-/** The externally visible result of an action. */
+/** The result of one action, including the server's new state and the messages that it sent. */
 export interface Outcome {
   readonly server: ModelServer;
   readonly sent: readonly { readonly to: number; readonly message: Message }[];
   readonly effects: readonly Effect[];
   readonly isElected: boolean;
-  /** The entries that the server considers committed, if they have grown. */
+  /**
+   * All of the server's committed entries if the action advanced its commit index. Otherwise empty.
+   */
   readonly committed: readonly LogEntry[];
 }
 
-/** The parts of a core that count ticks. */
+/** The internal tick counters of a Raft node. */
 interface Counting {
   readonly state: {
     electionTicks: number;
@@ -130,7 +132,8 @@ export class ServerModel {
   }
 
   /**
-   * Does not modify `before`. Throws InvariantViolation if a single-server invariant is violated.
+   * Applies the action to a copy of the server state `before`. Throws InvariantViolation if a
+   * single-server invariant is violated.
    */
   act(before: ModelServer, action: Action): Outcome {
     const server = cloneGraph(before);
@@ -241,7 +244,7 @@ class Act {
     if (effect.kind === 'persist-hard-state') disk.writeHardState(effect.hardState);
     if (effect.kind === 'truncate') disk.write(effect);
     if (effect.kind === 'append') {
-      // Each entry is a separate write, so that a crash can tear the group at any point.
+      // Write each entry separately, so that a simulated crash can happen between any two entries.
       for (const entry of effect.entries) disk.write({ kind: 'append', entries: [entry] });
     }
     if (effect.kind === 'reset-log') disk.write({ kind: 'reset', base: effect.base });
@@ -259,11 +262,15 @@ class Act {
   }
 }
 
-/** This only checks that nothing is acknowledged before it is durable, which needs no history. */
+/**
+ * Checks that a server acknowledges nothing before it is durable. That check does not depend on
+ * earlier steps, so all servers and states can share one instance.
+ */
 const PROMISES = new RaftProperties(new Map(), true);
 
 function proposalOf(raft: Raft, offsetCount: number): { offsetCount: number; bytes: Uint8Array } {
-  // A term has one leader, so this names a proposal without naming a server.
+  // The label identifies the proposal by its term and offsets. It needs no server id, because each
+  // term has only one leader.
   const label = `t${raft.currentTerm}@${raft.lastPosition.nextOffset}+${offsetCount}`;
   return { offsetCount, bytes: new TextEncoder().encode(label) };
 }
@@ -273,8 +280,12 @@ function drawNone(): number {
 }
 
 /**
- * Timeouts are actions, so tick counts would only multiply the states. Any follower may have timed
- * out. Leader stickiness, which can only prevent an election, is not modeled.
+ * Resets Raft's tick counters to fixed values, so that states that differ only in elapsed time
+ * count as one state. The model does not need the counters, because it triggers each timeout as an
+ * explicit action.
+ *
+ * Every follower is treated as if it had not heard from its leader for a long time. This turns off
+ * leader stickiness, which can only prevent elections.
  */
 function forgetTime(raft: Raft): void {
   const { state } = raft as unknown as Counting;
@@ -287,7 +298,8 @@ function forgetTime(raft: Raft): void {
   for (const peer of state.role.peers?.values() ?? []) {
     peer.ticksSinceContact = 0;
     peer.ticksSinceCaughtUp = 0;
-    // A busy leader skips heartbeats, which the model already covers as lost messages.
+    // A leader uses this counter to skip heartbeats while it is busy sending entries. The model can
+    // ignore that, because a skipped heartbeat is equivalent to a lost one.
     peer.sentSinceHeartbeat = 0;
   }
 }

@@ -1,8 +1,12 @@
 /**
- * A site is a server together with all messages ever sent to it. The model's network never removes
- * a message: each may be delivered at any time, any number of times, or never, which covers loss,
- * duplication and reordering. Sites are interned and expanded once, so a global state is just a few
- * numbers.
+ * Stores the model checker's sites. A site is one server's state, plus all messages ever sent to
+ * that server.
+ *
+ * A message is never removed from a site. It can be delivered at any time, any number of times, or
+ * never. This models reordering, duplication and loss.
+ *
+ * Each distinct site gets a number, and its possible next steps are computed only once. The state
+ * of the whole cluster is then just a few numbers.
  */
 import type { Raft } from '../../src/raft/raft-node.ts';
 import type { Bounds, Spending } from './bounds.ts';
@@ -13,10 +17,16 @@ import type { Renaming } from './server-text.ts';
 
 interface Site {
   readonly local: number;
-  /** Packets, in order. */
+  /**
+   * The messages that can be delivered to this server. Each is encoded as a number (a packet), and
+   * the numbers are sorted in ascending order.
+   */
   readonly inbox: readonly number[];
   steps: Steps | undefined;
-  /** The resulting site for each packet sent to this one. */
+  /**
+   * Caches the results of `send`. The key is a packet's id, and the value is the id of the site
+   * that results from adding that packet to this inbox.
+   */
   readonly sent: Map<number, number>;
   readonly codes: (number | undefined)[];
 }
@@ -27,23 +37,29 @@ export interface Step {
   readonly key: number;
   readonly spending: Spending | undefined;
   readonly next: number;
-  /** Packets to others. */
+  /** The ids of the messages that this action sends to other servers. */
   readonly sent: readonly number[];
   readonly event: number | undefined;
   readonly violation: string | undefined;
 }
 
-/** A site after a renaming. */
+/**
+ * A server's state and inbox after the server ids have been permuted. This lets the search
+ * recognize states that differ only in their server ids.
+ */
 interface RenamedSite {
   readonly local: number;
-  /** The inbox as a bit set. */
+  /**
+   * The messages that can be delivered to this server, as a bit set with one bit per distinct
+   * message.
+   */
   readonly inbox: Uint32Array;
 }
 
 interface Steps {
-  /** The steps that change the site or the global state. */
+  /** The actions that the search has to explore, such as those that change the server's state. */
   readonly choices: readonly Step[];
-  /** Responses that leave the site unchanged. */
+  /** The responses that the server can send without changing its own state. */
   readonly replies: readonly number[];
 }
 
@@ -53,7 +69,11 @@ export class Sites {
   private readonly codes = new Numbering<RenamedSite>();
   private readonly bits = new Numbering<undefined>();
 
-  /** Disables sending responses immediately (search.ts). */
+  /**
+   * If true, the search explores every response as a separate step. Normally, a response that does
+   * not change its sender's state is sent immediately, which reduces the number of states
+   * (search.ts).
+   */
   private readonly isPlain: boolean;
 
   constructor(bounds: Bounds, core: typeof Raft, isPlain: boolean) {
@@ -78,7 +98,10 @@ export class Sites {
     return (site.steps ??= this.findSteps(number, site));
   }
 
-  /** The site after `packet` was sent to it. */
+  /**
+   * Adds `packet` to the inbox of the site with this number, and returns the number of the
+   * resulting site.
+   */
   send(number: number, packet: number): number {
     const site = this.sites.values[number]!;
     let next = site.sent.get(packet);
@@ -90,7 +113,11 @@ export class Sites {
     return next;
   }
 
-  /** Equal for two sites exactly if one is the other with the servers renamed. */
+  /**
+   * Renames the servers in a site according to `renaming`, and returns an id for the result. Equal
+   * results get the same id, so the model checker can detect states that differ only in their
+   * server ids.
+   */
   codeOf(number: number, renaming: Renaming): number {
     const { codes, local, inbox } = this.sites.values[number]!;
     return (codes[renaming.index] ??= this.encode(local, inbox, renaming));
@@ -100,7 +127,10 @@ export class Sites {
     return this.codes.values[code]!.local;
   }
 
-  /** For two codes with the same server state, whether the first inbox contains the second. */
+  /**
+   * True if the inbox of site `more` contains every message in the inbox of site `less`. Both
+   * arguments are results of `codeOf`, and the two sites must have the same server state.
+   */
   hasAllOf(more: number, less: number): boolean {
     if (more === less) return true;
     const { inbox: all } = this.codes.values[more]!;

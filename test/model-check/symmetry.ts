@@ -1,7 +1,14 @@
-/** Enumerates the renamings of a state's servers that can produce its canonical form. */
+/**
+ * The model checker treats states that differ only in their server ids as one state. To detect
+ * them, it renumbers the servers into a canonical order. This module lists the renumberings that it
+ * has to try.
+ */
 import type { Renaming } from './server-text.ts';
 
-/** `order` has the indexes of the servers in the order of their new names. */
+/**
+ * One way to renumber the servers. `order[0]` is the index of the server that becomes server 1,
+ * `order[1]` is the index of the server that becomes server 2, and so on.
+ */
 interface Reordering {
   readonly order: readonly number[];
   readonly renaming: Renaming;
@@ -9,17 +16,23 @@ interface Reordering {
 
 export interface Renamings {
   /**
-   * Renames this server to 1 and all others to 2, which gives a signature that is independent of
-   * names.
+   * Returns a renaming that gives the server at `index` the id 1, and every other server the id 2.
+   * The server's state can then be compared with other servers' states regardless of their real
+   * ids.
    */
   othersOf(index: number): Renaming;
   /**
-   * The renamings that sort the servers by signature. There are several if signatures are equal.
+   * Returns every way to renumber the servers so that they are in ascending order of signature. A
+   * signature is a number that describes a server's state without its id. Servers with equal
+   * signatures can come in any order, so there can be several results.
    */
   sorting(signatures: readonly number[]): readonly Reordering[];
 }
 
-/** Unless `areAlike`, each server keeps its name. */
+/**
+ * Enumerates the permutations of the server ids. If the servers are not interchangeable (`areAlike`
+ * is false), the only permutation is the one that changes nothing.
+ */
 export function renamings(servers: number, areAlike: boolean): Renamings {
   const indexes = Array.from({ length: servers }, (_, i) => i);
   const others = indexes.map((index) => ({

@@ -1,7 +1,7 @@
 /**
- * The set of visited states, without those that are subsumed. One state subsumes ("covers") another
- * if they have the same servers, history and budget, and each inbox is a superset. The comparison
- * is exact and uses no hashes.
+ * The states that the model checker has visited. A state is left out if another state covers it.
+ * State A covers state B if every message in B's inboxes is also in the same inbox in A, and the
+ * two states are otherwise identical. States are compared exactly, not by hash.
  */
 import type { CanonicalForm } from './canonical.ts';
 import type { Sites } from './sites.ts';
@@ -16,7 +16,10 @@ export class Covered {
   /** If true, only equal states subsume each other. */
   private readonly isPlain: boolean;
   private readonly seen = new Map<string, Seen[]>();
-  /** The distinct combinations of servers, history and budget, ignoring inboxes. */
+  /**
+   * The distinct states that were visited, if the messages in the servers' inboxes are ignored.
+   * Only used to report a count.
+   */
   readonly kernels = new Set<string>();
 
   constructor(sites: Sites, isPlain: boolean) {
@@ -24,7 +27,11 @@ export class Covered {
     this.isPlain = isPlain;
   }
 
-  /** Returns undefined if the state is subsumed, and otherwise the records that it subsumes. */
+  /**
+   * Adds a state, whose index in the search is `record`. If an earlier state subsumes the new one,
+   * adds nothing and returns undefined. Otherwise returns the indexes of the earlier states that
+   * the new one subsumes.
+   */
   add(form: CanonicalForm, budget: number, record: number): readonly number[] | undefined {
     const { locals, history, sites } = form;
     const kernel = `${locals.join()} ${history} ${budget}`;

@@ -1,4 +1,7 @@
-/** The models to check. The smallest finishes in a second, and the largest never finish. */
+/**
+ * The configurations that the model checker can explore. The smallest takes about a second, and the
+ * largest are too big to explore completely.
+ */
 import { configurationFrom } from '../support/raft-logs.ts';
 import { UNLIMITED, type Bounds } from './bounds.ts';
 
@@ -27,7 +30,10 @@ const PLAIN: Bounds = {
 };
 const TWO_TERMS: Bounds = { ...PLAIN, termMax: 2 };
 
-/** `1,2+3`: two voters and a learner. */
+/**
+ * Builds a model with one membership change, from `start` to one of `next`. In these strings,
+ * `1,2+3` means voters 1 and 2, and learner 3.
+ */
 function changing(start: string, ...next: string[]): Bounds {
   const members = { start: configurationFrom(start), next: next.map(configurationFrom) };
   return { ...TWO_TERMS, members, budget: { ...NONE, changes: 1 } };

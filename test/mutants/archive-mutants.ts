@@ -1,4 +1,7 @@
-/** One bug for each rule of the archive (docs/internals/archive.md). */
+/**
+ * Deliberate bugs for mutation testing. Each one breaks a rule of the archive
+ * (docs/internals/archive.md).
+ */
 import type { KnownFault } from '../support/known-faults.ts';
 import type { Mutant, Mutants } from './mutant.ts';
 

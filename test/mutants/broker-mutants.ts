@@ -1,6 +1,6 @@
 /**
- * Mutants of replicas and readers, which respond too early, respond from stale memory, or forget
- * state.
+ * Deliberate bugs (mutants) in the replica and read code, which the tests must detect. For example,
+ * they make a broker respond too early, respond with stale data, or lose state.
  */
 import type { Finder, Mutants } from './mutant.ts';
 

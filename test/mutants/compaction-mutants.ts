@@ -1,4 +1,7 @@
-/** Bugs of compaction. */
+/**
+ * Bugs that mutation testing deliberately adds to log compaction, and the tests that must catch
+ * each one.
+ */
 import type { Finder, Mutants } from './mutant.ts';
 
 const tests = (file: string, title: string): Finder => ({ kind: 'tests', file, title });

@@ -21,7 +21,10 @@ const SECONDS_MAX = 900;
 const AS_LENGTH_MAX = 140;
 
 interface Watched {
-  /** Returns true if the line decides the result. The process is then killed. */
+  /**
+   * Called with each line of the child process's output. If it returns true, the result is known
+   * and the process is killed.
+   */
   readonly line: (line: string) => boolean;
 }
 
@@ -39,11 +42,14 @@ export function find(name: string, finder: Finder, tree: string): Promise<Findin
 }
 
 /**
- * Parses `name | what | world | broken | states | depth | seconds`. The model checker plants the
- * bug itself.
+ * Runs the model checker, which inserts the named bug itself. The result is parsed from the last
+ * line of its output, which has these columns:
+ *
+ *   name | what | world | broken | states | depth | seconds
  */
 async function findByModelCheck(name: string): Promise<Finding> {
-  // Limit the search by states, so that the result does not depend on the speed of the machine.
+  // Limit the number of states explored. The time limit is set very high, so that the result does
+  // not depend on the speed of the machine.
   const limits = ['--states', '1000000', '--seconds', '3600'];
   const { lines, exitCode, seconds } = await run(
     PROJECT,
@@ -59,7 +65,10 @@ async function findByModelCheck(name: string): Promise<Finding> {
   };
 }
 
-/** A seed that also fails on unmodified sources does not count. */
+/**
+ * Runs simulation seeds on the mutated sources until one fails. A failure counts as catching the
+ * bug only if the same seed passes on the unmodified sources.
+ */
 async function findBySwarm(
   { seedsMax, firstSeed = 1 }: Extract<Finder, { kind: 'swarm' }>,
   tree: string,
@@ -140,7 +149,10 @@ interface TestReport {
   }[];
 }
 
-/** Only a test that ran and failed counts, not a file that fails to load. */
+/**
+ * Runs a test file against the mutated code. The bug counts as found only if a test runs and fails.
+ * A file that fails to load does not count.
+ */
 async function findByTests(
   { file, title }: Extract<Finder, { kind: 'tests' }>,
   tree: string,

@@ -1,4 +1,7 @@
-/** Bugs in the rules by which empty brokers found or join a cluster. */
+/**
+ * Deliberate bugs (mutants) in the code that decides whether a broker with an empty disk creates a
+ * new cluster or joins an existing one.
+ */
 import type { Finder, Mutants } from './mutant.ts';
 
 const RANDOM_RUNS: Finder = { kind: 'tests', file: 'sim/formation-seeds.test.ts' };

@@ -1,4 +1,4 @@
-/** Mutants of group coordinators and their responses to clients. */
+/** Deliberate bugs for mutation testing, in the group coordinator and its responses to clients. */
 import type { Finder, Mutants } from './mutant.ts';
 
 const tests = (file: string): Finder => ({ kind: 'tests', file });

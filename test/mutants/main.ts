@@ -1,7 +1,7 @@
 /**
- * `npm run suite -- mutants`: plants known bugs in a copy of the sources, one at a time, and runs
- * the tests that must catch each. Prints one line per finder, and exits with code 1 if any missed
- * its bug.
+ * `npm run suite -- mutants` inserts known bugs into a copy of the sources, one at a time. For each
+ * bug, it runs the test suites that are expected to catch it, and prints one line per suite. It
+ * exits with code 1 if any suite misses its bug.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -35,7 +35,8 @@ async function tryOne(tree: PlantedTree, name: string): Promise<Result[]> {
   const results: Result[] = [];
   for (const finder of mutant.finders) {
     if (finder.kind === values.without) continue;
-    // The model check plants its bugs itself.
+    // `--sound` runs the checks on unmodified sources. Skip the model checker in that mode, because
+    // it always injects the bug itself.
     if (values.sound && finder.kind === 'model-check') continue;
     const edits = values.sound || finder.kind === 'model-check' ? [] : mutant.edits;
     const finding = await tree.withEdits(edits, () => find(name, finder, tree.directory));

@@ -13,14 +13,17 @@ export interface Edit {
 }
 
 export type Finder =
-  /** A world of test/model-check. `PLANTED_BUGS` names the world and the violated property. */
+  /**
+   * The model checker (test/model-check) must catch the bug. The bug's entry in `PLANTED_BUGS` says
+   * which model to check and which property must fail.
+   */
   | { readonly kind: 'model-check' }
   /**
-   * `npm run sim -- --seeds 1..N`, optionally from a later seed, since not every seed has every
-   * kind of fault.
+   * The bug must be caught by randomized simulation (`npm run sim`) within `seedsMax` seeds. Set
+   * `firstSeed` if only higher seeds inject the fault that exposes the bug.
    */
   | { readonly kind: 'swarm'; readonly seedsMax: number; readonly firstSeed?: number }
-  /** `npm run suite -- storage-crashes SUBJECT --images N`. */
+  /** The storage crash suite, run as `npm run suite -- storage-crashes SUBJECT --images N`. */
   | { readonly kind: 'storage-crashes'; readonly subject: string; readonly imagesMax: number }
   /** A file under `test/`. With a title, only the tests whose names contain it are run. */
   | { readonly kind: 'tests'; readonly file: string; readonly title?: string };
@@ -29,7 +32,7 @@ export interface Mutant {
   readonly what: string;
   readonly faults: readonly KnownFault[];
   readonly edits: readonly Edit[];
-  /** Every finder must catch the bug. */
+  /** The tests or test suites that are run against the mutant. Each of them must catch the bug. */
   readonly finders: readonly Finder[];
 }
 

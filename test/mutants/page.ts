@@ -1,4 +1,7 @@
-/** docs/internals/testing/mutants.md: which test finds which kind of fault. */
+/**
+ * Generates docs/internals/testing/mutants.md, which lists the tests that detect each kind of
+ * injected bug.
+ */
 import { KNOWN_FAULTS, type KnownFault } from '../support/known-faults.ts';
 import type { Mutants } from './mutant.ts';
 import { finderText } from './results.ts';

@@ -32,7 +32,7 @@ export class PlantedTree {
       copySync(join(PROJECT, name), join(this.directory, name));
     }
     for (const name of LINKED) this.link(name);
-    // Keep the build cache inside the tree.
+    // Link every entry of node_modules except `.cache`, so that this copy gets its own build cache.
     mkdirSync(join(this.directory, 'node_modules'));
     for (const name of readdirSync(join(PROJECT, 'node_modules'))) {
       if (name !== '.cache') this.link(`node_modules/${name}`);

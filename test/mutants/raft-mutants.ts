@@ -1,8 +1,14 @@
-/** Mutants of the Raft core, both inside and outside the scope of the model checker. */
+/**
+ * Bugs that are deliberately injected into the Raft core to verify that the tests catch them. The
+ * model checker must find some of them, and other tests must find the rest.
+ */
 import { PLANTED_BUGS } from '../model-check/planted.ts';
 import type { Finder, Mutant, Mutants } from './mutant.ts';
 
-/** Mutants that are also caught end to end, by what clients observe. */
+/**
+ * The mutants that the randomized simulation must catch, in addition to the model checker. These
+ * bugs have effects that clients can observe.
+ */
 const ALSO_FOUND_BY: Readonly<Record<string, readonly Finder[]>> = {
   'vote-not-durable': [{ kind: 'swarm', seedsMax: 30 }],
   'unsynced-leader': [{ kind: 'swarm', seedsMax: 40 }],

@@ -1,6 +1,6 @@
 /**
- * The latest results, stored in `found.txt` with one line per finder. A mutant that was never run
- * has no line.
+ * Stores the latest mutation testing results in `found.txt`. Each line covers one mutant and one
+ * check (`Finder`) that is expected to detect it. A mutant that was never run has no line.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -34,7 +34,10 @@ export function finderText(finder: Finder): string {
   }
 }
 
-/** Lists the finders that have not caught their mutants, according to the stored results. */
+/**
+ * Each mutant names the test suites ("finders") that are expected to catch it. Returns the pairs of
+ * mutant and suite for which the stored results show no catch.
+ */
 export function notFound(mutants: Mutants): string[] {
   const written = writtenLines();
   return keysOf(mutants).filter((key) => (written.get(key) ?? 'NOT FOUND').includes('NOT FOUND'));

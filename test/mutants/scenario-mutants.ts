@@ -1,7 +1,13 @@
-/** Bugs that the scenarios of the simulator must find (src/sim/randomized-runs/scenarios). */
+/**
+ * Mutants (deliberately injected bugs) that the simulator's fault scenarios must detect. The
+ * scenarios are in src/sim/randomized-runs/scenarios.
+ */
 import type { Finder, Mutants } from './mutant.ts';
 
-/** Each scenario has four consecutive seeds out of sixteen. */
+/**
+ * Searches 52 simulator seeds for the bug, starting at `firstSeed`. The simulator switches
+ * scenarios every four seeds, so 16 of these seeds run the same scenario as `firstSeed`.
+ */
 const scenarioFrom = (firstSeed: number): Finder => ({ kind: 'swarm', firstSeed, seedsMax: 52 });
 
 export const SCENARIO_MUTANTS: Mutants = {

@@ -1,10 +1,16 @@
-/** Bugs of share groups. Most of them were in Kafka. */
+/**
+ * Share group bugs that mutation testing injects into the source. Most of them are modeled on real
+ * Kafka bugs.
+ */
 import type { Finder, Mutants } from './mutant.ts';
 
 const tests = (file: string, title: string): Finder => ({ kind: 'tests', file, title });
 const traps = (title: string): Finder => tests('sim/share-edge-cases.test.ts', title);
 const delivery = (title: string): Finder => tests('sim/share-delivery.test.ts', title);
-/** It begins with the first seed that has a share group. */
+/**
+ * Tries to detect the injected bug with randomized simulation runs. 50,004 is the first seed whose
+ * run includes a share group.
+ */
 const SWARM: Finder = { kind: 'swarm', firstSeed: 50_004, seedsMax: 100 };
 
 export const SHARE_MUTANTS: Mutants = {

@@ -1,4 +1,7 @@
-/** Storage mutants, which write too late, sync too little, or skip validation. */
+/**
+ * Deliberate bugs in the storage layer, for mutation testing. For example, they delay a write, omit
+ * a sync or skip a validation.
+ */
 import type { Edit, Finder, Mutants } from './mutant.ts';
 
 const crashes = (subject: string): Finder => ({
@@ -7,7 +10,10 @@ const crashes = (subject: string): Finder => ({
   imagesMax: 20_000,
 });
 const swarm: Finder = { kind: 'swarm', seedsMax: 40 };
-/** Starts at a seed that soon has a damaged broker. */
+/**
+ * Runs the randomized simulation from `firstSeed`. Choose that seed so that one of the first runs
+ * has a broker whose disk corrupts data.
+ */
 const swarmFrom = (firstSeed: number): Finder => ({ kind: 'swarm', firstSeed, seedsMax: 20 });
 
 const NO_LOG_SYNC: Edit = {

@@ -1,4 +1,7 @@
-/** Bugs of transactions. Most of them were in Kafka or Redpanda; the titles of their tests name the reports. */
+/**
+ * Deliberate bugs in the transaction code, which the tests must detect. Most of them are real bugs
+ * from Kafka or Redpanda. For those, the test title contains the issue number.
+ */
 import type { Finder, Mutants } from './mutant.ts';
 
 const tests = (file: string, title: string): Finder => ({ kind: 'tests', file, title });
@@ -6,7 +9,10 @@ const traps = (title: string): Finder => tests('sim/transaction-edge-cases.test.
 const events = (title: string): Finder => tests('sim/transaction-events.test.ts', title);
 const expiry = (title: string): Finder => tests('sim/transaction-expiry.test.ts', title);
 const lastValues = (title: string): Finder => tests('sim/transaction-last-values.test.ts', title);
-/** Each begins with the first seed that has what it needs. */
+/**
+ * 40,008 is the first seed of the short simulation runs that includes transactions. 40,012 is the
+ * first that includes both transactions and compaction.
+ */
 const SWARM: Finder = { kind: 'swarm', firstSeed: 40_008, seedsMax: 40 };
 const COMPACTING_SWARM: Finder = { kind: 'swarm', firstSeed: 40_012, seedsMax: 40 };
 

@@ -18,7 +18,10 @@ import { checkTypes } from './types.ts';
 
 interface Check {
   readonly installs: readonly string[];
-  /** The folder in `projects`. Default: the name of the check. */
+  /**
+   * The folder under `projects/` whose files are copied into the test project. Defaults to the name
+   * of the check.
+   */
   readonly template?: string;
   readonly run: (project: Project) => Promise<unknown>;
 }

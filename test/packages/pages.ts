@@ -1,4 +1,7 @@
-/** Opens a project's page in Chromium, next to a test cluster. */
+/**
+ * Serves the web page of a sample project, opens it in Chromium, and checks that it can produce a
+ * record to a test cluster and read it back.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';

@@ -1,4 +1,7 @@
-/** An empty project in a temporary directory, in which a packed file is installed. */
+/**
+ * Creates an empty npm project in a temporary directory, for installing a package tarball from `npm
+ * pack`.
+ */
 import { copySync, outputFileSync } from 'fs-extra/esm';
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -50,7 +53,10 @@ export class Project {
     }
   }
 
-  /** Node does not report the CPU time of child processes, so bash measures it. */
+  /**
+   * Installs the packages, and returns the elapsed time and CPU time. It uses bash's `time`,
+   * because Node does not report the CPU time of child processes.
+   */
   async install(...packages: string[]): Promise<Timing> {
     const script = 'TIMEFORMAT="%R %U %S"; { time npm install --no-audit --no-fund "$@"; } 2>&1';
     const output = await this.run('bash', '-c', script, 'bash', ...packages);

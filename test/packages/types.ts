@@ -21,7 +21,7 @@ export const factory = socketFactory('ws://127.0.0.1:8081');
 // @ts-expect-error
 void startCluster({ config: { 'no.such.setting': 1 } });
 `;
-/** Compiles only if both kinds of module see the same class. */
+/** Compiles only if CommonJS modules and ES modules get the same `Kafka` class. */
 const MIXED = `
 import type { Kafka } from 'flotilla/client';
 import { kafka } from './full.cjs';

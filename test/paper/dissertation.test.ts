@@ -201,7 +201,7 @@ describe('4.2.3 leader stickiness (servers ignore vote requests while they have 
   });
 });
 
-describe('9.6 PreVote', () => {
+describe('PreVote (Raft dissertation, section 9.6)', () => {
   it('"a candidate only increments its term if it first learns from a majority of the cluster that they would be willing to grant the candidate their votes"', () => {
     const server = new LoneServer({ term: 4 });
     server.tick(35);
@@ -264,7 +264,7 @@ describe('9.6 PreVote', () => {
     expect(world.raft(3)).toMatchObject({ role: 'follower', currentTerm: 1, leader: 1 });
   });
 
-  it("the cluster elects a new leader in a higher term when a server rejoins with a term above the leader's", () => {
+  it('when a server rejoins with a higher term than the leader, all servers agree on a leader in an even higher term', () => {
     const world = new RaftWorld({ servers: 3 });
     world.elect(1);
     world.boot(3, { term: 9 });

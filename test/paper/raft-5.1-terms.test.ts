@@ -43,7 +43,7 @@ describe('5.1 terms', () => {
   );
 
   it.each(ROLES)(
-    '"if a candidate or leader discovers that its term is out of date, it immediately reverts to follower state" (a %s receives a request with a higher term)',
+    '"if a candidate or leader discovers that its term is out of date, it immediately reverts to follower state" (starting role: %s)',
     (_, start) => {
       const server = start();
       server.receive(3, appendEntries({ term: 3 }));

@@ -61,7 +61,7 @@ describe('5.2 leader election', () => {
     { size: 5, granted: [2], role: 'candidate' },
     { size: 5, granted: [], role: 'candidate' },
   ])(
-    '"a candidate wins an election if it receives votes from a majority of the servers" ($granted of $size: $role)',
+    '"a candidate wins an election if it receives votes from a majority of the servers" (with votes from servers $granted in a cluster of $size, its role is $role)',
     ({ size, granted, role }) => {
       const server = candidate(size);
       for (const id of granted) server.receive(id, vote(1, true));

@@ -14,7 +14,8 @@ function leader(size = 3): LoneServer {
 }
 
 /**
- * A leader whose followers are all in the replicate state and whose term-start marker is committed.
+ * Returns a leader whose first entry of the term is committed. Every follower has acknowledged that
+ * entry, so the leader sends new entries without probing first.
  */
 function activeLeader(size = 3): LoneServer {
   const server = leader(size);
@@ -104,7 +105,7 @@ describe('5.3 log replication: the leader', () => {
     ]);
   });
 
-  it('"the leader retries AppendEntries RPCs indefinitely": an unanswered probe is repeated with each heartbeat', () => {
+  it('"the leader retries AppendEntries RPCs indefinitely": resends AppendEntries with each heartbeat while a follower does not respond', () => {
     const server = leader();
     for (let i = 0; i < 5; i += 1) {
       expect(server.heartbeat()).toContain('3: AppendEntries term 1 prev (0,0)^0 [] commit (0,0)');
@@ -200,7 +201,7 @@ describe('5.3 log replication: the follower', () => {
     expect(showPosition(server.raft.commitIndex)).toBe('(1,0)');
   });
 
-  it('entries that arrive out of order are rejected, and accepted once the earlier ones are there', () => {
+  it('rejects entries that arrive out of order, and accepts them once it has the preceding entries', () => {
     const server = new LoneServer({ term: 1 });
     const first = appendEntries({ term: 1, entries: 's1 1' });
     const second = appendEntries({ term: 1, prev: '(1,0)^1', entries: '1' });
@@ -209,7 +210,7 @@ describe('5.3 log replication: the follower', () => {
     expect(server.receive(2, second)).toEqual(['2: success, term 1 match (2,0)']);
   });
 
-  it('a request is dropped if its entries are not contiguous or have a later term than the request', () => {
+  it("drops an AppendEntries request if its entries have a gap or a term higher than the request's term", () => {
     const server = new LoneServer({ term: 1 });
     const gap = appendEntries({ term: 1, entries: 's1 1 1' });
     const broken = { ...gap, entries: [gap.entries[0]!, gap.entries[2]!] };

@@ -1,5 +1,7 @@
-// Goal: section 6 of the Raft paper, sentence by sentence. Method: one server with scripted peers
-// and a log that holds configurations, or several servers in a simulated group.
+// Goal: membership changes follow section 6 of the Raft paper, which is tested sentence by
+// sentence.
+// Method: some tests run one server with scripted peers and a prepared log. The others run several
+// servers in a simulated Raft group.
 import { describe, expect, it } from 'vitest';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { showPosition } from '../../src/model/log-position.ts';
@@ -51,14 +53,15 @@ function canWin(world: RaftWorld, id: number, ...helpers: number[]): boolean {
   return others.raft(id).role === 'leader';
 }
 
-describe('6 joint consensus', () => {
+describe('joint consensus (Raft paper, section 6)', () => {
   it('"there must be no point during the transition where it is possible for two leaders to be elected for the same term" (Figure 10: 1,2,3 becomes 1,2,3,4,5)', () => {
     const world = ledBy1('1,2,3+4,5');
     change(world, '1,2,3,4,5');
     world.stabilize(({ from, to }) => from === 1 && to > 2);
     world.take();
-    // Server 2 has the old configuration and server 3 the new one. If each needed only its own
-    // majority, both would win.
+    // Server 2 has not seen the membership change, but servers 3, 4 and 5 have. Without joint
+    // consensus, there could be two leaders: {1, 2} is a majority of the old voters, and {3, 4, 5}
+    // is a majority of the new voters.
     world.crash(1);
     world.boot(1, { term: 1, log: world.server(2).disk.stored });
     expect(canWin(world, 1, 2)).toBe(true);
@@ -130,7 +133,7 @@ describe('6 joint consensus', () => {
     { granted: [4, 5], role: 'candidate' },
     { granted: [2, 4, 5], role: 'leader' },
   ])(
-    '"agreement (for elections and entry commitment) requires separate majorities from both the old and new configurations": while voters 1,2,3 change to 3,4,5, server 1 with votes from $granted is a $role',
+    'while the voters change from 1,2,3 to 3,4,5, winning an election requires a majority of both sets (server 1 with votes from $granted is a $role)',
     ({ granted, role }) => {
       const server = new LoneServer({ term: 1, log: 's1 c1:1,2,3>3,4,5' });
       server.world.step(1, { kind: 'campaign-requested' });
@@ -186,7 +189,7 @@ describe('6 joint consensus', () => {
     expect(canWin(world, 3, 1)).toBe(false);
   });
 
-  it('"in any case, C_new cannot make unilateral decisions during this period": a majority of only the new voters cannot commit or elect a leader', () => {
+  it('"in any case, C_new cannot make unilateral decisions during this period": a majority of C_new cannot commit or elect a leader without a majority of C_old', () => {
     const world = ledBy1('1,2,3+4,5');
     change(world, '3,4,5');
     const before = world.raft(1).commitIndex;
@@ -205,7 +208,7 @@ describe('6 joint consensus', () => {
     expect(canWin(world, 3, 1, 2, 4, 5)).toBe(false);
   });
 
-  it('"it is now safe for the leader to create a log entry describing C_new" applies only after C_old,new is committed', () => {
+  it('the leader appends the new configuration (C_new) only after the joint configuration (C_old,new) is committed', () => {
     const server = leaderWith('s1 c1:1,2,3>1,2,4', 2, 4);
     server.receive(4, success(2, '(0,3)'));
     expect(server.raft.configuration).toEqual(configurationFrom('1,2,3>1,2,4'));
@@ -236,7 +239,7 @@ describe('6 joint consensus', () => {
   });
 });
 
-describe('6 new servers', () => {
+describe('adding servers (Raft paper, section 6)', () => {
   it('"join the cluster as non-voting members (the leader replicates log entries to them, but they are not considered for majorities)"', () => {
     const world = ledBy1('1,2,3');
     change(world, '1,2,3+4,5');
@@ -271,14 +274,14 @@ describe('6 new servers', () => {
     ]);
   });
 
-  it('a learner does not campaign, and neither does a server with no configuration yet', () => {
+  it('a server does not start an election if it is a learner or has no configuration yet', () => {
     const learner = new LoneServer({}, configurationFrom('2,3+1'));
     const newcomer = new LoneServer({}, voters());
     expect(learner.tick(100)).toEqual([]);
     expect(newcomer.tick(100)).toEqual([]);
   });
 
-  it('a voter is identified by node id and directory id, so a server with a wiped disk neither campaigns nor counts as that voter', () => {
+  it('a server does not start an election if its directory id differs from the one in the voter set', () => {
     const world = new RaftWorld({ servers: 3 });
     const [one, ...others] = voters(1, 2, 3).voters;
     const earlier = { ...one!, directoryId: others[0]!.directoryId };
@@ -316,7 +319,7 @@ describe('6 a leader that is not part of the new configuration', () => {
     expect(world.leader).toBe(2);
   });
 
-  it('can campaign until its removal is committed, without counting its own vote (unlike in the Raft paper)', () => {
+  it('can still start an election while its removal is uncommitted, but does not count its own vote', () => {
     const server = new LoneServer({ term: 1, log: 's1 c1:1,2,3>2,3 c1:2,3' });
     server.world.step(1, { kind: 'campaign-requested' });
     server.receive(2, vote(2, true, true));
@@ -326,7 +329,7 @@ describe('6 a leader that is not part of the new configuration', () => {
   });
 });
 
-describe('6 removed servers', () => {
+describe('removed servers (Raft paper, section 6)', () => {
   it('"will not receive heartbeats, so they will time out and start new elections", but those elections do not depose the leader', () => {
     const world = ledBy1('1,2,3');
     change(world, '1,2');

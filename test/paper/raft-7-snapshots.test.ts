@@ -1,5 +1,6 @@
-// Goal: section 7 of the Raft paper, InstallSnapshot, for a log that is reset to a base. Method:
-// one server with scripted peers.
+// Goal: InstallSnapshot works as section 7 of the Raft paper describes, on both the leader and the
+// follower.
+// Method: one server with scripted peers.
 import { describe, expect, it } from 'vitest';
 import { showPosition } from '../../src/model/log-position.ts';
 import {
@@ -16,7 +17,10 @@ import { voters } from '../support/raft-world.ts';
 
 const EVERYBODY = voters(1, 2, 3);
 
-/** A leader of term 3 whose log begins at (5,0)^2. */
+/**
+ * Returns a leader in term 3 whose snapshot covers offsets 0 to 4. The last entry in the snapshot
+ * has term 2.
+ */
 function leaderWithBase(): LoneServer {
   const server = new LoneServer({ term: 2, base: '(5,0)^2', log: '2*5' });
   server.elect(2);
@@ -28,7 +32,10 @@ function progress(server: LoneServer, id: number): string {
   return `${view.progress} ${showPosition(view.match)}`;
 }
 
-/** A server whose disk is busy with the reset to (9,0)^4. */
+/**
+ * Returns a server that has received a snapshot at position (9,0), term 4. Its disk writes are held
+ * back, so its log reset is still in progress.
+ */
 function resettingServer(): LoneServer {
   const server = new LoneServer({ term: 4, log: '1 2' });
   server.world.hold(1);
@@ -36,7 +43,7 @@ function resettingServer(): LoneServer {
   return server;
 }
 
-describe('7 log compaction: the leader', () => {
+describe('log compaction (Raft paper, section 7): the leader', () => {
   it('"the leader must occasionally send snapshots to followers that lag behind ... when it has already discarded the next log entry that it needs to send"', () => {
     const server = leaderWithBase();
     server.receive(3, rejected(3, '(10,0)^2', '(4,0)^1'));
@@ -50,7 +57,7 @@ describe('7 log compaction: the leader', () => {
     expect(progress(server, 3)).toBe('catch-up (0,0)');
   });
 
-  it('sends entries instead of a snapshot to a follower that has the last entry that the snapshot covers', () => {
+  it("sends entries instead of a snapshot if the follower's log already reaches the end of the snapshot", () => {
     const server = leaderWithBase();
     expect(server.receive(3, rejected(3, '(10,0)^2', '(5,0)^2'))).toEqual([
       '3: AppendEntries term 3 prev (5,0)^2 [5..9 (10,0)^2, start (10,1)^3] commit (5,0)',
@@ -100,7 +107,7 @@ describe('7 log compaction: the leader', () => {
   });
 });
 
-describe('7 log compaction: the follower', () => {
+describe('log compaction (Raft paper, section 7): the follower', () => {
   it('discards its entire log when it installs a snapshot, and responds once the snapshot is durable', () => {
     const server = resettingServer();
     expect(server.raft.describe().resettingTo?.position).toEqual(positionFrom('(9,0)'));
@@ -130,7 +137,7 @@ describe('7 log compaction: the follower', () => {
     ]);
   });
 
-  it('ignores a late notification that old entries are durable while it is replacing its log with a snapshot', () => {
+  it('ignores a late disk sync notification for its old log while it is installing a snapshot', () => {
     const server = new LoneServer({ term: 4, log: '1 2' });
     server.world.hold(1);
     server.receive(2, appendEntries({ term: 4, prev: '(2,0)^2', entries: '4' }));

@@ -1,5 +1,6 @@
-// Goal: section 8 of the Raft paper and 6.4 of the dissertation: up-to-date reads without a log
-// entry. Method: one server with scripted peers.
+// Goal: the leader serves linearizable reads without appending a log entry (section 8 of the Raft
+// paper, and section 6.4 of the dissertation).
+// Method: one server with scripted peers.
 import { describe, expect, it } from 'vitest';
 import { LoneServer, appendEntries, rejected, success } from '../support/raft-messages.ts';
 import { positionFrom } from '../support/raft-logs.ts';
@@ -20,7 +21,7 @@ function answers(server: LoneServer): unknown[] {
   return server.effects('read-confirmed', 'read-refused');
 }
 
-describe('8 client interaction, and dissertation 6.4: ReadIndex', () => {
+describe('read-only requests with ReadIndex (Raft paper section 8, dissertation section 6.4)', () => {
   it('"a leader must have the latest information on which entries are committed": a read waits for the first commit of the term', () => {
     const server = leader();
     expect(read(server, 1)).toEqual([]);
@@ -54,7 +55,7 @@ describe('8 client interaction, and dissertation 6.4: ReadIndex', () => {
     expect(answers(server)).toMatchObject([{ readIndex: positionFrom('(0,1)') }]);
   });
 
-  it('reads that arrive during a heartbeat round are confirmed by the next round, which also confirms earlier reads', () => {
+  it("a majority's response to a later heartbeat round confirms all pending reads, including those from an earlier round", () => {
     const server = leader();
     server.receive(2, success(1, '(0,1)'));
     read(server, 1);
@@ -85,7 +86,7 @@ describe('8 client interaction, and dissertation 6.4: ReadIndex', () => {
     expect(read(server, 3)).toContainEqual({ kind: 'read-refused', ids: [3] });
   });
 
-  it('if the messages that confirm leadership for a read are lost, the next heartbeat repeats the request', () => {
+  it('a leader asks again for confirmation of a pending read in its next heartbeat if the first request was lost', () => {
     const server = leader();
     server.receive(2, success(1, '(0,1)'));
     read(server, 1);

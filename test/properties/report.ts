@@ -22,7 +22,10 @@ export interface Failure {
   /** Undefined if the file itself could not be run. */
   readonly test: string | undefined;
   readonly message: string;
-  /** Undefined if the failure was not a property violation, such as a plain test or a timeout. */
+  /**
+   * The fast-check path that replays the smallest failing input. Undefined for other kinds of
+   * failure, such as a timeout.
+   */
   readonly path: string | undefined;
 }
 
@@ -63,7 +66,7 @@ export function titleOption(title: string): string {
   return ` -t ${quoted(escaped(title))}`;
 }
 
-/** vitest takes the title as a pattern. */
+/** Escapes the title, because vitest treats the value of `-t` as a regular expression. */
 function escaped(title: string): string {
   return title.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 }

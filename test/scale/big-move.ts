@@ -1,7 +1,9 @@
 /**
- * Moves a large partition twice while a producer writes to it at a steady rate: first unthrottled,
- * then limited to a quarter of that speed. The second copy is made from the first, and at the end
- * everything is read from the second. MOVE_MIB sets the size of the partition.
+ * Reassigns a replica of a large partition twice while a producer writes to it at a steady rate.
+ * The first move is unthrottled. The second is throttled to a quarter of the first move's speed.
+ *
+ * Each new replica is then made the leader, so the final read checks data that has been copied
+ * twice. MOVE_MIB sets the size of the partition.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { listMoves, movePartitions } from '../../src/broker/admin-operation-registry.ts';
@@ -22,7 +24,10 @@ const RECORDS_A_SEND = 10;
 const BEFORE_MS = 10_000;
 const WAIT_MS_MAX = 1_800_000;
 
-/** Each time is counted from the moment at which the records were due, so that a stall counts for all that it held up. */
+/**
+ * Produces records at a steady rate and measures their latency. Latency is measured from the time
+ * at which a send was scheduled, so a stall shows up in the latency of every send that it delays.
+ */
 class SteadyProducer {
   readonly acknowledged = new Set<string>();
   private readonly producer;
@@ -65,7 +70,7 @@ class SteadyProducer {
     }
   }
 
-  /** Since the last call. */
+  /** Returns the p99 send latency since the previous call. */
   takeP99(): string {
     const times = this.timesMs;
     this.timesMs = [];
@@ -104,7 +109,10 @@ async function replicasOf(client: FlotillaConnection): Promise<readonly number[]
   return topic!.partitions[0]!.replicas;
 }
 
-/** From where it is to a broker that has no copy yet. Returns how long it took. */
+/**
+ * Moves the partition to `replicas`, which must include exactly one broker that has no copy of it
+ * yet. Returns the duration of the move in milliseconds.
+ */
 async function copyTo(
   cluster: ClusterProcesses,
   replicas: readonly number[],
@@ -135,7 +143,10 @@ async function move(
   return tookMs;
 }
 
-/** The broker with the new copy leads, so what is copied or read next comes from there. */
+/**
+ * Makes broker `id` the partition's leader, so that the next move or read uses that broker's
+ * replica as its source.
+ */
 async function lead(cluster: ClusterProcesses, id: number): Promise<void> {
   const partition = { topic: TOPIC, partition: 0 };
   await cluster.until(`broker ${id} leads`, async () => {
@@ -145,7 +156,10 @@ async function lead(cluster: ClusterProcesses, id: number): Promise<void> {
   });
 }
 
-/** Throws if a record is missing, or there twice. All that was sent is acknowledged. */
+/**
+ * Throws if a record is missing or duplicated. Assumes that every record that was sent has been
+ * acknowledged.
+ */
 async function checkAll(
   client: FlotillaConnection,
   acknowledged: ReadonlySet<string>,

@@ -1,6 +1,6 @@
 /**
- * A topic can be compacted only after the upgrade is finalized, because an older broker would
- * delete its records by age.
+ * Checks that compaction can be enabled only after the upgrade is finalized. Until then an older
+ * broker could still run, and it would delete a compacted topic's records by age.
  */
 import type { BrokerApi } from '../../src/api/broker-api.ts';
 import { partitionSizes } from '../../src/broker/admin-operations/describe-topic-sizes.ts';
@@ -25,7 +25,10 @@ export async function refuseCompaction(cluster: ClusterProcesses): Promise<void>
   }
 }
 
-/** Returns how many records are left of how many. */
+/**
+ * Writes a compacted topic and checks that compaction removes a deleted key but keeps the other
+ * keys. Returns a summary of how many records remain.
+ */
 export async function compactTable(cluster: ClusterProcesses): Promise<string> {
   const configs = {
     'cleanup.policy': 'compact',
@@ -39,7 +42,7 @@ export async function compactTable(cluster: ClusterProcesses): Promise<string> {
     const isLast = round === ROUNDS;
     await write(cluster, (key) => (isLast && key === DELETED ? null : `value ${round}`));
   }
-  // Closes the segment that has them.
+  // Write filler records to roll the segment that holds the tombstone, so that it can be compacted.
   for (let round = 0; round < 5; round += 1) await write(cluster, () => 'x'.repeat(1000), 1);
   let left: readonly string[] = [];
   await cluster.until('a deleted key is gone from a compacted topic', async () => {

@@ -23,7 +23,10 @@ const IN_FLIGHT = 64;
 const ROUNDS = 6;
 const ROUND_MS = 3000;
 
-/** The same producers with and without open pages, in turns, so that a busy machine slows both. */
+/**
+ * Measures how much open console pages reduce produce throughput. Periods with and without open
+ * pages alternate, so that other load on the machine affects both measurements.
+ */
 export async function showConsole(tell: (line: string) => void): Promise<string> {
   await using cluster = await ClusterProcesses.start();
   await cluster.createTopic('busy', PARTITIONS);

@@ -1,4 +1,7 @@
-/** A classic group that reads through an upgrade, and then changes to the new consumer protocol member by member. */
+/**
+ * A classic consumer group that keeps consuming during a cluster upgrade. It then migrates to the
+ * new consumer protocol (KIP-848), one member at a time.
+ */
 import assert from 'node:assert/strict';
 import { Kafka, logLevel, type Consumer } from '../../src/client/index.ts';
 import type { GroupDescription } from '../../src/api/group/requests.ts';
@@ -27,14 +30,20 @@ export class ConvertedGroup implements AsyncDisposable {
     return group;
   }
 
-  /** A member that wishes for the new protocol gets the classic one. */
+  /**
+   * Checks that the group stays on the classic protocol when a member that requests the new
+   * protocol joins. Call this before the cluster upgrade is finalized.
+   */
   async refuseConversion(): Promise<void> {
     await this.add('consumer');
     await this.stableWith('classic', 3);
     await this.members.pop()!.disconnect();
   }
 
-  /** `progress` waits for more records. */
+  /**
+   * Replaces the classic members, one at a time, with members that use the new consumer protocol.
+   * After each step it awaits `progress`, which waits for more records.
+   */
   async convert(progress: () => Promise<unknown>): Promise<void> {
     for (const classicMembers of [2, 1]) {
       await this.add('consumer');
@@ -47,7 +56,10 @@ export class ConvertedGroup implements AsyncDisposable {
     await progress();
   }
 
-  /** Call this when nobody writes any more. */
+  /**
+   * Waits until the group has read the whole topic, then disconnects the members and returns a
+   * summary. Call this only after all producers have stopped.
+   */
   async finish(): Promise<string> {
     const { cluster, topic } = this;
     const [described] = await cluster.waitLed(topic);

@@ -1,4 +1,7 @@
-/** A day of deploys in the simulator, an hour for each seed: workers and brokers restart in turn under jobs of two minutes. */
+/**
+ * Simulates a day of rolling restarts of workers and brokers while the workers run two-minute jobs.
+ * Each hour is a separate simulation with its own seed.
+ */
 import { runDeploys } from '../support/deploys.ts';
 import { withQueue } from '../support/queue-world.ts';
 

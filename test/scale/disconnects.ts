@@ -117,7 +117,7 @@ class CountingProducer {
     this.running.catch(() => undefined);
   }
 
-  /** How many it has sent, all of them acknowledged. */
+  /** Stops sending, waits until all records are acknowledged, and returns how many were sent. */
   async stop(): Promise<number> {
     this.isStopping = true;
     await this.running;
@@ -128,7 +128,10 @@ class CountingProducer {
     await this.producer.disconnect();
   }
 
-  /** Every `send` must succeed: retries are the producer's own affair. */
+  /**
+   * Sends numbered records until `stop` is called. Any failed `send` fails the test, because the
+   * producer is expected to retry internally.
+   */
   private async run(): Promise<void> {
     const inFlight = new Set<Promise<unknown>>();
     while (!this.isStopping) {
@@ -150,7 +153,10 @@ class CountingProducer {
   }
 }
 
-/** So that the cuts fall into work, and not into one long attempt to connect. */
+/**
+ * Waits until the consumer has read another record, for at most `PROGRESS_MS_MAX`. This way the
+ * next disconnect interrupts real traffic, rather than a client that is still reconnecting.
+ */
 async function someProgress(reader: CountingReader): Promise<void> {
   const before = reader.next;
   const deadlineMs = performance.now() + PROGRESS_MS_MAX;
@@ -158,7 +164,10 @@ async function someProgress(reader: CountingReader): Promise<void> {
   reader.assertSound();
 }
 
-/** Gives how long it took until something more was read. */
+/**
+ * Kills the partition leader and later restarts it. Returns the time in milliseconds from the kill
+ * until the consumer received another record.
+ */
 async function killLeader(cluster: ClusterProcesses, reader: CountingReader): Promise<number> {
   const nodeId = await cluster.leaderOf(PARTITION);
   const killedAtMs = await cluster.kill9(nodeId);

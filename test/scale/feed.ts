@@ -7,7 +7,10 @@ export const TP = { topic: 'feed', partition: 0 };
 export const RECORDS = 8000;
 export const RECORD_BYTES = 1000;
 const BATCH_RECORDS = 16;
-/** Given back as records come. */
+/**
+ * The initial flow-control credit of each subscription. The subscriber replenishes it as records
+ * arrive.
+ */
 const CREDIT = { creditBytes: 1 << 20, creditRecords: 10_000 };
 
 export async function fill(client: FlotillaConnection): Promise<void> {
@@ -21,7 +24,10 @@ export async function fill(client: FlotillaConnection): Promise<void> {
   }
 }
 
-/** Gives the time until the last one has read the last record. */
+/**
+ * Reads the whole partition with all clients at once. Returns the time in ms until the slowest
+ * client has finished.
+ */
 export async function readAll(clients: readonly FlotillaConnection[]): Promise<number> {
   const startedAtMs = performance.now();
   await Promise.all(clients.map(readOne));

@@ -9,7 +9,10 @@ export function percentile(values: readonly number[], share: number): number {
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))]!;
 }
 
-/** `median 212 ms, max 640 ms of 20`. */
+/**
+ * Summarizes durations, for example as `median 212 ms, max 640 ms of 20`, where 20 is the number of
+ * samples.
+ */
 export function showTimes(timesMs: readonly number[]): string {
   const whole = [median(timesMs), Math.max(...timesMs)].map(Math.round);
   return `median ${whole[0]} ms, max ${whole[1]} ms of ${timesMs.length}`;
@@ -27,7 +30,6 @@ export function showSeconds(ms: number): string {
   return `${(ms / 1000).toFixed(1)} s`;
 }
 
-/** Throws when something that must not be was found. */
 export function assertNone(violations: readonly string[]): void {
   if (violations.length === 0) return;
   const [first] = violations;

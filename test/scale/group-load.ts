@@ -11,7 +11,7 @@ interface Load {
   readonly recordsPerSecond: number;
 }
 
-/** What ours and kafkajs's have in common. */
+/** The producer methods that Flotilla's client and kafkajs have in common. */
 interface AnyProducer {
   connect(): Promise<void>;
   send(record: {
@@ -74,9 +74,11 @@ export class SteadyProducer {
 }
 
 /**
- * The same load with one queue per partition, which sends the due records as soon as the previous
- * send is acknowledged. kafkajs may lose part of a send to several leaders, and hundreds of
- * concurrent sends fail on its internal lock.
+ * Generates the same load as `SteadyProducer`, but each send goes to a single partition, and each
+ * partition has only one send in flight.
+ *
+ * This avoids two problems in kafkajs. It can lose part of a send that goes to several leaders, and
+ * its internal lock makes sends fail when hundreds run concurrently.
  */
 export class QueueProducer {
   readonly latenciesMs: number[] = [];
@@ -128,7 +130,7 @@ export class QueueProducer {
   }
 }
 
-/** Asks for the committed offsets all the time, any broker: none may ever be less than it was. */
+/** Polls a group's committed offsets continuously, and checks that no offset ever decreases. */
 export class CommitWatch {
   private readonly cluster: ClusterProcesses;
   private readonly groupId: string;

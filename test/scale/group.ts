@@ -65,11 +65,11 @@ export async function showGroup(tell: (line: string) => void): Promise<string> {
   );
 }
 
-/** The processes of a group, and what they said. */
+/** Runs each member of the consumer group in a child process, and collects the members' reports. */
 class Group implements AsyncDisposable {
   consumed = 0;
   private readonly cluster: ClusterProcesses;
-  /** With the partitions of their latest assignment. */
+  /** Maps each member's process to the partitions that are currently assigned to that member. */
   private readonly members = new Map<ChildProcess, readonly number[]>();
   private readonly seen = new Set<string>();
   private rebalancingSinceMs: number | undefined;
@@ -80,7 +80,10 @@ class Group implements AsyncDisposable {
     this.cluster = cluster;
   }
 
-  /** From the first member that noticed to the moment when every partition had its owner. */
+  /**
+   * The duration of the rebalance. It starts when the first member notices the rebalance, and ends
+   * when every partition has an owner.
+   */
   get rebalanceMs(): number | undefined {
     const since = this.rebalancingSinceMs;
     return since === undefined ? undefined : this.ownedAtMs - since;

@@ -11,11 +11,17 @@ import { residentBytes } from './memory.ts';
 
 const CONNECTIONS = 10_000;
 const AT_ONCE = 100;
-/** Longer than two pings. */
+/**
+ * How long the connections stay idle. This is long enough for the broker to ping each connection
+ * twice.
+ */
 const IDLE_MS = 35_000;
 const PROBES = 200;
 
-/** Connections to one broker that said hello and then nothing, while producers and readers go on beside them. */
+/**
+ * Opens many connections to one broker and leaves them idle after the handshake. Checks that none
+ * is dropped, and that producers and consumers keep working.
+ */
 export async function showIdleConnections(tell: (line: string) => void): Promise<string> {
   await using cluster = await ClusterProcesses.start();
   await cluster.createTopic('busy', 3);
@@ -51,7 +57,7 @@ export async function showIdleConnections(tell: (line: string) => void): Promise
   ].join(' ');
 }
 
-/** The time to an acknowledgement, one record after the other. */
+/** Measures produce latency by sending one record at a time and waiting for its acknowledgement. */
 async function probe(cluster: ClusterProcesses): Promise<{ p50: string; p99: string }> {
   const client = await cluster.client(1);
   const timesMs: number[] = [];

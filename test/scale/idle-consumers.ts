@@ -11,12 +11,15 @@ const PARTITIONS = 1000;
 const TOPIC = 'idle';
 const SETTLE_MS = 10_000;
 const MEASURED_MS = 20_000;
-/** As Java's consumers do by default. */
+/** The Java consumer's default for `fetch.max.wait.ms`. */
 const WAIT_MS = 500;
 const HEARTBEAT_MS = 3000;
 const FETCH = { maxWaitMs: WAIT_MS, minBytes: 1, maxBytes: 50 << 20, isolationLevel: 0 };
 
-/** Groups that read a thousand partitions without traffic: what they cost the broker, with fetch sessions and without. */
+/**
+ * Measures the broker's CPU usage while consumer groups poll 1,000 idle partitions, with and
+ * without fetch sessions.
+ */
 export async function showIdleConsumers(tell: (line: string) => void): Promise<string> {
   const withSessions = await shareOfCore(1000, tell);
   const without = await shareOfCore(0, tell);
@@ -60,7 +63,7 @@ function cpuMs(pid: number): number {
   return parseTimes(readFileSync(`/proc/${pid}/stat`, 'utf8')).cpuMs;
 }
 
-/** Sends what Java's consumer sends while nothing comes. */
+/** Sends the same requests as an idle Java consumer: fetches and heartbeats. */
 class IdleConsumer {
   private readonly fetcher: KafkaClient;
   private readonly coordinator: KafkaClient;
@@ -100,7 +103,7 @@ class IdleConsumer {
         protocolType: 'consumer',
         protocols: [{ name: 'range', metadata: new Uint8Array([0, 1]) }],
       });
-    // The first one makes the topic of the groups.
+    // The first FindCoordinator request creates `__consumer_offsets`.
     await coordinator.ask('FindCoordinator', 4, { keyType: 0, coordinatorKeys: [groupId] });
     let joined = await joinAs('');
     while (joined.errorCode !== 0) {

@@ -1,9 +1,10 @@
 /**
- * A group of three kafkajs consumers with default settings reads twelve partitions while its
- * coordinator and a leader are killed and members join and leave. Every acknowledged record must be
- * consumed, committed offsets must never go back, and no consumer may crash. A killed broker is
- * restarted shortly afterwards. A final step measures and reports what kafkajs does if it stays
- * down.
+ * Tests a group of three kafkajs consumers with default settings, which reads twelve partitions.
+ * The test kills and restarts the coordinator and a partition leader, and adds and removes a
+ * member. Every acknowledged record must be consumed, committed offsets must never decrease, and no
+ * consumer is allowed to crash.
+ *
+ * A final step reports how kafkajs behaves when a killed broker stays down for longer.
  */
 import type { Consumer } from 'kafkajs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -75,7 +76,10 @@ export async function showKafkaGroup(tell: (line: string) => void): Promise<stri
   );
 }
 
-/** Undefined: nobody joined again. */
+/**
+ * Injects the fault and returns how long the resulting rebalance took, in milliseconds. Returns
+ * undefined if the group did not rebalance.
+ */
 async function measure(
   group: KafkajsGroup,
   name: string,
@@ -124,12 +128,15 @@ function leader(cluster: ClusterProcesses): Promise<number> {
   return cluster.leaderOf({ topic: TOPIC, partition: 0 });
 }
 
-/** Consumers in this process, and what their events said. */
+/**
+ * A group of kafkajs consumers that run in this process. It tracks their assignments, rebalance
+ * times and crashes.
+ */
 class KafkajsGroup implements AsyncDisposable {
   consumed = 0;
   readonly crashes: string[] = [];
   private readonly kafka: InstanceType<typeof Kafka>;
-  /** With the partitions of their latest assignment. */
+  /** Maps each consumer to the partitions in its latest assignment. */
   private readonly members = new Map<Consumer, readonly number[]>();
   private readonly seen = new Set<string>();
   private rebalancingSinceMs: number | undefined;
@@ -139,7 +146,10 @@ class KafkajsGroup implements AsyncDisposable {
     this.kafka = kafka;
   }
 
-  /** From the first member that noticed to the moment when every partition had its owner. */
+  /**
+   * The duration of the rebalance: from when the first member noticed it until every partition was
+   * assigned again.
+   */
   get rebalanceMs(): number | undefined {
     const since = this.rebalancingSinceMs;
     return since === undefined ? undefined : this.ownedAtMs - since;
@@ -163,7 +173,8 @@ class KafkajsGroup implements AsyncDisposable {
     });
     consumer.on(consumer.events.REBALANCING, () => {
       this.rebalancingSinceMs ??= performance.now();
-      // What it had it has until it joins again, but nobody is to take that for the end of this rebalance.
+      // Clear this member's recorded assignment until it rejoins. Otherwise `isOwned` would count
+      // the old assignment, and the rebalance would appear to end too early.
       if (this.members.has(consumer)) this.members.set(consumer, []);
     });
     consumer.on(consumer.events.CRASH, ({ payload }) => {

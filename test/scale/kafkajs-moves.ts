@@ -1,6 +1,9 @@
 /**
- * Runs unmodified kafkajs through a busy hour's worth of leader changes and kills, back to back,
- * and checks the results of its `send` calls against the log. MOVES_MINUTES sets the size.
+ * Runs unmodified kafkajs while partition leaders are transferred and killed, and checks the
+ * results of its `send` calls against the log.
+ *
+ * The test injects as many faults as a busy cluster would see in MOVES_MINUTES minutes (default
+ * 60), but does not wait between them.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../src/model/branded-id-and-offset-types.ts';
@@ -14,12 +17,18 @@ import {
 import { showCount } from './figures.ts';
 
 const MINUTES = Number(process.env['MOVES_MINUTES'] ?? 60);
-/** Of an hour: two transfers each minute, a kill every other, and one rolling restart. */
+/**
+ * The fault schedule: two leadership transfers per minute, a broker kill every 2 minutes, and a
+ * broker restart every 20 minutes. In one hour, the restarts add up to one rolling restart.
+ */
 const TRANSFERS_A_MINUTE = 2;
 const MINUTES_A_KILL = 2;
 const MINUTES_A_RESTART = 20;
 const DOWN_MS = 500;
-/** A minute here is over as soon as its changes are, and leaders are to return in between. */
+/**
+ * Check the leader balance every second. The test runs its faults back to back, so with the default
+ * interval, leadership would not return to the preferred leaders between them.
+ */
 const OFTEN_BALANCED = { 'leader.imbalance.check.interval.seconds': 1 };
 const TOPIC = { topic: 'moves', partitions: 6 };
 

@@ -9,7 +9,10 @@ const KILLS = 20;
 const PARTITIONS = 3;
 const DOWN_MS = 500;
 
-/** The leader of one partition after the other, each started again a moment later. */
+/**
+ * Kills the leader of each partition in turn, and restarts that broker shortly afterward. Measures
+ * the time from each kill until a record is acknowledged again.
+ */
 export async function showLeaderKills(tell: (line: string) => void): Promise<string> {
   await using cluster = await ClusterProcesses.start();
   await cluster.createTopic('numbers', PARTITIONS);

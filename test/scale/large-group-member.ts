@@ -17,7 +17,7 @@ export interface MemberOptions {
   readonly addresses: readonly string[];
   readonly groupId: string;
   readonly topics: readonly string[];
-  /** What there is to assign, if it leads. */
+  /** The partitions that this member assigns to the group's members if it is the group leader. */
   readonly partitions: readonly TopicPartition[];
 }
 
@@ -31,12 +31,15 @@ class MemberEnded extends Error {}
 
 export class LargeGroupMember {
   generationId = -1;
-  /** When it had its partitions, as performance.now() has it. Undefined while it rebalances. */
+  /**
+   * When the member received its assignment, from `performance.now()`. Undefined during a
+   * rebalance.
+   */
   stableAtMs: number | undefined;
-  /** When it began to join its generation. */
+  /** The time at which this member sent its latest JoinGroup request. */
   joinedAtMs = 0;
   owned: readonly TopicPartition[] = [];
-  /** Rejects at an error that ends a consumer. */
+  /** Resolves when the member has stopped. Rejects if the member gets a fatal error. */
   readonly running: Promise<void>;
   private readonly options: MemberOptions;
   private memberId = '';
@@ -60,7 +63,7 @@ export class LargeGroupMember {
         if (coordinator !== undefined) await this.belong(coordinator);
       } catch (error) {
         if (error instanceof MemberEnded) throw error;
-        // The connection is lost, and with it the broker.
+        // Treat any other error as a lost connection, and look up the coordinator again.
       }
       await sleep(RETRY_MS);
     }
@@ -74,7 +77,10 @@ export class LargeGroupMember {
     return errorCode === 0 ? KafkaClient.connect(`${host}:${port}`) : undefined;
   }
 
-  /** Until the coordinator is another one: that knows who is a member, so nobody joins again. */
+  /**
+   * Joins the group and sends heartbeats until this broker is no longer the coordinator. The new
+   * coordinator already knows the group's members, so the member does not rejoin after the change.
+   */
   private async belong(client: KafkaClient): Promise<void> {
     while (!this.isStopping) {
       const error =
@@ -146,7 +152,10 @@ const PASSING: readonly ErrorName[] = [
   'UNKNOWN_MEMBER_ID',
 ];
 
-/** Version 1: what the member owns stands behind the topics. */
+/**
+ * Encodes a version 1 subscription, which appends the member's owned partitions to the version 0
+ * fields.
+ */
 function subscriptionOf(topics: readonly string[], owned: readonly TopicPartition[]): Uint8Array {
   const [versionBytes, userDataBytes] = [2, 4];
   const ownedPartitions = assignmentOf(owned).subarray(versionBytes, -userDataBytes);

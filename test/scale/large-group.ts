@@ -12,10 +12,16 @@ const PARTITIONS_EACH = 10;
 const AT_ONCE = 50;
 const POLL_MS = 20;
 const WAIT_MS_MAX = 300_000;
-/** Longer than three heartbeats. */
+/**
+ * How long to wait before checking that the group has not rebalanced. This is longer than three
+ * heartbeat intervals.
+ */
 const QUIET_MS = 10_000;
 
-/** The last of a thousand members joins a group that reads a hundred topics, and all join again. */
+/**
+ * Measures the rebalance that follows when the 1,000th member joins a group that subscribes to 100
+ * topics.
+ */
 export async function showLargeGroup(tell: (line: string) => void): Promise<string> {
   await using cluster = await ClusterProcesses.start({ waitMsMax: WAIT_MS_MAX });
   const topics = Array.from({ length: TOPICS }, (_, at) => `events-of-the-department-${100 + at}`);
@@ -65,7 +71,7 @@ export async function showLargeGroup(tell: (line: string) => void): Promise<stri
   ].join(' ');
 }
 
-/** Nobody left or joined again. */
+/** Waits for a while, and then checks that the group has not rebalanced or lost a member. */
 async function checkQuiet(cluster: ClusterProcesses, generation: number): Promise<void> {
   await sleep(QUIET_MS);
   const { groups } = await cluster.ask((client) =>
@@ -78,7 +84,10 @@ async function checkQuiet(cluster: ClusterProcesses, generation: number): Promis
   );
 }
 
-/** Gives the moment at which the last of them had its partitions in the same generation. */
+/**
+ * Waits until all members have their assignments in the same generation. Returns the time at which
+ * the last member received its assignment.
+ */
 async function stable(members: readonly LargeGroupMember[]): Promise<number> {
   const ended = Promise.race(members.map((one) => one.running)).then(() => {
     throw new Error('A member ended.');

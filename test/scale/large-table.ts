@@ -18,13 +18,15 @@ const OTHER = 'other';
 const TO = { partition: 0, acks: -1, timeoutMs: 30_000 } as const;
 
 /**
- * A partition in which each key was written twice: how long compaction takes, with how much memory, and how long a producer of
- * another topic waits meanwhile. TABLE_KEYS sets the number of keys.
+ * Compacts a large partition in which each key was written twice. Measures how long compaction
+ * takes, how much memory it uses, and how it affects the produce latency of another topic.
+ * TABLE_KEYS sets the number of keys.
  */
 export async function showLargeTable(tell: (line: string) => void): Promise<string> {
   const settings = { 'log.cleaner.backoff.ms': 500 };
   await using cluster = await ClusterProcesses.start({ brokers: 1, waitMsMax: 60_000, settings });
-  // Without a share that would be enough, nothing is compacted yet.
+  // The dirty ratio can never exceed 1, so this setting holds off compaction until the test lowers
+  // it.
   const waits = { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '1' };
   await cluster.createTopic(TABLE, 1, { ...waits, 'segment.bytes': String(256 << 20) });
   await cluster.createTopic(OTHER);
@@ -81,7 +83,7 @@ async function fill(client: FlotillaConnection, round: number): Promise<void> {
   await Promise.all(Array.from({ length: IN_FLIGHT }, loop));
 }
 
-/** Sends at its pace, however long the answers take. */
+/** Produces records at a fixed rate, without waiting for earlier responses. */
 class SteadyProducer {
   private times: number[] = [];
   private sent = 0;

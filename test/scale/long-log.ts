@@ -13,7 +13,11 @@ const SAMPLES = 10;
 const WAIT_MS_MAX = 120_000;
 const TO = { topic: 'long', partition: 0, acks: -1, timeoutMs: 30_000 } as const;
 
-/** One partition of ten million records: memory while it grows, and how long a broker takes to write to it again. */
+/**
+ * Writes ten million records to one partition and measures the broker's memory use as the log
+ * grows. Then measures how long the broker takes to accept a write after a clean restart and after
+ * a crash.
+ */
 export async function showLongLog(tell: (line: string) => void): Promise<string> {
   await using cluster = await ClusterProcesses.start({ brokers: 1, waitMsMax: WAIT_MS_MAX });
   await cluster.createTopic(TO.topic);
@@ -28,7 +32,7 @@ export async function showLongLog(tell: (line: string) => void): Promise<string>
   await cluster.stopBroker(1);
   const cleanMs = await untilWritten(cluster);
   const client = await cluster.client(1);
-  // It is killed in the middle of this.
+  // Start a long series of writes, so that the broker is killed while it is still writing.
   const writing = fill(client, RECORDS).catch(() => undefined);
   await fill(client, RECORDS / SAMPLES);
   await cluster.kill9(1);
@@ -57,7 +61,7 @@ async function fill(client: FlotillaConnection, count: number): Promise<void> {
   await Promise.all(Array.from({ length: IN_FLIGHT }, loop));
 }
 
-/** From the start of the broker on. */
+/** Starts the broker, and returns the number of milliseconds until it acknowledges a record. */
 async function untilWritten(cluster: ClusterProcesses): Promise<number> {
   const startedAtMs = performance.now();
   cluster.startBroker(1);

@@ -74,7 +74,10 @@ const ITEMS: Readonly<Record<string, Item>> = {
   'many-subscribers': showManySubscribers,
   pictures: showPictures,
 };
-/** The pictures are no claim, and change docs/. */
+/**
+ * `pictures` runs only on request, because it verifies nothing and overwrites the screenshots in
+ * docs/.
+ */
 const BY_DEFAULT = Object.keys(ITEMS).filter((name) => name !== 'pictures');
 
 async function main(wanted: readonly string[]): Promise<number> {

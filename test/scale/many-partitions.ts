@@ -9,7 +9,11 @@ const WAIT_MS_MAX = 600_000;
 const SETTLE_MS = 30_000;
 const IDLE_MS = 10_000;
 
-/** Thousands of partitions with three replicas on three brokers: made, idle, without one broker, and started again. */
+/**
+ * Measures a three-broker cluster with thousands of partitions. It reports the time to create them,
+ * the idle CPU and memory use, and the recovery time after one broker is killed and after all
+ * brokers are restarted.
+ */
 export async function showManyPartitions(tell: (line: string) => void): Promise<string> {
   await using cluster = await ClusterProcesses.start({
     settings: { 'broker.partitions.max': 2 * TOPICS * PARTITIONS_EACH },
@@ -46,7 +50,7 @@ export async function showManyPartitions(tell: (line: string) => void): Promise<
   ].join(' ');
 }
 
-/** Of each broker. */
+/** Measures the CPU and memory use of each broker while the cluster is idle. */
 async function idleOf(cluster: ClusterProcesses): Promise<string> {
   const pids = cluster.nodeIds.map((nodeId) => cluster.pidOf(nodeId)!);
   const before = pids.map(cpuMs);

@@ -8,10 +8,16 @@ import { residentBytes } from './memory.ts';
 const SUBSCRIBERS = 1000;
 const AT_ONCE = 50;
 const WAIT_MS_MAX = 120_000;
-/** Its connections, timers and the page that reads them cost something too. */
+/**
+ * The broker is allowed to read at most this many times the size of the partition. The limit leaves
+ * room for overhead, because the measurement also counts reads from sockets.
+ */
 const READ_TIMES_MAX = 20;
 
-/** A thousand subscribers read a partition from the start, after a restart, so that nothing of it is in memory. */
+/**
+ * Measures how a broker serves 1,000 subscribers that all read one partition from the beginning.
+ * The brokers are restarted first, to empty their in-memory caches.
+ */
 export async function showManySubscribers(): Promise<string> {
   await using cluster = await ClusterProcesses.start({ waitMsMax: WAIT_MS_MAX });
   await cluster.createTopic(TP.topic);
@@ -36,7 +42,10 @@ export async function showManySubscribers(): Promise<string> {
   return line;
 }
 
-/** From files, cached or not, and from sockets. */
+/**
+ * Returns the total number of bytes that the process has read from files and sockets, including
+ * reads served by the page cache.
+ */
 function bytesRead(pid: number): number {
   return Number(/^rchar: (\d+)$/m.exec(readFileSync(`/proc/${pid}/io`, 'utf8'))![1]);
 }

@@ -24,7 +24,10 @@ class Application {
   private readonly sent = new Set<string>();
   private readonly read = new Map<string, number>();
   private readonly errors: string[] = [];
-  /** Between two sends, and between two reads, that succeeded. */
+  /**
+   * The longest time between two consecutive sends (`sendMs`), and between two consecutive consumed
+   * records (`readMs`).
+   */
   private longest = { sendMs: 0, readMs: 0 };
   private isStopping = false;
   private running: Promise<void> | undefined;

@@ -11,7 +11,10 @@ const SAMPLE_MS = 100;
 const LOAD_BYTES = 300 << 20;
 const LINE_BYTES = 1024;
 
-/** Resident memory of each broker: idle, at most while records pour in and out, and a while after that. */
+/**
+ * Measures the resident memory of each broker while it is idle, at its peak under produce and
+ * consume load, and shortly after the load ends.
+ */
 export async function showMemory(): Promise<string> {
   await using cluster = await ClusterProcesses.start();
   await cluster.createTopic('load', 3);
@@ -43,7 +46,7 @@ export function residentBytes(pid: number): number {
   return Number(kilobytes) * 1024;
 }
 
-/** What a process has used so far. */
+/** The CPU time that a process has used so far. */
 export function cpuMs(pid: number): number {
   return parseTimes(readFileSync(`/proc/${pid}/stat`, 'utf8')).cpuMs;
 }

@@ -41,7 +41,11 @@ const UNKNOWN_BROKER = {
   level: METADATA_LEVEL,
 };
 
-/** What the earlier release knows, in this order; after the last one there is a broker that cannot answer. */
+/**
+ * The admin requests that the earlier release supports, in the order in which they are sent.
+ * `registerBroker` must come last, because it registers a broker that does not exist and so cannot
+ * respond to later requests.
+ */
 const REQUESTS: Partial<Readonly<Record<keyof typeof operations, unknown>>> = {
   finalizeUpgrade: { isAutomatic: false },
   createAcls: [RULE],
@@ -97,7 +101,10 @@ export async function showMixedVersions(tell: (line: string) => void): Promise<s
   return `one broker of ${RELEASE.commit} beside two of this release: each answers all ${count} operations`;
 }
 
-/** The upgrade cannot end yet. A broker that leads the metadata and knows the new release says so. */
+/**
+ * Runs an admin operation and returns the response as text. `finalizeUpgrade` is allowed to fail
+ * with UNSUPPORTED_VERSION, because one broker still runs the old release.
+ */
 async function answerOf(
   client: Pick<BrokerApi, 'ask'>,
   operation: Operation,

@@ -8,7 +8,10 @@ import { smallPng } from './small-png.ts';
 
 const DIRECTORY = 'docs/console';
 const WIDTH = 1440;
-/** `messages`: how many are to be on their way in a picture of Raft. */
+/**
+ * The screenshots to take. If `messages` is set, the screenshot is delayed until the Raft diagram
+ * shows that many messages in flight.
+ */
 const PICTURES = [
   { name: 'overview', address: '/', height: 730 },
   { name: 'topic', address: '/topics/orders', height: 560 },
@@ -19,7 +22,7 @@ const SCHEMES = [
   { colorScheme: 'light', ending: '' },
   { colorScheme: 'dark', ending: '-dark' },
 ] as const;
-/** The times of real brokers. */
+/** Uses realistic Raft timing for the screenshots. */
 const CONFIG = {
   'console.writes': true,
   'raft.tick.ms': 50,
@@ -28,11 +31,17 @@ const CONFIG = {
   'raft.election.timeout.max.ms': 1200,
 };
 const BEFORE_FAULT_MS = 15_000;
-/** So that the lines of the last minute are full. */
+/**
+ * How long to wait after the fault before taking the screenshots. The charts show the last minute,
+ * so this wait fills them with data.
+ */
 const AFTER_FAULT_MS = 75_000;
 const SETTLE_MS = 3000;
 
-/** Writes the pictures of docs/operate/console.md: the console of a small shop, light and dark. */
+/**
+ * Takes the console screenshots for docs/operate/console.md, in the light and dark themes, while
+ * the cluster runs a sample shop workload.
+ */
 export async function showPictures(tell: (line: string) => void): Promise<string> {
   if (chromiumPath === undefined)
     throw new Error('there is no Chromium (apt-get install chromium)');
@@ -53,7 +62,7 @@ export async function showPictures(tell: (line: string) => void): Promise<string
   return `${PICTURES.length * SCHEMES.length} pictures in ${DIRECTORY}; look at them before you commit them`;
 }
 
-/** Gives the partition in the picture a history. */
+/** Forces a leader change, so that the partition has some history to show in the screenshots. */
 async function changeLeader(cluster: TestCluster): Promise<void> {
   const leader = await cluster.leaderOf('orders', 0);
   await cluster.kill(leader);

@@ -32,14 +32,17 @@ export async function showPowerCuts(tell: (line: string) => void): Promise<strin
     await history.stopProducers();
     await history.stopReaders();
     disk.useCopy();
-    // The kernel writes back by itself every few seconds: then this copy lost nothing, and shows less than the others.
+    // The canary is a file that was written without a sync, so a power cut should lose it. It
+    // survives if the kernel happened to flush its page cache before the copy, which makes this
+    // round a weaker test.
     const hasLostSomething = !disk.hasCanary;
     if (hasLostSomething) losses += 1;
     const startedAtMs = performance.now();
     cluster.startAll();
     await cluster.waitLed();
     timesMs.push(performance.now() - startedAtMs);
-    // All that was acknowledged in the rounds before has gone through this power cut too.
+    // Check the earlier rounds again too, because their acknowledged records must also survive this
+    // power cut.
     for (const each of histories) assertNone((await each.check()).violations);
     const remark = hasLostSomething ? '' : ' (the unsynced canary had been written back by then)';
     tell(`power cut ${round}: ${showFigures((await history.check()).figures)}${remark}`);

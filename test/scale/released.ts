@@ -10,7 +10,9 @@ export interface Release {
   readonly main: string;
 }
 
-/** The path of its command. */
+/**
+ * Returns the path of the release's CLI entry point. Builds the release first if it is not cached.
+ */
 export function commandOf({ commit, main: file }: Release, tell: (line: string) => void): string {
   const directory = join(ROOT, 'node_modules/.cache', `flotilla-${commit}`);
   const main = join(directory, file);

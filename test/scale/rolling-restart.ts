@@ -11,22 +11,32 @@ import { assertNone, median, showCount, showSeconds } from './figures.ts';
 const MEMBERS = 50;
 const PARTITIONS = 100;
 const FEED_MS = 200;
-/** How long a member is away. */
+/** How long each member stays down during its restart. */
 const AWAY_MS = 500;
 const QUIET_MS = 5000;
-/** A gap between two records that is longer counts as standing still. */
+/** A member counts as stalled if it receives no record for longer than this. */
 const STILL_MS = 1000;
 
 type Protocol = NonNullable<ConsumerConfig['groupProtocol']>;
 
-/** What all members of a group saw. */
+/** Statistics on the records that the group's members received, and the pauses between them. */
 class Observations {
-  /** By place in the group: the gaps between two records of one member. */
+  /**
+   * For each member, the total time that it was stalled. A gap between two of its records counts as
+   * a stall if it is longer than `STILL_MS`.
+   */
   readonly stillMs = Array.from({ length: MEMBERS }, () => 0);
-  /** Gaps between two records of a partition, by whether the same member got both. */
+  /**
+   * The longest time between two consecutive records of a partition. `stayed` covers the cases in
+   * which the same member received both records, and `moved` covers those in which the partition
+   * changed owner.
+   */
   gapMsMax = { stayed: 0, moved: 0 };
   readonly movedGapsMs: number[] = [];
-  /** How often members began to read a partition, and how often that was new to them. */
+  /**
+   * `begun` counts the FETCH_START events of all members. `gained` counts how many times a member
+   * was assigned a partition that it did not already own.
+   */
   begun = 0;
   gained = 0;
   readonly faults: string[] = [];
@@ -45,7 +55,7 @@ class Observations {
     if (kind === 'moved') this.movedGapsMs.push(atMs - before.atMs);
   }
 
-  /** The start of the group does not count. */
+  /** Clears the measurements, so that they exclude the time when the group was starting up. */
   reset(): void {
     this.stillMs.fill(0);
     this.gapMsMax = { stayed: 0, moved: 0 };

@@ -23,7 +23,11 @@ const MEMORY_BYTES_MAX = 100e6;
 const FAILOVER_MS_MAX = 5000;
 const SLOWDOWN_MAX = 1.5;
 
-/** Memory, failover and the latency of another topic with many pending records, then a burst while brokers are killed. */
+/**
+ * Schedules a large number of records. While they are pending, it measures the brokers' memory use,
+ * the produce latency of another topic, and the failover time. It then tests a burst of due records
+ * while brokers are killed.
+ */
 export async function showScheduled(tell: (line: string) => void): Promise<string> {
   await using cluster = await ClusterProcesses.start({ waitMsMax: 60_000 });
   for (const topic of ['later', 'other', 'ticks', 'burst'])
@@ -143,7 +147,11 @@ interface Load {
   readonly spanMs: number;
 }
 
-/** Runs `faults` when the first record is due. Returns how late a reader saw each record, in the order of their due times. */
+/**
+ * Schedules `count` records, and calls `faults` when the first one is due. Returns each record's
+ * delivery delay, which is the time from when it was due until a consumer read it. The delays are
+ * ordered by due time.
+ */
 async function deliverWhile(
   cluster: ClusterProcesses,
   producer: Producer,
@@ -192,7 +200,8 @@ async function deliverWhile(
   try {
     await faults();
     await cluster.until('all records', async () => seen.every((times) => times.length > 0));
-    // A duplicate would come from a leader that has just loaded its records.
+    // Keep reading for as long as a failover can take. A new leader might deliver a duplicate after
+    // it has loaded the scheduled records.
     await sleep(FAILOVER_MS_MAX);
   } finally {
     isReading = false;

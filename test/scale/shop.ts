@@ -8,7 +8,10 @@ import type { TestCluster } from '../../src/testing/index.ts';
 export const SHOP_TOPICS = { orders: 6, payments: 3, shipments: 3 };
 
 const FIRST_ORDER = 48_200;
-/** So many orders later, an order is paid and shipped. */
+/**
+ * Payments and shipments lag behind by these numbers of orders. For example, order 100 is sent
+ * together with the payment for order 93 and the shipment for order 60.
+ */
 const PAID_AFTER = 7;
 const SHIPPED_AFTER = 40;
 const WAVE_MS = 5000;
@@ -23,11 +26,11 @@ const METHODS = ['card', 'card', 'invoice', 'card', 'transfer'];
 const GROUPS = [
   { groupId: 'billing', topics: ['orders', 'payments'], slowness: 1 },
   { groupId: 'warehouse', topics: ['orders', 'shipments'], slowness: 1 },
-  // Needs more time for the messages of a minute than a minute.
+  // This group consumes 5% slower than orders are produced, so its lag keeps growing.
   { groupId: 'reports', topics: ['orders'], slowness: 1.05 },
 ];
 
-/** Until `end`. */
+/** Runs the producer and the consumers until `end` is aborted. */
 export async function runShop(cluster: TestCluster, end: AbortSignal): Promise<void> {
   const kafka = cluster.kafka();
   const startedMs = Date.now();

@@ -10,21 +10,28 @@ import { residentBytes } from './memory.ts';
 const TOPIC = 'much';
 const PARTITIONS = 50;
 const BATCHES = 10;
-/** The largest that a topic takes is 1 MiB. */
+/** Just under a topic's default batch size limit of about 1 MiB. */
 const BATCH_BYTES = 1_000_000;
 const SILENT = 150;
 const SLOW = 50;
 const SLOW_BYTES_PER_SECOND = 1e6;
-/** Longer than a connection may stand still: those that do not read are closed, and come again. */
+/**
+ * This is longer than the broker's timeout for stalled connections (30 seconds), so the broker
+ * disconnects the consumers that do not read during the measurement.
+ */
 const MEASURED_MS = 45_000;
 const ALONE_MS = 5000;
 const SAMPLE_MS = 50;
-/** Idle 180 MB, the setting fetch.buffered.max.bytes, and a batch for each connection. */
+/**
+ * The test fails if the broker uses more memory than this. The limit allows for an idle broker (180
+ * MB), plus `fetch.buffered.max.bytes`, plus one batch for each connection.
+ */
 const MEMORY_MAX = 800e6;
 
 /**
- * Consumers with the fetch sizes that Java's have by default, who read slowly or not at all, and one that reads as fast as
- * it can. Fails when the broker takes more memory than it should.
+ * Checks that slow consumers do not make the broker use too much memory. One consumer reads as fast
+ * as it can, while many others read slowly or not at all. All of them use the Java client's default
+ * fetch sizes.
  */
 export async function showSlowConsumers(tell: (line: string) => void): Promise<string> {
   await using cluster = await ClusterProcesses.start({ brokers: 1 });
@@ -81,7 +88,7 @@ class Consumer {
   private readonly offset: number;
   private readonly bytesPerSecond: number;
   private socket: Socket;
-  /** Of the answer that comes. */
+  /** The number of bytes of the current fetch response that have not arrived yet. */
   private left = 0;
   private bytes = 0;
   private isStopped = false;
@@ -138,7 +145,7 @@ class Consumer {
 
   private received(piece: Buffer): void {
     this.bytes += piece.length;
-    // The first piece of an answer has its size.
+    // Each response starts with a 4-byte size, so the first chunk shows how many bytes to expect.
     if (this.left === 0) this.left = piece.readUInt32BE(0) + 4;
     this.left -= piece.length;
     if (this.left === 0) this.ask();

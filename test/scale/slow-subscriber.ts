@@ -9,14 +9,19 @@ import { residentBytes } from './memory.ts';
 
 const FAST = 100;
 const RUNS = 3;
-/** Longer than a run, so that the readers that are to be closed are so at the end. */
+/**
+ * How long the broker waits before it disconnects a slow reader. This is longer than one
+ * measurement run, so that the slow readers stay connected throughout each run.
+ */
 const STALL_MS = 20_000;
 const SAMPLE_MS = 50;
 const MOST_CREDIT = 2 ** 31 - 1;
 
 /**
- * A hundred subscribers of one partition, each reading all of it, alone and beside two slow ones: one that gives no
- * credit back, and one with all the credit there is that does not read its socket.
+ * Measures whether slow subscribers affect fast ones. A hundred subscribers each read a whole
+ * partition, first on their own and then alongside two slow subscribers. One slow subscriber never
+ * grants more flow-control credit. The other grants the maximum credit, but never reads from its
+ * socket.
  */
 export async function showSlowSubscriber(tell: (line: string) => void): Promise<string> {
   await using cluster = await ClusterProcesses.start({
@@ -32,7 +37,8 @@ export async function showSlowSubscriber(tell: (line: string) => void): Promise<
   const among: number[] = [];
   let mostAlone = 0;
   let mostAmong = 0;
-  // In turns, so that whatever else this machine does meets both.
+  // Alternate between runs with and without the slow subscribers, so that other load on this
+  // machine affects both measurements equally.
   for (let run = 0; run < RUNS; run += 1) {
     alone.push(await readAll(fast));
     mostAlone = Math.max(mostAlone, memory.takeMost());
@@ -115,7 +121,10 @@ async function stalledReader(url: string): Promise<Pick<SlowReader, 'end'>> {
   return { end: async () => socket.terminate() };
 }
 
-/** Until the broker says that it has closed a connection with 1013. */
+/**
+ * Waits until the broker's metrics show that it has disconnected a slow reader (WebSocket close
+ * code 1013).
+ */
 async function untilClosed(url: string): Promise<void> {
   const metrics = url.replace('ws:', 'http:').concat('/metrics');
   for (;;) {

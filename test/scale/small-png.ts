@@ -7,7 +7,10 @@ import { crc32, deflateSync, inflateSync } from 'node:zlib';
 const SIGNATURE = Buffer.from('\x89PNG\r\n\x1a\n', 'latin1');
 const CHANNELS = 3;
 const COLOURS_MAX = 256;
-/** Colors that share these bits look alike, and one stands for all. */
+/**
+ * A mask for the top five bits of each color channel. Colors that match in these bits look alike,
+ * so only the most common of them goes into the palette.
+ */
 const ALIKE = 0xf8f8f8;
 
 export function smallPng(png: Buffer): Buffer {
@@ -22,10 +25,10 @@ export function smallPng(png: Buffer): Buffer {
   const { palette, placeOf } = paletteOf(colors);
   const rows = Buffer.alloc(colors.length + colors.length / width);
   colors.forEach((color, at) => {
-    // Each row begins with the number of its filter: 0, none.
+    // Each PNG row starts with a filter type byte. Skip it, so that it stays 0 (no filter).
     rows[at + Math.floor(at / width) + 1] = placeOf.get(color)!;
   });
-  header[9] = 3; // Colors are places in the palette.
+  header[9] = 3; // PNG color type 3: each pixel is a palette index.
   const paletteBytes = Buffer.alloc(palette.length * CHANNELS);
   palette.forEach((color, at) => paletteBytes.writeUIntBE(color, at * CHANNELS, CHANNELS));
   return Buffer.concat([
@@ -60,7 +63,10 @@ function chunk(type: string, data: Buffer): Buffer {
   return Buffer.concat([length, body, sum]);
 }
 
-/** In the file, each byte is the difference to what its row's filter expects there. */
+/**
+ * Reverses PNG's row filtering, and returns the raw pixel bytes. PNG stores each byte as the
+ * difference from a value that is predicted from the neighboring pixels.
+ */
 function withoutFilters(rows: Buffer, rowBytes: number): Buffer {
   const height = rows.length / (rowBytes + 1);
   const pixels = Buffer.alloc(rowBytes * height);

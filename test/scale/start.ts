@@ -11,7 +11,11 @@ import { showTimes } from './figures.ts';
 const RUNS = 5;
 const POLL_MS = 5;
 
-/** `flotilla dev` on a new directory and on one that is there: until ready, until a record is acknowledged, Ctrl-C. */
+/**
+ * Measures how long `flotilla dev` takes to become ready, to acknowledge its first record, and to
+ * exit after Ctrl-C. Each run starts it on a new data directory, and then again on the same
+ * directory.
+ */
 export async function showStart(): Promise<string> {
   const times = { ready: [], acknowledged: [], readyAgain: [], acknowledgedAgain: [], stop: [] };
   const timesMs: Record<keyof typeof times, number[]> = times;
@@ -48,7 +52,10 @@ async function startOnce(
   return { readyMs, acknowledgedMs, stopMs: await dev.end('SIGINT') };
 }
 
-/** Tries from the very start, and gives the moment of the receipt. */
+/**
+ * Keeps trying to produce one record while the cluster is starting. Returns the time at which the
+ * record was acknowledged.
+ */
 async function acknowledgeOne(dev: DevProcess): Promise<number> {
   const records = oneRecord(new Uint8Array(100));
   for (;;) {

@@ -11,7 +11,11 @@ import { showCount, showMegabytes, showSeconds } from './figures.ts';
 const LINES_MIN = 250_000;
 const PARTITION = { topic: 'text', partition: 0 };
 
-/** Real text through the commands and one partition, with `moves` leader changes before it and as many between. */
+/**
+ * Checks that a text file is unchanged after `flotilla produce` writes it to one partition and
+ * `flotilla consume` reads it back. The leader changes `moves` times before producing, and `moves`
+ * times again before consuming.
+ */
 export async function showText(moves: number): Promise<string> {
   await using cluster = await ClusterProcesses.start();
   await cluster.createTopic(PARTITION.topic);

@@ -1,6 +1,6 @@
 /**
- * Transactions work only after the upgrade is finalized, because an older broker would halt at
- * their markers.
+ * Checks that transactions are rejected until a cluster upgrade is finalized, and work afterward.
+ * They must be rejected because a broker of the older version would halt on a transaction marker.
  */
 import assert from 'node:assert/strict';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';
@@ -36,7 +36,10 @@ export async function refuseTransactions(
   tell(`kafkajs shows: ${theirs}`);
 }
 
-/** Commits every second one. */
+/**
+ * Runs a series of transactions, alternately aborting and committing them. Then checks that
+ * consumers see only the committed records.
+ */
 export async function runTransactions(cluster: ClusterProcesses): Promise<string> {
   await cluster.createTopic(TOPIC, PARTITIONS.length);
   const producer = producerOf(cluster);

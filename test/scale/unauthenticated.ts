@@ -21,10 +21,14 @@ const USER = { username: 'alice', password: 'correct horse' };
 const SASL = { mechanism: 'scram-sha-256', ...USER } as const;
 const VERSIONS = { protocolVersionMin: 1, protocolVersionMax: 1 };
 
-/** Ten thousand connections to one broker that never log in, while others do and work. */
+/**
+ * Opens 10,000 connections to one broker that never authenticate. Measures the memory that they
+ * use, and their effect on the login and produce latency of other clients.
+ */
 export async function showUnauthenticated(tell: (line: string) => void): Promise<string> {
   await using cluster = await ClusterProcesses.start({
-    // By default they would be closed after 5 s, before all are there.
+    // Raise the handshake timeout. With the default of 5 s, the broker would close the first
+    // connections before the test had opened all of them.
     settings: { 'super.users': 'User:alice', 'websocket.hello.timeout.ms': 120_000 },
     settingsOf: bothProtocols,
   });
@@ -58,7 +62,10 @@ export async function showUnauthenticated(tell: (line: string) => void): Promise
   ].join(' ');
 }
 
-/** It says no more than that it is going to log in, or nothing at all. */
+/**
+ * Opens a connection that never logs in. If `at` is even, the connection sends a hello request that
+ * announces a login. Otherwise it sends nothing.
+ */
 async function openUnauthenticated(url: string, at: number): Promise<WebSocket> {
   const socket = await openSocket(url);
   const hello = { ...VERSIONS, willAuthenticate: true };

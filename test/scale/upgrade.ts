@@ -1,9 +1,13 @@
 /**
- * Upgrades a cluster from an earlier release to this one and back, one broker at a time, while
- * producers and consumers run. It then finalizes the upgrade and checks that a partition moves
- * (which the first release could not do), a topic is compacted, transactions work, a running group
- * switches to the new consumer protocol, and the earlier release rejects the data. The release with
- * threads has its own shorter run. `UPGRADE_FROM` selects one of the earlier releases.
+ * Performs a rolling upgrade from an earlier release, a rollback, and a second upgrade, while
+ * producers and consumers run. It then finalizes the upgrade and checks that:
+ *
+ * - Partition reassignment, compaction and transactions work.
+ * - A running group can switch to the new consumer protocol.
+ * - The earlier release refuses to start on the upgraded data.
+ *
+ * A separate, shorter test upgrades from the earlier multithreaded release. Set `UPGRADE_FROM` to a
+ * commit to test only that release.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -20,7 +24,10 @@ import { commandOf, type Release } from './released.ts';
 import { refuseTransactions, runTransactions } from './transactions.ts';
 
 interface OldRelease extends Release {
-  /** Before the upgrade is finished, it refuses what the first release did not know. */
+  /**
+   * True if the release supports partition reassignment. If it does not, the upgraded cluster must
+   * reject reassignments until the upgrade is finalized.
+   */
   readonly canMove: boolean;
 }
 
@@ -31,7 +38,10 @@ const RELEASES: readonly OldRelease[] = [
 const WITH_THREADS: Release = { commit: '548e66a8', main: 'dist/command/main.js' };
 const PARTITIONS = 3;
 const REFUSAL_MS_MAX = 30_000;
-/** Compaction looks for work every 15 s, and removes a deletion with the second pass. */
+/**
+ * The timeout must be long enough for compaction to remove a tombstone. That takes two passes, and
+ * compaction checks for work only every 15 seconds.
+ */
 const WAIT_MS_MAX = 180_000;
 
 export async function showUpgrade(tell: (line: string) => void): Promise<string> {
@@ -47,7 +57,11 @@ export async function showUpgrade(tell: (line: string) => void): Promise<string>
   return results.join('; ');
 }
 
-/** The brokers keep `threads: 2` in their configuration. One of them is killed, so its thread journals still hold records. */
+/**
+ * Upgrades from the old release that had a `threads` setting and one write-ahead journal per
+ * thread. The setting stays in the config. One broker is killed instead of stopped, so the new
+ * release must recover records from those journals.
+ */
 async function upgradeFromThreads(tell: (line: string) => void): Promise<string> {
   const [released, current] = [commandOf(WITH_THREADS, tell), await builtCommand()];
   const commands = new Map([1, 2, 3].map((nodeId) => [nodeId, released]));

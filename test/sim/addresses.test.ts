@@ -1,7 +1,7 @@
-// Goal: brokers that can reach each other at all also find each other, whatever their old, current
-// or advertised addresses are.
-// Method: simulated brokers with new ports and with unreachable addresses. The network fails for a
-// while.
+// Goal: brokers reconnect to each other even if their addresses have changed or their advertised
+// addresses are wrong.
+// Method: simulated brokers that move to new ports or advertise unreachable addresses. Temporary
+// network partitions force them to reconnect.
 import { describe, expect, test } from 'vitest';
 import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
@@ -72,7 +72,8 @@ describe('brokers whose addresses change at the same time', () => {
       await cluster.startBroker(3);
       while (cluster.nodes.some((node) => node.readiness().length > 0))
         await pause(world.simulation, 100);
-      // This keeps the leader from telling broker 2 the new address of broker 3.
+      // Make broker 3 the metadata leader. Broker 2 then cannot learn broker 3's new address from
+      // the metadata log, and has to get it directly from broker 1.
       await cluster.broker(1).transferLeadership(METADATA, nodeId(3));
       await cluster.startBroker(2);
       await wholeWithin(world, 10_000);

@@ -1,4 +1,5 @@
-// Goal: a join that was interrupted can always be completed. Method: whole brokers in the simulator.
+// Goal: a broker that was interrupted while joining the cluster can always finish joining. Method:
+// run complete brokers in the simulator.
 import { expect, it } from 'vitest';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { SeededPods } from '../support/seeded-pods.ts';

@@ -3,8 +3,9 @@
 import { test } from 'vitest';
 import { runArchiveScenario } from '../support/archive-scenario.ts';
 
-// In seed 32, the leader replaces the objects of a compacted topic while it is being restored.
-// In seed 157, DeleteRecords races with the round that makes a head tiered.
+// Seed 32: the leader replaces a compacted topic's archived objects while the topic is being
+// restored.
+// Seed 157: DeleteRecords races with the upload that marks the partition as tiered in its manifest.
 test.each([3, 32, 157])(
   'the log in remote storage equals the committed log after the faults injected with seed %i',
   (seed) => runArchiveScenario(seed),

@@ -90,7 +90,7 @@ describe('the backup to object storage', () => {
         const { broker, bucket, cluster } = world;
         await world.create('orders');
         await world.fill('orders', 1);
-        // The time before the outage must not count as lag.
+        // Let some time pass before the outage, to check that this time is not reported as lag.
         await world.sleep(10_000);
         bucket.faultOf = (method) => (failing === 'all' || failing === method ? 'fail' : undefined);
         await world.fill('orders', 1);
@@ -174,7 +174,8 @@ describe('the backup to object storage', () => {
       const bytes = encodeHead({ ...(await world.head('orders')), end: 8 });
       world.bucket.objects.set(`${await world.prefix('orders')}head`, { bytes, etag: 'x' });
       await world.sleep(6000);
-      // The log now grows past the head, in the same term.
+      // Grow the log past offset 8, where the altered manifest claims to end. The term stays the
+      // same, so the manifest appears to match the log again. The mismatch must still be reported.
       await world.fill('orders', 10);
       await world.sleep(3000);
       expect((await world.broker.clusterHealth()).commands).toEqual([
@@ -376,7 +377,7 @@ describe('a restore from the archive in object storage', () => {
     });
   });
 
-  test('restores the committed offsets of a topic that was deleted in the middle of an offsets backup', () =>
+  test("restores a topic's committed offsets even if the topic was deleted while the offsets were being backed up", () =>
     withArchive({}, async (world) => {
       const { broker } = world;
       await world.create('orders');
@@ -531,7 +532,7 @@ describe('a tiered topic', () => {
       expect(await world.read('orders')).toHaveLength(120);
     }));
 
-  test('whose archive is unreachable after a leader change does not delay other topics in the same fetch', () =>
+  test('does not delay other topics in the same fetch while its object store is unreachable after a leader change', () =>
     withArchive({ brokers: 3 }, async (world) => {
       await tier(world);
       await world.create('other');
@@ -616,7 +617,7 @@ describe('a tiered topic', () => {
       expect(await world.offset('orders', 'earliest')).toBe(world.localStart('orders'));
     }));
 
-  test('can be restored under a new name, but the restore pauses while uploads to the archive fail', () =>
+  test('is restored under a new name only after failing uploads to the archive start to succeed', () =>
     withArchive({}, async (world) => {
       await tier(world, 300);
       world.bucket.faultOf = (method) => (method === 'put' ? 'fail' : undefined);
@@ -637,7 +638,8 @@ describe('a tiered topic', () => {
       );
       await world.broker.alterTopicConfig('orders', { 'retention.bytes': '8500' });
       await world.sleep(3000);
-      // A batch has 170 bytes, so the limit is 50 records, and an object has up to 10 more.
+      // Each record takes 170 bytes, so the limit of 8500 bytes equals 50 records. Retention
+      // deletes only whole archive objects, so up to 10 extra records can remain.
       const { length } = await world.read('orders');
       expect([length >= 50, length <= 60]).toEqual([true, true]);
       await world.broker.alterTopicConfig('orders', { 'retention.ms': '0' });
@@ -670,7 +672,8 @@ describe('a tiered topic', () => {
       await world.until('all segments are dropped', () => world.localStart('orders') === 10);
       await world.broker.alterTopicConfig('orders', { 'message.timestamp.type': 'CreateTime' });
       world.bucket.faultOf = (method) => (method === 'put' ? 'fail' : undefined);
-      // These records have timestamps in 1970.
+      // With CreateTime, these records keep their timestamps from 1970, so they are already older
+      // than `retention.ms`.
       await world.fill('orders', 10);
       await world.sleep(3000);
       world.bucket.faultOf = () => undefined;
@@ -715,7 +718,8 @@ describe('a tiered topic', () => {
       await world.fill('orders', 60);
       await world.until('segments are dropped', () => world.localStart('orders') > 30);
       for (const one of cluster.ids) cluster.kill(one);
-      // Without a controller, the broker knows only its snapshot of the metadata.
+      // Restart only this broker. The metadata partition then has no quorum, so the broker has only
+      // the metadata from its old snapshot.
       await cluster.startBroker(id);
       await world.sleep(3000);
       const restarted = cluster.broker(id);

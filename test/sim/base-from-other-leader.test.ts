@@ -1,7 +1,7 @@
-// Goal: a new replica knows how every transaction ended, even if it gets its base from one leader
-// and its log from another.
-// Method: simulated brokers that have compacted differently. The leader changes during a throttled
-// copy.
+// Goal: a new replica knows whether each transaction committed or aborted, even if it gets its
+// initial snapshot from one leader and its log entries from another.
+// Method: simulated brokers whose logs are compacted to different degrees. The leader changes while
+// the new replica is catching up under a replication throttle.
 import { expect, test } from 'vitest';
 import { listMoves, movePartitions } from '../../src/broker/admin-operation-registry.ts';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
@@ -26,7 +26,10 @@ const CONFIGS = {
 };
 const NEVER = { 'log.cleaner.backoff.ms': 1e9 };
 
-/** Each record fills a segment that compaction neither changes nor merges. */
+/**
+ * Writes `count` records with distinct keys. Each record is large enough to fill a segment, so
+ * compaction neither changes nor merges these segments.
+ */
 async function fill(world: World, prefix: string, count: number): Promise<void> {
   for (let n = 0; n < count; n += 1) await write(world, { [prefix + n]: 'x'.repeat(3000) });
 }
@@ -40,7 +43,11 @@ async function lead(world: World, replica: (id: number) => Replica, id: number):
   await until(world, () => replica(id).isServing);
 }
 
-/** Adds broker 4, which gets its base from one leader and then its records, slowly, from another. */
+/**
+ * Adds a replica on broker 4, and changes the leader while that replica is catching up. Broker 4
+ * receives the snapshot from broker `baseFrom`, and then copies the records at a throttled rate
+ * from broker `logFrom`.
+ */
 async function addReplica(
   world: World,
   replica: (id: number) => Replica,
@@ -83,7 +90,8 @@ test.each([
       await producer.end('abort');
       await fill(world, 'after', 10);
       await pause(simulation, 3000);
-      // Broker 3 gets the compacted log, so its producer state never learns of the abort.
+      // Broker 3 was down during the aborted transaction. It catches up from a log that is already
+      // compacted, so its producer state has no record of the abort.
       await cluster.startBroker(3);
       await pause(simulation, 3000);
       await cluster.broker(1).deleteRecords({ ...PARTITION, beforeOffset: 3 });
@@ -115,7 +123,8 @@ test("compaction keeps a transaction's commit marker on all replicas while any r
     await cluster.broker(1).deleteRecords({ ...PARTITION, beforeOffset: 3 });
     await producer.end('commit');
     await fill(world, 'after', 2);
-    // Broker 3 deletes the records only now, so the transaction is not open in its base.
+    // Broker 3 was down, so it deletes the records only now, after the commit. The producer state
+    // snapshot at its log start therefore does not list the transaction as open.
     await cluster.startBroker(3);
     for (let round = 0; round < 4; round += 1) {
       await pause(simulation, 4000);

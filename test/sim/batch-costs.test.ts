@@ -8,7 +8,7 @@ test.each([
   [1, { messages: 0.55, pumps: 1.1, diskWrites: 0.4, promises: 27 }],
   [100, { messages: 4.1, pumps: 8.3, diskWrites: 0.72, promises: 40 }],
 ])(
-  'with %i partitions, the work per produced batch stays within the limits %j',
+  'with %i partitions, the average cost of producing a batch does not exceed these limits: %j',
   async (partitionCount, bounds) => {
     const costs = await countBatchCosts({ partitionCount, batchesPerMs: 8, durationMs: 300 });
     for (const [what, bound] of Object.entries(bounds)) {

@@ -1,5 +1,6 @@
-// Goal: after a restart, /readyz/broker fails until the next broker can be stopped without stalling
-// a partition. Method: whole brokers in the simulator, with a slow disk or a network partition.
+// Goal: a restarted broker does not report ready on /readyz/broker until a rolling restart can stop
+// the next broker without stalling a partition.
+// Method: complete brokers in the simulator, with a slow disk or a network partition.
 import { expect, it } from 'vitest';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { METADATA_TOPIC, partitionKey } from '../../src/model/topic-partition.ts';

@@ -28,7 +28,11 @@ async function change(
   expect(responses[0]!.errorCode).toBe(0);
 }
 
-/** Returns the topic's configs after both changes. The second change is sent to each broker. */
+/**
+ * Changes a new topic's configs through broker 1, and immediately makes a second change. This is
+ * repeated three times, each time with a different broker receiving the second change. Returns the
+ * resulting configs of each run.
+ */
 async function configsAfter(
   first: readonly [string, string],
   second: (client: RawKafkaClient, topic: string) => Promise<void>,

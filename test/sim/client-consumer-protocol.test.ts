@@ -200,7 +200,8 @@ it('a consumer rejoins after the group has removed it', () =>
   inCluster(async (cluster) => {
     let seen = 0;
     const member = await new Member(cluster).run({ eachMessage: async () => void (seen += 1) });
-    // A heartbeat that is in flight when the clock jumps would renew the session.
+    // Let any in-flight heartbeat arrive before the clock jumps. If it arrived after the jump, it
+    // would renew the session that this test needs to expire.
     await cluster.sleep('1s');
     await cluster.advance('5m');
     await cluster.until(() => member.starts === 8);
@@ -249,7 +250,7 @@ it.each([
   ['all of their work is committed', true, 'sent'],
   ['the transaction may hold work on them', false, 'REBALANCE_IN_PROGRESS'],
 ])(
-  'after a rebalance revokes partitions, sendOffsets in an open transaction depends on whether those partitions have uncommitted work (case: %s)',
+  'after a rebalance, an open transaction can send offsets for a retained partition only if the revoked partitions have no uncommitted work (case: %s)',
   (_, autoCommit, outcome) =>
     inCluster(async (cluster) => {
       await send(cluster);
@@ -330,7 +331,8 @@ it('a consumer rejects an unknown group protocol', () =>
     expect(() => cluster.kafka().consumer(config)).toThrow(/'consumer' or 'classic'/);
   }));
 
-// docs/reference/client.md gives these as the reasons why the classic protocol is the default.
+// These tests show two drawbacks of the new consumer protocol. They are the reasons why the client
+// defaults to the classic protocol (see docs/reference/client.md).
 describe.each([
   ['classic', true],
   ['consumer', false],

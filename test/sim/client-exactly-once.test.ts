@@ -30,7 +30,10 @@ const SEEDS = Array.from({ length: Number(process.env['FLOTILLA_RUNS'] ?? 1) }, 
 const PROTOCOLS = ['classic', 'consumer'] as const;
 type Protocol = (typeof PROTOCOLS)[number];
 
-/** An instance that fails is restarted, as under a supervisor. */
+/**
+ * Starts one instance of the application. If its consumer crashes permanently, a new instance is
+ * started on the same host.
+ */
 async function startApplication(
   world: TransactionWorld,
   host: string,

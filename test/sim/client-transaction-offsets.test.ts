@@ -39,7 +39,10 @@ async function running(kafka: Kafka, run: ConsumerRunConfig): Promise<Consumer> 
   return consumer;
 }
 
-/** Writes `value`, and commits the group's position after `offset`. */
+/**
+ * In one transaction, writes `value` to the output topic and commits `offset + 1` as the group's
+ * offset in the input topic.
+ */
 function copy(producer: Producer, value: string, offset: string): Promise<void> {
   return producer.transaction(async ({ send, sendOffsets }) => {
     await send(to(OUT, value));
@@ -112,7 +115,7 @@ test.each([
   'is due while the transaction is open',
   'is due after the transaction',
 ])(
-  "a consumer's own offset commit never rolls back the offset that a transaction committed (here the consumer's commit %s)",
+  "a consumer's auto-commit that %s does not overwrite the offset that the transaction commits",
   (moment) =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka);
@@ -242,7 +245,7 @@ test('sendOffsets is rejected for a consumer that processes records concurrently
   }, ONE));
 
 test.each(['a rebalance', 'a restart'])(
-  'sendOffsets fails after %s of the consumer, even if the transaction is older than the consumer',
+  'sendOffsets fails after %s of the consumer, even if the transaction began before the consumer was created',
   (cause) =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka);
@@ -274,7 +277,10 @@ test("a transaction can send a consumer's offsets even if it began before that c
     expect(await committed(world)).toBe(1);
   }, ONE));
 
-/** Another program takes over the partition, and copies its record. */
+/**
+ * Starts a second client that takes over the input partition and copies its record to the output
+ * topic in a transaction. Resolves once that client has committed its offset.
+ */
 async function copyElsewhere(world: TransactionWorld): Promise<void> {
   const other = clientIn(world, { host: 'other' });
   const second = await producerOf(other, { transactionalId: 'second' });
@@ -297,7 +303,8 @@ test('code that iterates over consumer.stream() cannot send offsets in a transac
       });
     }
     expect(await valuesIn(anyBroker(world), OUT)).toEqual(['a']);
-    // When the consumer is not processing anything, the application may send any offsets again.
+    // The loop has ended, so the stopped consumer has no batch in progress. `sendOffsets` therefore
+    // works again.
     await copy(producer, 'b', '1');
     expect(await committed(world)).toBe(2);
   }, ONE));

@@ -1,5 +1,5 @@
-// Goal: every way of reading sees only committed transactions, stops at the first open one, and
-// gets past markers.
+// Goal: all of the client's read APIs skip aborted records and transaction markers, and stop at the
+// first open transaction.
 // Method: a simulated broker and the public client API, in virtual time.
 import { expect, test } from 'vitest';
 import type {
@@ -27,7 +27,17 @@ const ONE = { brokers: 1 };
 /** The first offset of the open transaction in `withOpenTransaction`. */
 const STABLE = 4;
 
-/** 0 kept, 1 marker, 2 aborted, 3 marker, 4 open, 5 plain. Keys are the values. */
+/**
+ * Writes the following log, and returns the transaction that is still open. Each record's key
+ * equals its value.
+ *
+ *   offset 0: "kept", in a committed transaction
+ *   offset 1: commit marker
+ *   offset 2: "aborted", in an aborted transaction
+ *   offset 3: abort marker
+ *   offset 4: "open", in the open transaction
+ *   offset 5: "plain", not in a transaction
+ */
 async function withOpenTransaction({ kafka }: TransactionWorld): Promise<Transaction> {
   const keyed = (value: string) => ({ topic: 'out', messages: [{ key: value, value }] });
   const producer = await producerOf(kafka);

@@ -61,7 +61,7 @@ describe('a transaction', () => {
       expect(await written(world, IN)).toEqual(['a', 'c']);
     }, ONE));
 
-  test('that is open blocks a second transaction on the same producer, but a plain producer.send() is written independently of it', () =>
+  test('in progress makes a second transaction() call fail, and does not include records sent with producer.send()', () =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka, { idempotent: false });
       const [first, second] = [producer.transaction(), producer.transaction()];
@@ -169,7 +169,7 @@ describe('a transaction', () => {
       expect(await written(world)).toEqual(['plain', 'last']);
     }, ONE));
 
-  test('cannot begin with a timeout above the limit, or before the cluster supports transactions', () =>
+  test('fails to begin if its timeout exceeds the limit, or if the cluster does not support transactions yet', () =>
     withTopics(async (world) => {
       const patient = await producerOf(world.kafka, { transactionTimeout: Infinity });
       await expect(patient.transaction()).rejects.toMatchObject({
@@ -277,7 +277,7 @@ describe('the retries of a transactional producer', () => {
     [TRANSACTIONS_TOPIC, 'produce'],
     [TRANSACTIONS_TOPIC, 'end'],
   ])(
-    'complete the transaction after a leader crash (topic: %s, request in flight: %s)',
+    'complete the transaction when the leader of topic %s crashes during the "%s" request',
     (topic, kind) =>
       withTopics(async (world) => {
         const producer = await producerOf(world.kafka);

@@ -81,7 +81,8 @@ describe('the client on real brokers', () => {
         }
         const known = (await Promise.all(receipts)).map(([one]) => one!.baseOffset);
         expect(await readAll(cluster.broker(1), TOPIC)).toEqual(sent);
-        // A receipt for an old batch may be missing, but no receipt is wrong.
+        // Every offset that `send` returned must be correct. The offset can be missing if a retried
+        // batch was a duplicate and the broker no longer knew its offset.
         known.forEach((offset, i) => offset === undefined || expect(offset).toBe(String(i)));
         for (let waited = 0; waited < 60_000 && seen.length < sent.length; waited += 100) {
           await pause(simulation, 100);

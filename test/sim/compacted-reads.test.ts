@@ -39,7 +39,13 @@ const END = BATCHES * RECORDS;
 
 const headerOnly = (batch: Uint8Array): Uint8Array => replaceRecords(batch, new Uint8Array(), 0, 0);
 
-/** The last log entry is not a record, so all records are in closed segments. */
+/**
+ * Writes keyed records to a topic, compacts every replica with the filter `keptOf`, and then runs
+ * `script`.
+ *
+ * Leadership is transferred before compaction, which appends a Raft control entry to the log. This
+ * leaves all records in closed segments, where they can be compacted.
+ */
 async function withTable(
   keptOf: BatchFilter,
   script: (world: World) => Promise<void>,
@@ -203,7 +209,7 @@ describe('a Kafka client', () => {
     );
   });
 
-  test("does not get a compacted batch if all of the batch's remaining records are before the fetch offset", async () => {
+  test('is not sent a batch in which compaction has left no records at or after the fetch offset', async () => {
     const firstKey = [{ bytes: new TextEncoder().encode('k0'), isExact: false }];
     await withTable(
       (batch) => keepRecords(batch, firstKey),
@@ -353,7 +359,7 @@ test('kafka.read() with until: "now" finishes even if compaction has removed the
 });
 
 describe('a subscription', () => {
-  test('receives one batch that takes it to the log end if compaction has removed the last records', async () => {
+  test('advances to the log end offset even if compaction has removed the last records', async () => {
     await withTable(
       (batch) => (baseOffsetAt(batch) === 0 ? batch : undefined),
       async (world) => {

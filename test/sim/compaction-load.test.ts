@@ -1,5 +1,7 @@
-// Goal: compaction keeps a busy log bounded, also on a disk with little free space, and does not keep old keys from expiring.
-// Method: whole simulated brokers that compact on their own schedule, while a producer keeps writing.
+// Goal: compaction limits the size of a busy log, even on a disk with little free space. It also
+// does not prevent retention from deleting old keys.
+// Method: complete simulated brokers that compact on their own schedule, while a producer keeps
+// writing.
 import { expect, test } from 'vitest';
 import { hostOf } from '../../src/sim/cluster.ts';
 import { begin, HOUR_MS, recordsOf, SETTINGS, write } from '../support/compacted-topic.ts';

@@ -1,5 +1,6 @@
-// Goal: a replica of a compacted topic repairs a bad block, although the other replicas have fewer records there.
-// Method: whole simulated brokers. The damaged replica is stopped while the others compact.
+// Goal: a replica of a compacted topic can repair a corrupt disk block, even if the other replicas
+// have already compacted away some of the block's records.
+// Method: simulated brokers. The damaged replica is stopped while the others compact.
 import { expect, test } from 'vitest';
 import { hostOf } from '../../src/sim/cluster.ts';
 import { begin, HOUR_MS, recordsOf, SETTINGS, write } from '../support/compacted-topic.ts';

@@ -68,7 +68,8 @@ test('the delete.retention.ms period of a tombstone does not start until every r
     await cluster.stopBroker(3);
     await write(world, { ann: null });
     await pause(simulation, 30_000);
-    // Broker 3 returns with the old value. A consumer that reads it there must still find the tombstone later.
+    // Broker 3 restarts with the old value still in its log. A consumer could read that value from
+    // broker 3, so the tombstone must be kept long enough for the consumer to read it too.
     await cluster.startBroker(3);
     await pause(simulation, 19_000);
     for (const id of [1, 2, 3]) expect(await recordsOf(replica(id))).toEqual([['ann', null]]);
@@ -81,7 +82,8 @@ test('compaction does not remove a tombstone while an older value of its key rem
   const configs = { 'segment.ms': '1000', 'delete.retention.ms': '0', 'max.message.bytes': '1400' };
   await inWorld({ brokers: 1, settings: SETTINGS, virtualMsMax: HOUR_MS }, async (world) => {
     const replica = (await begin(world, [1], configs))(1);
-    // A delete horizon makes the timestamp delta of every record longer, and the batch too large.
+    // These tombstones make the batch impossible to rewrite. Setting its delete horizon would
+    // lengthen the timestamp delta of every record, so the batch would exceed max.message.bytes.
     const tombstones = Array.from({ length: 110 }, (_, n) => [`k${n}`, null] as const);
     await write(world, { a: 'old', ...Object.fromEntries(tombstones) });
     await pause(world.simulation, 30_000);
@@ -122,7 +124,7 @@ test('compaction takes several passes if the log has more keys than fit in the d
     }
     await pause(world.simulation, MINUTE_MS);
     expect(await recordsOf(replica)).toEqual(keys.map((key) => [key, 'new'.padEnd(50, 'x')]));
-    // The other logs are compacted between two passes.
+    // The cleaner waits between passes over this log, which gives it time to compact other logs.
     const pauses = swaps.slice(1).map((atMs, i) => atMs - swaps[i]!);
     expect(pauses.length).toBeGreaterThan(3);
     expect(Math.min(...pauses)).toBeGreaterThan(900);
@@ -240,7 +242,7 @@ test('a retry by an idempotent producer is still deduplicated after compaction h
     await write(world, { [String.fromCodePoint(1)]: 'of another producer' });
     await pause(simulation, 20_000);
     expect(await recordsOf(replica(1))).toHaveLength(1);
-    // The state that the replica derived from its log is then not persisted.
+    // Kill the broker, so that it has no chance to save its producer state during a clean shutdown.
     cluster.kill(1, 'process');
     await cluster.startBroker(1);
     while (!replica(1)?.isServing) await pause(simulation, 100);

@@ -1,6 +1,6 @@
-// Goal: groups with the new consumer protocol work through any broker, with permissions, and across
-// coordinator changes.
-// Method: simulated brokers. Each test is one script in virtual time.
+// Goal: groups that use the new consumer protocol (KIP-848) can be reached through any broker,
+// enforce ACLs, and survive coordinator failovers.
+// Method: each test runs a fixed sequence of steps against simulated brokers, in virtual time.
 import { expect, test } from 'vitest';
 import type { BrokerApi } from '../../src/api/broker-api.ts';
 import { accessOf } from '../../src/broker/access-control/authorizer-types.ts';
@@ -20,7 +20,10 @@ const SETTINGS = { 'group.consumer.assignment.interval.ms': 0 };
 
 type HeartbeatResult = ConsumerHeartbeatResponse;
 
-/** Builds a full heartbeat that follows the response `last`, or a join. */
+/**
+ * Sends a heartbeat with the member id, epoch and assignment from the previous response `last`. To
+ * join the group, pass a member id as `last`.
+ */
 function beat(
   broker: Pick<BrokerApi, 'group'>,
   last: HeartbeatResult | string,

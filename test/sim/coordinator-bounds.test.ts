@@ -1,5 +1,7 @@
-// Goal: one group cannot fill the state that a coordinator shares among its groups, and a rejection says what is full.
-// Method: one simulated broker with one coordinator, and members that subscribe to as much as they can.
+// Goal: a single group cannot use up the coordinator's state size limit, which all groups share. A
+// rejected request says which limit was reached.
+// Method: on one simulated broker, members with very large subscriptions join until the coordinator
+// rejects them.
 import { getEventListeners } from 'node:events';
 import { describe, expect, test } from 'vitest';
 import { BrokerError } from '../../src/model/errors.ts';
@@ -7,7 +9,9 @@ import { commitOf, errorOf, joinRequest } from '../support/group-member.ts';
 import { onShareStage, QUEUE } from '../support/share-stage.ts';
 import { A, onStage, type Stage } from '../support/transaction-stage.ts';
 
-/** The state of a coordinator is limited to a quarter of this. */
+/**
+ * Limits the size of a coordinator's state to 1 MiB, which is a quarter of `peer.frame.max.bytes`.
+ */
 const SMALL = {
   brokers: 1,
   settings: { 'peer.frame.max.bytes': 4 * 1024 * 1024, 'frame.max.bytes': 2 * 1024 * 1024 },
@@ -38,7 +42,8 @@ const JOINS: Record<string, Join> = {
     const joined = stage.broker.group(
       joinRequest(groupId, '', { protocols, requiresKnownMemberId: false }),
     );
-    // An accepted join waits for the other members.
+    // A successful JoinGroup blocks until the other members join, so wait only long enough to see a
+    // rejection.
     await Promise.race([joined, stage.pause(5)]);
   },
 };

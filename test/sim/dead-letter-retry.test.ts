@@ -1,6 +1,7 @@
-// Goal: each dead letter is put back once, for its own group, and an interruption loses none.
-// Method: simulated brokers write the dead letters. They are put back over a connection that fails
-// at a chosen write.
+// Goal: each dead letter is written back to its original topic once, and only for its own group. No
+// dead letter is lost if this is interrupted.
+// Method: simulated brokers write the dead letters. The test requeues them over a connection that
+// fails at a chosen write.
 import { expect, it } from 'vitest';
 import type { BrokerApi } from '../../src/api/broker-api.ts';
 import {
@@ -201,7 +202,7 @@ it.each([
     }),
 );
 
-it('a dead letter is not requeued if it names a topic that the group does not read', () =>
+it('a dead letter is not requeued if the share group does not consume the topic that it came from', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     await queue.join('ann');

@@ -1,7 +1,8 @@
-// Goal: deleted records stay deleted, whichever replica was down at the time and whichever leads
-// next. A search that races with a deletion finds the remaining records.
-// Method: simulated brokers. One is down while the others delete, then returns and becomes the
-// leader. One searches and deletes concurrently.
+// Goal: deleted records stay deleted, no matter which replica was down during the deletion or which
+// one becomes the leader. A ListOffsets lookup that races with a deletion finds the remaining
+// records.
+// Method: simulated brokers. Some tests delete records while a broker is down, and then make that
+// broker the leader. Others run a lookup and a deletion concurrently.
 import { describe, expect, test, vi } from 'vitest';
 import {
   deleteRecords,
@@ -183,7 +184,7 @@ describe('records that were acknowledged with acks=1 but are not replicated yet'
     });
   });
 
-  test('make a DeleteRecords request that includes them time out until they are committed', async () => {
+  test('cause DeleteRecords to time out until they are committed', async () => {
     await withUncommitted(6000, async ({ cluster, simulation }, leader) => {
       const { own } = cluster.broker(leader);
       expect(await errorOf(own.deleteRecords({ ...TP, beforeOffset: 12 }))).toBe(
@@ -198,7 +199,10 @@ describe('records that were acknowledged with acks=1 but are not replicated yet'
   });
 });
 
-/** Returns the offset, or indicates a retriable error. */
+/**
+ * Looks up an offset with ListOffsets on broker 1. Returns 'again' if the request fails with a
+ * retriable error.
+ */
 async function search(
   { cluster }: World,
   at: OwnListOffsetsRequest['at'],
@@ -217,7 +221,7 @@ describe.each(SEARCHES)('a ListOffsets lookup by $kind', (at) => {
   test.each([1, 2, 3])(
     'succeeds even if the segment that is being searched is deleted (seed %i)',
     async (seed) => {
-      // Small segments, which are read from the disk.
+      // Use small segments and disable the caches, so that the lookup has to read from disk.
       const settings = { 'log.segment.bytes': 1024 };
       const limits = { host: { tailCacheBytes: 0, cacheBytesMax: 1 } };
       await inWorld({ brokers: 1, seed, settings, limits }, async (world) => {

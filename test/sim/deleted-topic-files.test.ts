@@ -35,7 +35,10 @@ async function write({ cluster }: World): Promise<void> {
   await cluster.broker(1).produce(request);
 }
 
-/** Waits until the metadata logs of brokers 1 and 2 start after all records written so far. */
+/**
+ * Makes metadata changes until brokers 1 and 2 have replaced all existing metadata records with a
+ * snapshot.
+ */
 async function compactMetadata({ cluster, simulation }: World): Promise<void> {
   const raft = (id: number) => cluster.replica(id, METADATA_KEY)!.raft;
   const end = raft(1).commitIndex.nextOffset;
@@ -69,7 +72,7 @@ describe('the files of a deleted topic', () => {
       world.cluster.kill(3);
       await world.cluster.broker(1).deleteTopic(TOPIC);
       await compactMetadata(world);
-      // By then the name belongs to a new topic.
+      // Create a new topic with the same name before broker 3 restarts.
       await world.cluster.broker(1).createTopic({ name: TOPIC, placed: [ALL_THREE] });
       await world.cluster.startBroker(3);
       await pause(world.simulation, 10_000);
@@ -104,7 +107,7 @@ describe('the files of a deleted topic', () => {
     });
   });
 
-  test('are reported as orphaned even if the replica of a new topic with the same name failed to open', async () => {
+  test('are still found for cleanup when a new topic with the same name fails to open its replica', async () => {
     await inWorld({ brokers: 3, limits }, async (world) => {
       await create(world, 1);
       const [old] = world.cluster.replicas(3).filter(({ key }) => key !== METADATA_KEY);
@@ -140,7 +143,7 @@ test('the files of a partition that moved away are removed even if the broker wa
 });
 
 describe('the cleanup of orphaned files', () => {
-  test('keeps the files of a topic that vanished from the metadata when other brokers were restored from backups', async () => {
+  test("keeps a topic's files if the topic is missing from the metadata after a restore from older backups", async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
       const places = ALL_THREE.map((id) => ({ disk: simulation.disk(hostOf(id)), path: '/data' }));
@@ -160,7 +163,8 @@ describe('the cleanup of orphaned files', () => {
         await copyDirectory({ ...place, path: '/copy' }, place);
       }
       for (const { disk, path } of places) await acceptBackup(disk, path);
-      // These two brokers form a majority, but only broker 3 knows of the topic.
+      // Brokers 1 and 2 form a majority. Their backups were taken before the topic was created, so
+      // only broker 3 knows about the topic.
       for (const id of [1, 2]) await cluster.startBroker(id);
       await pause(simulation, 5000);
       for (let start = 0; start < 2; start += 1) {

@@ -1,21 +1,29 @@
-// Goal: a producer that is waiting at a cut-off, deposed leader does not have to wait for the
-// request timeout (30 s). It gets a response as soon as that broker can know the outcome. A
-// producer that can retry safely gets one even if the broker hears nothing. A producer whose retry
-// could write a duplicate gets the true outcome, however long that takes.
-// Method: a single producer sends to the leader while it is cut off briefly, for a long time, or in
-// one direction; while all other brokers are down; and while the leader's disk hangs.
+// Goal: when a leader is isolated and loses leadership, its pending produce requests do not wait
+// for the 30 s request timeout. The broker responds as soon as it knows whether the batch was
+// committed. If it stays isolated, it fails the requests that are safe to retry. If a retry could
+// write a duplicate, the broker waits until it knows the outcome.
+//
+// Method: one producer sends to a leader that is isolated briefly, for a long time, or in one
+// direction. Other tests stop all other brokers, or make the leader's disk hang.
 import { describe, expect, it } from 'vitest';
 import { simulate, type SimulatedCluster } from '../../src/testing/index.ts';
 
-/** Measured from the heal: the old leader learns of the new term, and the batch is resent. */
+/**
+ * The time allowed for a send to complete after the network is restored. In that time, the old
+ * leader learns of the new term, and the batch is resent.
+ */
 const AFTER_HEAL_MS_MAX = 2000;
 /**
- * The leader steps down after one election timeout and gives up after two more. Then the client
- * finds another broker.
+ * The longest that a send may take if its leader stays isolated. The leader steps down after one
+ * election timeout, and fails the pending request after two more. The client then retries on
+ * another broker.
  */
 const CUT_OFF_MS_MAX = 8000;
 const CUT_OFF_MS = 60_000;
-/** Longer than an isolated replica waits before it fails the batches that are safe to retry. */
+/**
+ * After a timeout, an isolated leader fails the pending batches that are safe to retry. This outage
+ * lasts longer than that timeout.
+ */
 const OUTAGE_MS = 6000;
 const SEEDS = [1, 2, 3];
 
@@ -114,7 +122,7 @@ describe.each([true, false])(
       });
     });
 
-    it('after the leader replicates the record and is then cut off from its followers', async () => {
+    it('when the leader is isolated right after it replicates the record', async () => {
       await simulate({ topics: { orders: 1 }, seed: 1 }, async (cluster) => {
         const { leader, others, send } = await sending(cluster, isIdempotent);
         const sent = send();

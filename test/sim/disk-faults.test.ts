@@ -1,6 +1,6 @@
-// Goal: a disk fault that breaks no guarantee does not fail a replica, and an operation that wrote
-// nothing is retried.
-// Method: simulated brokers. Each test is one script in virtual time.
+// Goal: a replica survives any disk fault that does not endanger its guarantees. A failed disk
+// operation is retried if it wrote nothing.
+// Method: each test runs a scripted scenario on simulated brokers in virtual time.
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { removeDirectory } from '../support/directory-copy.ts';
@@ -26,8 +26,9 @@ function numbered(count: number): string[] {
 const LOG = `/data/${TOPIC}-0/00000000000000000000.log`;
 
 /**
- * Corrupts the log while the broker is stopped. A clean start does not read old segments, so it
- * goes unnoticed.
+ * Stops the broker, corrupts its log at the given file positions, and restarts it. The broker does
+ * not notice the corruption at startup, because it does not read old segments after a clean
+ * shutdown.
  */
 async function spoil(
   { cluster, simulation }: World,
@@ -47,7 +48,8 @@ async function lead({ cluster, simulation }: World, id: number): Promise<void> {
 }
 
 describe('unreadable ranges in old segments', () => {
-  // Each write is a run of its own in the log's file.
+  // Disable the shared journal, so that each write goes straight to the segment file instead of
+  // being combined with other writes.
   const settings = { 'journal.bytes': 0, 'log.retention.ms': -1 };
 
   test('are repaired on two brokers by copying from each other, and all replicas remain voters', async () => {
@@ -63,7 +65,7 @@ describe('unreadable ranges in old segments', () => {
       }
       await write(world, ['later']);
       for (const { replicas } of cluster.nodes) expect(replicas.failures.count).toBe(0);
-      // The missing records have been restored.
+      // Stop the other brokers, to show that broker 3's own log has every record again.
       await cluster.stopBroker(1);
       await cluster.stopBroker(2);
       const kept = await cluster.node(3).broker.own.fetchKnown({
@@ -114,7 +116,8 @@ describe('unreadable ranges in old segments', () => {
       await write(world, numbered(60));
       await spoil(world, 1, 1500);
       await lead(world, 1);
-      // Simulate brokers of an earlier version.
+      // Make the repair fail, as it would if the other brokers ran an older version that does not
+      // support this request.
       cluster.node(1).replicas.fetchFromOtherReplicas = () =>
         Promise.reject(new Error('not known'));
       await expect(readAll(cluster.broker(1), TOPIC)).rejects.toThrow('Reading orders/0 failed');
@@ -124,7 +127,7 @@ describe('unreadable ranges in old segments', () => {
     });
   });
 
-  test('of the metadata log do not prevent a broker from starting', async () => {
+  test('do not prevent a broker from starting if they are in the metadata log', async () => {
     await inWorld({ brokers: 3, settings }, async (world) => {
       const { cluster, simulation } = world;
       for (let n = 0; n < 30; n += 1) {
@@ -153,7 +156,7 @@ describe('a log that had one failed write', () => {
           simulation.disk(`broker-${id}`).failNext('write', `/data/${TOPIC}-0`, 'io');
           for (let n = 0; n < 20; n += 1) {
             const value = `value ${round}.${n}`;
-            // The leader may be the one that fails.
+            // Ignore failed writes. They are expected when the disk error hits the leader.
             await write(world, [value]).then(
               () => acknowledged.push(value),
               () => undefined,
@@ -162,7 +165,7 @@ describe('a log that had one failed write', () => {
           }
         }
         expect(acknowledged.length).toBeGreaterThan(70);
-        // The second failure of broker 1 has a longer backoff.
+        // Wait for broker 1 to reopen its log. The log has failed twice, so its backoff is longer.
         await pause(simulation, 2000);
         for (const id of [1, 2, 3]) {
           expect(cluster.node(id).replicas.failures.count).toBe(0);
@@ -174,7 +177,7 @@ describe('a log that had one failed write', () => {
     });
   }
 
-  test('is reopened and catches up with the leader (here the metadata log)', async () => {
+  test('is reopened and catches up with the leader if it is the metadata log', async () => {
     await inWorld({ brokers: 3, virtualMsMax: 600_000 }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2, 3]] });
@@ -214,7 +217,7 @@ describe('a log that had one failed write', () => {
     });
   });
 
-  test('does not bring back a deleted topic when an earlier, slow recovery of the metadata log finishes', async () => {
+  test('is reopened, and a deleted topic does not reappear when an earlier attempt to repair the metadata log finishes late', async () => {
     const settings = { 'journal.bytes': 0 };
     await inWorld({ brokers: 3, settings }, async (world) => {
       const { cluster, simulation } = world;
@@ -226,7 +229,7 @@ describe('a log that had one failed write', () => {
       let asked = 0;
       replicas.fetchFromOtherReplicas = async (...missing) => {
         asked += 1;
-        // The other brokers respond slowly, but only once.
+        // Delay only the first fetch from the other replicas.
         if (asked === 1) await pause(simulation, 15_000);
         return fetchFromOtherReplicas(...missing);
       };

@@ -82,7 +82,10 @@ class Consumer {
     return records;
   }
 
-  /** Compares the result with a full Fetch. */
+  /**
+   * Checks that a full Fetch without a session returns the same records and partition state as the
+   * fetch session did.
+   */
   async compare(records: ReadonlyMap<string, string>): Promise<void> {
     const request = { ...limits(0), sessionId: 0, sessionEpoch: -1 };
     const answer = await this.fetch({ ...request, topics: topicsOf([...this.places.values()]) });
@@ -107,7 +110,10 @@ class Consumer {
     else this.skipEpoch();
   }
 
-  /** Advances the session epoch as if a lost response had arrived. */
+  /**
+   * Increments the fetch session epoch without having received a response. Some clients do this
+   * when a response is lost.
+   */
   skipEpoch(): void {
     if (this.session.epoch > 0) this.session.epoch += 1;
   }

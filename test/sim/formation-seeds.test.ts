@@ -1,5 +1,7 @@
-// Goal: with late DNS, crashes and wiped disks, there are never two clusters, and one lost disk
-// always heals. Method: random runs in the simulator. FORMATION_SEEDS=1..1000 chooses the seeds.
+// Goal: brokers never form two separate clusters, despite slow DNS updates, crashes and wiped
+// disks. The cluster always recovers from the loss of one disk.
+// Method: randomized simulation runs. To choose the seeds, set FORMATION_SEEDS, for example to
+// 1..1000.
 import { expect, it } from 'vitest';
 import { runFormation } from '../support/formation-scenario.ts';
 

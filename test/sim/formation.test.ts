@@ -1,5 +1,6 @@
-// Goal: brokers that know only their seeds form one cluster, heal it after a lost disk, and never
-// form a second one. Method: whole brokers in the simulator, in scripted scenarios.
+// Goal: brokers that are configured with only a list of seed brokers form a single cluster. The
+// cluster recovers from a lost disk, and a second cluster is never formed.
+// Method: scripted scenarios with complete brokers in the simulator.
 import { describe, expect, it } from 'vitest';
 import { checkVoters } from '../../src/broker/cluster-formation/prevent-split-brain-after-disk-loss.ts';
 import { placementsOf } from '../../src/metadata/plan-automatic-reassignments.ts';
@@ -92,7 +93,9 @@ describe('forming a new cluster', () => {
     withEmptyPods(async (world, a) => {
       a.onFormatted = () => {
         a.onFormatted = undefined;
-        // Both other pods hear of the cluster, but their rounds end only after the next founding.
+        // Make DNS lookups of the other two pods fail slowly. Those pods learn about the first
+        // cluster from `a`, but are still waiting for their lookups when `a` is wiped and creates a
+        // second cluster.
         world.resolve = (from, host) => {
           if (host === a.name) return { host };
           return { failsAfterMs: from !== a && a.node !== undefined ? 3990 : 0 };
@@ -228,7 +231,7 @@ describe('a running cluster', () => {
       expect(replicaOf(c)!.highWatermark).toBe(41);
     }));
 
-  it("keeps the old id of a wiped broker that rejoins, if a partition's only replica was on that broker", () =>
+  it("keeps a wiped broker's old node id registered if that broker held the only replica of a partition", () =>
     withCluster(async (world, a, b) => {
       await b.node!.broker.createTopic({ name: 'single', partitionCount: 3, replicationFactor: 1 });
       world.wipe(a);
@@ -241,7 +244,10 @@ describe('a running cluster', () => {
 });
 
 describe('the check that a broker runs before it formats its data directory with --voters', () => {
-  /** Starts the check for the broker that used to run on the pod. */
+  /**
+   * Runs the check as if the pod had lost its disk. `old` is the meta.properties that it had
+   * before. Returns true if the check allows formatting within 60 s.
+   */
   async function check(world: SeededPods, pod: Pod, old: MetaProperties) {
     const modules = world.modulesOf(pod);
     await modules.disk.makeDirectory(DATA);
@@ -259,7 +265,7 @@ describe('the check that a broker runs before it formats its data directory with
       expect(await check(world, a, old)).toBe(true);
     }));
 
-  it('keeps failing after a restart if a voter has rejected the broker once', () =>
+  it('still forbids formatting after a restart if a voter rejected the broker before the restart', () =>
     withCluster(async (world, a, b, c) => {
       const old = a.meta!;
       world.wipe(a, b);

@@ -15,7 +15,10 @@ const SHAPE = {
   configs: { 'segment.bytes': '20000', 'retention.ms': '-1' },
 };
 const SETTINGS = { 'log.retention.check.interval.ms': 1000 };
-/** By then the records are in their partitions' segments, and the disk reserve exists. */
+/**
+ * How long to wait until the records have been written to their partitions' segment files and the
+ * broker has reserved its emergency disk space.
+ */
 const SETTLED_MS = 12_000;
 
 function write(value: string, topic = TOPIC, partition = 0) {
@@ -119,7 +122,8 @@ describe('while the disks of all brokers are full', () => {
         await Promise.all(cluster.ids.map((id) => cluster.startBroker(id)));
         await pause(simulation, 10_000);
         expect((await readAll(cluster.broker(1), TOPIC))[0]).toMatch(/^0 0/);
-        // The journal had preallocated some space, which the restart released.
+        // Fill the disks again, because the restart freed the space that the write-ahead journal
+        // had preallocated.
         await writeUntilRefused(cluster);
         await cluster.broker(1).alterTopicConfig(TOPIC, { 'retention.ms': '1000' });
         expect(await secondsUntilWritten(simulation, cluster)).toBeLessThan(20);

@@ -1,7 +1,7 @@
-// Goal: messages that a full peer link drops are made up for when the link recovers: leaders become
-// known, and waiting requests get their responses.
-// Method: traffic from one broker to another stalls briefly, and a partition fills the small buffer
-// of the link between them.
+// Goal: brokers recover from messages that were dropped because the send buffer between them was
+// full. They still learn of new leaders, and waiting requests still get responses.
+// Method: stalls the traffic from one broker to another briefly, while replication fills the small
+// send buffer.
 import { expect, it } from 'vitest';
 import type { ProduceRequest } from '../../src/api/broker-api.ts';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
@@ -10,19 +10,22 @@ import { batchOf, inWorld, leaderOf, pause, type World } from '../support/sim-br
 
 const SEEDS = [1, 2, 3];
 const LIMITS = { host: { peerBufferedBytesMax: 20_000, peerFrameBytesMax: 4000 } };
-/** More than the link can buffer. */
+/** Enough batches to overflow the send buffer between two brokers (`peerBufferedBytesMax`). */
 const BATCHES = 12;
 const BATCH_BYTES = 3000;
 const FORWARDER = 4;
 const STALL_MS = 1500;
-/** Measured from the request, which is sent while the link is full. */
+/** The maximum time that a request may take if it is sent while the link is full. */
 const ANSWERED_MS_MAX = STALL_MS + 500;
 
 function writeTo(topic: string, value: string, acks: 1 | -1 = -1): ProduceRequest {
   return { topic, partition: 0, acks, records: batchOf(value), timeoutMs: 30_000 };
 }
 
-/** The forwarder has a replica of "big" and none of "small". Broker 1 leads "big", broker 2 "small". */
+/**
+ * Creates the topic "big", which broker 1 leads, and the topic "small", which broker 2 leads. The
+ * forwarding broker (`FORWARDER`) has a replica of "big" only.
+ */
 async function createTopics(world: World): Promise<void> {
   const api = world.cluster.broker(1);
   await api.createTopic({ name: 'small', placed: [[2, 1, 3]] });
@@ -44,7 +47,10 @@ async function makeLead({ simulation, cluster }: World, topic: string, id: numbe
   }
 }
 
-/** Fills the link from broker 1 to the forwarder. */
+/**
+ * Fills broker 1's send buffer for the broker `FORWARDER`, by stalling the link between them and
+ * then producing large batches.
+ */
 async function fillLink({ simulation, cluster }: World): Promise<void> {
   simulation.network.stall(hostOf(1), hostOf(FORWARDER), STALL_MS);
   for (let n = 0; n < BATCHES; n += 1) {

@@ -14,10 +14,17 @@ import { compactWith } from '../support/compaction.ts';
 import { batchOf, inWorld, pause, type World } from '../support/sim-broker.ts';
 
 const TOPIC = 'table';
-/** All writes go to segments at once. */
+/**
+ * Disables the shared write-ahead log (the journal), so that writes go directly to the segment
+ * files.
+ */
 const SETTINGS = { 'journal.bytes': 0 };
 
-/** Keeps at least the records that every replica in this test keeps. */
+/**
+ * Returns a compaction filter that keeps only the batches whose base offset is a multiple of
+ * `step`. Choose a divisor of 12, because the tests expect every replica to keep the offsets that
+ * are multiples of 12.
+ */
 const every =
   (step: number): BatchFilter =>
   (batch) =>
@@ -45,7 +52,10 @@ async function gapsOf({ log, commitIndex }: Replica): Promise<number> {
   return entries.filter(({ kind }) => kind === 'gap').length;
 }
 
-/** Returns a replica's offsets, limited to those that all replicas keep. */
+/**
+ * Returns the offsets in a replica's log that are multiples of 12. Each replica is compacted
+ * differently in these tests, but all of them keep those offsets.
+ */
 async function offsetsOf({ log, highWatermark }: Replica): Promise<number[]> {
   const offsets: number[] = [];
   for (let at = log.logStartOffset; at < highWatermark;) {
@@ -57,7 +67,7 @@ async function offsetsOf({ log, highWatermark }: Replica): Promise<number[]> {
   return offsets.filter((offset) => offset % 12 === 0);
 }
 
-/** Also handles replicas that are not open yet. */
+/** Waits until the replicas on the brokers `ids` are all open and have the same high watermark. */
 async function caughtUp(
   { simulation }: World,
   replica: (id: number) => Replica | undefined,

@@ -26,7 +26,10 @@ import {
 } from '../support/group-world.ts';
 import { inWorld, pause, type World } from '../support/sim-broker.ts';
 
-/** Members that join together share their first generation. */
+/**
+ * Delays the first rebalance, so that members that join at about the same time end up in the same
+ * generation.
+ */
 const SLOW_START = { 'group.initial.rebalance.delay.ms': 300 };
 
 describe('when the coordinator moves', () => {
@@ -38,7 +41,8 @@ describe('when the coordinator moves', () => {
       const [a, b] = cluster.ids.filter((id) => id !== coordinator).map((id) => cluster.broker(id));
       const first = await joinAndSync(a!, GROUP);
       await a!.group({ ...commitOf(GROUP, TOPIC, 41), ...identityOf(first) });
-      // A second member joins, so the first must rejoin. It does not, so this join waits.
+      // A second member joins, which starts a rebalance. The first member does not rejoin, so the
+      // second member's join request stays pending.
       const waiting = errorOf(joinAndSync(b!, GROUP));
       const committing = errorOf(b!.group(commitOf('another', TOPIC, 3, 1)));
       await wait(3);
@@ -47,7 +51,8 @@ describe('when the coordinator moves', () => {
       await committing;
 
       expect(await persistently(() => committedOffset(a!, GROUP, TOPIC), wait)).toBe(41);
-      // The agreed generation stays valid until the members rejoin.
+      // The new coordinator still accepts heartbeats for the last completed generation, until the
+      // members rejoin.
       const heartbeat = { kind: 'heartbeat', groupId: GROUP, ...identityOf(first) } as const;
       await persistently(() => a!.group(heartbeat), wait);
       const rejoin = () => a!.group(joinRequest(GROUP, first.memberId));
@@ -87,8 +92,8 @@ describe('when the coordinator moves', () => {
       const others = cluster.ids.filter((id) => id !== coordinator);
       const old = cluster.broker(coordinator);
       await old.group(commitOf(GROUP, TOPIC, 1));
-      // This group has the same coordinator. Writes through the old coordinator go to it, because
-      // they may succeed once the network heals.
+      // A second group with the same coordinator. The test's writes to the isolated coordinator use
+      // this group, because they might succeed once the network heals, and must not affect `GROUP`.
       const sibling = siblingOf(GROUP);
       for (const id of others) simulation.network.partition(hostOf(coordinator), hostOf(id));
       const answers: string[] = [];
@@ -240,7 +245,8 @@ describe('when the coordinator moves', () => {
       };
       await Promise.all(cluster.ids.filter((id) => id !== coordinator).map(poll));
       expect([...seen].sort()).toEqual(['NOT_COORDINATOR', 'no error']);
-      // The request resumes when loading completes, which takes a few syncs.
+      // The commit waits only until the coordinator has loaded, which takes about as long as a few
+      // fsyncs.
       expect(waitedMs).toBeLessThan(200);
     });
   });
@@ -331,8 +337,9 @@ describe('a coordinator whose writes cannot be committed', () => {
       expect(new Set(beats)).toEqual(new Set(['no error']));
       await wait(1000);
       expect(groupsReplica(world, coordinator).raft.currentTerm).toBe(term);
-      // The writes were pending on the disks all along, which is why they were never reported as
-      // failed.
+      // The two offset commits that timed out were only waiting for the followers' disks, so they
+      // have taken effect after all. This is why the client got a timeout and not a definite
+      // failure.
       expect(await committedOffset(broker, GROUP, TOPIC)).toBe(3);
       await broker.group({ ...commitOf(GROUP, TOPIC, 4), ...identity });
       expect(await committedOffset(broker, GROUP, TOPIC)).toBe(4);
@@ -349,7 +356,8 @@ describe('a coordinator whose writes cannot be committed', () => {
       const sent = Array.from({ length: 1000 }, (_, at) =>
         errorOf(broker.group(commitOf(GROUP, TOPIC, at + 1))),
       );
-      // The group exists, and must not appear deleted.
+      // While the coordinator is overloaded, describing the group must return an error instead of
+      // reporting that the group does not exist.
       const { groups } = await broker.group({ kind: 'describe', groupIds: [GROUP] });
       expect(groups).toMatchObject([{ groupId: GROUP, error: 'THROTTLING_QUOTA_EXCEEDED' }]);
       const outcomes = await Promise.all(sent);

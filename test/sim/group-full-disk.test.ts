@@ -14,7 +14,10 @@ import {
 import { GROUP, identityOf, TOPIC, withCoordinator } from '../support/group-world.ts';
 import { batchOf, inWorld, pause, type World } from '../support/sim-broker.ts';
 
-/** By then the disk reserve exists. */
+/**
+ * How long to wait after startup for the broker to create the file that reserves emergency disk
+ * space.
+ */
 const SETTLED_MS = 12_000;
 
 /** Fills the disk, and waits until the broker has noticed. */
@@ -26,7 +29,10 @@ async function fillUp({ simulation, cluster }: World): Promise<void> {
   await pause(simulation, 3000);
 }
 
-/** Runs the script on a single settled broker, and returns how many coordinators shut down. */
+/**
+ * Starts a single broker, waits until it has created its disk reserve, and runs the script. Returns
+ * the number of coordinators that shut down.
+ */
 async function endedIn(script: (world: World) => Promise<void>): Promise<number> {
   const lines: string[] = [];
   const onLogLine = (line: string): void => void lines.push(line);
@@ -69,7 +75,7 @@ describe('a coordinator on a full disk stays active', () => {
     expect(ended).toBe(0);
   });
 
-  test('and does not remove a member whose JoinGroup requests fail for lack of disk space', async () => {
+  test('and keeps a member in the group while its JoinGroup requests fail for lack of disk space', async () => {
     const ended = await endedIn(async (world) => {
       const { simulation, cluster } = world;
       const broker = cluster.broker(1);
@@ -87,7 +93,7 @@ describe('a coordinator on a full disk stays active', () => {
     expect(ended).toBe(0);
   });
 
-  test('and removes the offsets of a deleted topic, but keeps those committed after the topic is recreated', async () => {
+  test('when a topic is deleted, and keeps the offsets that are committed after the topic is recreated', async () => {
     const ended = await endedIn(async (world) => {
       const { simulation, cluster } = world;
       const broker = cluster.broker(1);

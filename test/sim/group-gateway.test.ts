@@ -112,7 +112,8 @@ test('a coordinator removes a new member whose connection closes while its JoinG
     await persistently(() => committedOffset(cluster.broker(1), GROUP, TOPIC), wait);
     const stays = await connect(world, 'stays', coordinator);
     const first = await joinAndSync(stays, GROUP);
-    // The client does not know its member id yet, so it could never return as the same member.
+    // This second client will disconnect before it learns its member id. It can therefore never
+    // rejoin as the same member, so the coordinator need not wait for it.
     const goes = await connect(world, 'goes', coordinator);
     const waiting = errorOf(goes.group(joinRequest(GROUP, '', { requiresKnownMemberId: false })));
     await wait(100);

@@ -17,7 +17,10 @@ import { batchOf, inWorld, pause, type World } from '../support/sim-broker.ts';
 const GROUP = 'billing';
 
 interface Measured extends World {
-  /** Returns the group metrics of the broker that first coordinates GROUP. */
+  /**
+   * Returns the group metrics of the broker that was the coordinator of GROUP when the test
+   * started.
+   */
   readonly numbers: () => Promise<readonly string[]>;
   readonly logLines: readonly string[];
 }
@@ -80,8 +83,8 @@ test("the group metrics report states, commits, rebalances and lag, including th
     expect(lines).toContain('flotilla_group_rebalances_total 1');
     for (const partition of [0, 1, 2]) expect(lines).toContain(lag(partition, 2 + partition));
 
-    // For remote partitions the value is at most a few seconds old, and is refreshed after a
-    // scrape.
+    // The end offsets of partitions on other brokers are cached for a few seconds. A scrape starts
+    // a refresh of the cache, so only the following scrape shows the new lag.
     for (const partition of [0, 1, 2]) await produce(world, 't', partition, 10);
     await pause(simulation, 5000);
     await numbers();

@@ -33,7 +33,8 @@ const SMALL_SNAPSHOTS = {
 };
 
 test('a group id maps to the same __consumer_offsets partition as in Kafka', () => {
-  // Java's hash codes: 0 for "", 97 for "a", and so on. The last one hashes to the minimum integer.
+  // The expected values come from Java's String.hashCode. "polygenelubricants" hashes to
+  // Integer.MIN_VALUE, which Kafka maps to partition 0.
   expect(partitionForKey('', 50)).toBe(0);
   expect(partitionForKey('a', 50)).toBe(97 % 50);
   expect(partitionForKey('ab', 50)).toBe((31 * 97 + 98) % 50);
@@ -301,7 +302,7 @@ describe('deleting a topic', () => {
       await broker.group(commitOf(GROUP, TOPIC, 5));
       await broker.group(commitOf(GROUP, TOPIC, 6, 1));
       cluster.kill(coordinator);
-      // This happens before a new leader is elected.
+      // Delete the topic before a new coordinator is elected.
       await persistently(() => broker.deleteTopic(TOPIC), wait);
       const offset = () => committedOffset(broker, GROUP, TOPIC);
       await persistently(offset, wait);
@@ -335,8 +336,9 @@ describe('a client that dies during a pending JoinGroup is removed from the grou
   const options = { brokers: 3, virtualMsMax: 200_000 };
 
   /**
-   * Joins through a broker that is not the coordinator, and waits until another member joins. `die`
-   * is called before that.
+   * A second member sends JoinGroup through a broker that is not the coordinator. While that
+   * request is waiting, `die` is called to simulate a failure. The first member rejoins 15 s later,
+   * and the function returns the resulting number of members.
    */
   async function membersAfter(
     world: World,

@@ -40,7 +40,8 @@ test('a damaged metadata replica is reported with the command that fixes it, and
   await inWorld({ brokers: 3, settings }, async (world) => {
     const { cluster, simulation } = world;
     await cluster.join(4);
-    // The next start then reads the log instead of trusting the clean shutdown marker.
+    // Kill the broker instead of stopping it. After a clean shutdown, it would skip reading the log
+    // at startup and would not notice the damage.
     cluster.kill(3);
     const disk = simulation.disk(hostOf(3));
     const directory = `${DATA_DIRECTORY}/__cluster_metadata-0`;
@@ -63,7 +64,7 @@ test('a damaged metadata replica is reported with the command that fixes it, and
   });
 });
 
-test('describing a partition queries the leader first when the limit on forwarded requests prevents querying every replica', async () => {
+test('describing a partition queries the leader first if the broker has too little request capacity to query all replicas', async () => {
   const limits = { host: { forwardedMax: 2 } };
   await inWorld({ brokers: 4, limits }, async (world) => {
     const { cluster, simulation } = world;

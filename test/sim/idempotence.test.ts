@@ -1,8 +1,8 @@
-// Goal: a batch that an idempotent producer retries is written once and in order, and gets its
-// original receipt, whichever broker leads by then.
-// Method: simulated brokers. A producer with five batches in flight retries each one until it is
-// acknowledged, while leaders are killed, lose power, are cut off or are transferred. Then the log
-// is read and compared.
+// Goal: when an idempotent producer retries a batch, the batch is written once and in order. The
+// response has the original offset, even if the leader has changed.
+// Method: simulated brokers. A producer keeps five batches in flight, and retries each one until it
+// is acknowledged. Meanwhile, leaders are killed, lose power, are isolated or transfer their
+// leadership. At the end, the log is compared with what was sent.
 import { describe, expect, test } from 'vitest';
 import type { ProduceReceipt, ProduceRequest } from '../../src/api/broker-api.ts';
 import type { BrokerError } from '../../src/model/errors.ts';
@@ -105,9 +105,12 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   },
 };
 
-/** The same limit as in Kafka's clients. */
+/** The maximum number of in-flight requests per producer, as in Kafka's idempotent producer. */
 const IN_FLIGHT_MAX = 5;
-/** These producers write concurrently, so that an offset does not imply a sequence number. */
+/**
+ * The ids of three producers that write concurrently. With only one producer, each record's offset
+ * would equal its sequence number, which could hide bugs.
+ */
 const PRODUCERS = [1, 2, 3];
 
 interface Sent {
@@ -236,14 +239,15 @@ describe('a producer that retries a batch', () => {
       const { cluster, simulation } = world;
       const leader = await anyLeader(world);
       const first = await outcomeOf(cluster, leader, { sequence: 0 });
-      // Longer than `producer.id.expiration.ms`.
+      // Move the leader's wall clock forward by two days, which is longer than
+      // `producer.id.expiration.ms`.
       simulation.skewOf(hostOf(leader)).wallMs += 2 * 86_400_000;
       expect(await outcomeOf(cluster, leader, { sequence: 0 })).toEqual(first);
       expect(await readAll(cluster.broker(leader), TOPIC)).toHaveLength(1);
     });
   });
 
-  test('writes no duplicate if retention has deleted the original batch and the new leader never replicated it', async () => {
+  test('writes no duplicate, even if retention deleted the original batch before the new leader could replicate it', async () => {
     const settings = { 'log.retention.check.interval.ms': 1000 };
     await inWorld({ brokers: 3, settings }, async (world) => {
       const { cluster, simulation } = world;
@@ -275,7 +279,8 @@ describe('a producer that retries a batch', () => {
         expect(await outcomeOf(cluster, away, { id: 8, sequence: 0, count: 5 })).toBe(
           'DUPLICATE_SEQUENCE_NUMBER',
         );
-        // The state stored with the log start offset gives the same result.
+        // Restart the broker, so that it must reload its producer state from disk. The second
+        // iteration checks that the reloaded state gives the same results.
         cluster.kill(away, 'power');
         await cluster.startBroker(away);
         await pause(simulation, 4000);
@@ -314,7 +319,8 @@ describe('a leader that was deposed and leads again', () => {
       for (const id of cluster.ids) {
         if (id !== old) simulation.network.partition(hostOf(old), hostOf(id));
       }
-      // Three offsets that are never replicated. The new leader assigns them to another producer.
+      // The isolated leader appends three records that are never replicated. The new leader then
+      // uses the same offsets for another producer's records.
       const lost = [1, 2, 3].map((sequence) =>
         outcomeOf(cluster, old, { id: 1, sequence }, 30_000),
       );

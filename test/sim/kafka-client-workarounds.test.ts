@@ -1,5 +1,7 @@
-// Goal: a workaround reaches only the client that needs it, and a response without an error reports the real state of the log.
-// Method: simulated brokers, and connections that send the handshake and the request versions of real clients.
+// Goal: each client workaround applies only to the client library that needs it. A successful
+// response always reports the real state of the log.
+// Method: simulated brokers, and test clients that imitate the handshake and the request versions
+// of real client libraries.
 import { describe, expect, test } from 'vitest';
 import type { TopicPartition } from '../../src/model/topic-partition.ts';
 import { ProfiledClient, type ProfileName } from '../support/kafka-client-profiles.ts';
@@ -49,7 +51,7 @@ describe('Metadata version 6', () => {
       expect(await leadersFor(sarama)).toEqual([1, -1, 3]);
     }));
 
-  test('names one broker as the leader of all partitions for a client mistaken for kafkajs, and only that broker forwards its fetches', () =>
+  test('tells a sarama client that is mistaken for kafkajs to use one broker, and only that broker forwards its fetches', () =>
     withSpreadTopic(async (world) => {
       const name = 'sarama for Kafka 2.0';
       const [named] = await leadersFor(await ProfiledClient.connect(world, name), ['spread']);
@@ -76,7 +78,7 @@ describe('Fetch', () => {
       }),
   );
 
-  test("omits a partition from the response to kafkajs if the partition's only replica is down, while other clients get NOT_LEADER_OR_FOLLOWER", () =>
+  test('omits an offline partition from the response to kafkajs, but returns NOT_LEADER_OR_FOLLOWER to other clients', () =>
     withSpreadTopic(async (world) => {
       const reader = await ProfiledClient.connect(world, 'kafkajs');
       expect(await reader.fetch(SPREAD, { offset: RECORDS })).toHaveLength(3);
@@ -89,7 +91,8 @@ describe('Fetch', () => {
           expect(outcomes).toEqual(['NOT_LEADER_OR_FOLLOWER']);
         }
       }
-      // An error would keep kafkajs from reading the other partitions.
+      // For kafkajs, the unavailable partition is left out of the response. An error for that
+      // partition would stop kafkajs from reading the other partitions.
       const alive = [0, 2].map((partitionIndex) => ({ partitionIndex, highWatermark: RECORDS }));
       expect(await reader.fetch(SPREAD, { offset: RECORDS })).toMatchObject(alive);
       expect(await (await ProfiledClient.connect(world, 'kafkajs')).fetch(SPREAD)).toMatchObject(
@@ -101,7 +104,7 @@ describe('Fetch', () => {
     ['aiokafka', 1],
     ['kafkajs', 6],
   ] as const)(
-    'with read_committed shows %s the current high watermark within %i fetches while a transaction is open',
+    'with read_committed returns the current high watermark to the %s client within %i fetches while a transaction is open',
     (name, n) =>
       onStage(ALONE, async (stage) => {
         const client = await ProfiledClient.connect(stage, name);

@@ -1,6 +1,7 @@
-// Goal: the Kafka gateway advertises the new group types only when they work, shows them to old and
-// new tools, and rejects bad heartbeats with Kafka's error codes without disturbing the group.
-// Method: one simulated broker, and single requests.
+// Goal: the Kafka gateway advertises the KIP-848 and share group APIs only after the cluster
+// upgrade is finalized. KIP-848 groups are visible to both old and new admin tools. An invalid
+// heartbeat gets Kafka's error code and does not affect the group.
+// Method: sends individual requests to simulated brokers.
 import { describe, expect, test } from 'vitest';
 import { finalizeUpgrade } from '../../src/broker/admin-operation-registry.ts';
 import type { RequestDraft } from '../../src/protocol/kafka/api-registry.ts';
@@ -86,7 +87,7 @@ test('a broker advertises the KIP-848 APIs right after startup, before it has it
     { brokers: 3, metadataLevel: 5 },
   ));
 
-test('ListGroups reports the type of each group, and old DescribeGroups versions do not report a KIP-848 group as dead', () =>
+test('a KIP-848 group is listed with the type "consumer", and DescribeGroups v5 reports it as Stable', () =>
   atGateway(async (world) => {
     const { client } = world;
     await settled(world);

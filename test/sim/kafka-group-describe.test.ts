@@ -1,5 +1,6 @@
-// Goal: repeated and unknown groups are described in the same way as in Kafka.
-// Method: one simulated broker, and single requests.
+// Goal: the broker behaves like Kafka when a describe request lists a group twice or names an
+// unknown group.
+// Method: sends individual requests to one simulated broker.
 import { expect, test } from 'vitest';
 import { atGateway, JOBS } from '../support/kafka-gateway-world.ts';
 

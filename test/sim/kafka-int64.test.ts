@@ -1,5 +1,7 @@
-// Goal: no value of an int64 field closes the connection; the request gets the response that Kafka gives. Method: simulated
-// brokers. A placeholder in the encoded request is replaced with values that a JavaScript number cannot hold.
+// Goal: a request with an extreme int64 value gets the same response as from Kafka, and the
+// connection stays open.
+// Method: simulated brokers. A JavaScript number cannot hold such values, so each request is
+// encoded with a placeholder, whose bytes are then replaced.
 import { expect, test } from 'vitest';
 import type { Connection } from '../../src/platform/network.ts';
 import { KAFKA_PORT } from '../../src/sim/simulated-client-listeners.ts';
@@ -18,7 +20,9 @@ function bytesOf(value: bigint): Buffer {
   return bytes;
 }
 
-/** Sends `value` wherever a request has N. */
+/**
+ * Connects a client that replaces the placeholder `N` with `value` in every request that it sends.
+ */
 async function connect(stage: Stage, broker: number, value: bigint): Promise<RawKafkaClient> {
   const address = { host: `broker-${broker}`, port: KAFKA_PORT };
   const connection = await stage.simulation.network.node('client').connect(address);
@@ -80,8 +84,9 @@ test.each([LARGEST, SMALLEST])(
       const builder = new BatchBuilder();
       builder.append({ key: null, value: null, timestampMs: N });
       const topicData = [{ name, partitionData: [{ index: 0, records: builder.finish() }] }];
-      // Each broker leads some of the requested partitions. The first requests use the versions of
-      // kafkajs, so they are forwarded.
+      // Send the requests to every broker, so that both leaders and non-leaders receive them. The
+      // first requests use the same API versions as kafkajs, because a non-leader forwards that
+      // client's requests to the leader.
       for (const broker of stage.cluster.ids) {
         const client = await connect(stage, broker, value);
         const responses = [
@@ -135,7 +140,7 @@ test.each([LARGEST, SMALLEST])(
           }),
           await client.ask('ShareAcknowledge', 1, { ...shared, shareSessionEpoch: 1 }),
         ];
-        // UNKNOWN_SERVER_ERROR.
+        // No response may contain error code -1 (UNKNOWN_SERVER_ERROR).
         expect(JSON.stringify(responses)).not.toMatch(/rrorCode":-1/);
       }
       expect(await stage.values(A)).toEqual(['a']);

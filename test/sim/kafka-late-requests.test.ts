@@ -1,6 +1,7 @@
-// Goal: for a client that uses one producer epoch for all its transactions, a delayed or repeated
-// request neither commits part of a transaction nor loses or adds a record. Method: simulated
-// brokers, and connections that send the request versions of real clients.
+// Goal: a delayed or repeated request never commits only part of a transaction, and never loses or
+// adds a record. This must hold even for clients that keep the same producer epoch from one
+// transaction to the next.
+// Method: simulated brokers, and connections that use the same request versions as real clients.
 import { describe, expect, test } from 'vitest';
 import { BrokerError } from '../../src/model/errors.ts';
 import { ProfiledClient } from '../support/kafka-client-profiles.ts';
@@ -14,7 +15,8 @@ describe('a delayed EndTxn that arrives after the client has already retried it 
     ['aiokafka', 'abort', 2],
     ['aiokafka', 'abort', 1],
     ['librdkafka', 'commit', 1],
-    // The client looks like kafkajs, so its requests are forwarded.
+    // The broker mistakes this client for kafkajs, so it forwards the client's transactional
+    // requests to the new coordinator.
     ['sarama for Kafka 2.0', 'commit', 2],
   ] as const)(
     'does not end the next transaction (client %s, delayed %s, coordinator on broker %i)',
@@ -84,7 +86,7 @@ test('a kafkajs client stays connected while the transaction coordinator is unav
     const producer = await client.start();
     await client.add(producer, A);
     await client.write(producer, A, 'a');
-    // Without a quorum, the election cannot finish.
+    // Kill two of the three brokers, so that no coordinator can be elected.
     for (const id of [2, 3]) stage.cluster.kill(id, 'power');
     await stage.pause(30_000);
     await expect(stage.broker.findTransactionCoordinator('pay')).rejects.toThrow(BrokerError);
@@ -98,7 +100,7 @@ describe('a batch that has the same sequence numbers as an aborted batch', () =>
     'platformatic',
     'platformatic on a later connection',
   ] as const)(
-    'is not mistaken for a duplicate if the client reuses sequence numbers after an abort (client: %s)',
+    'is written instead of being dropped as a duplicate (client: %s)',
     (name) =>
       onStage(ALONE, async (stage) => {
         const client = await ProfiledClient.connect(stage, name);

@@ -1,5 +1,5 @@
-// Goal: recent librdkafka versions see a dead broker in Metadata for as long as they would with
-// Kafka, and no other client does.
+// Goal: for recent librdkafka versions, a dead broker stays in Metadata responses for a grace
+// period, as it would in Kafka. For other clients, there is no such grace period.
 // Method: three simulated brokers, one of which is killed twice.
 import { expect, test } from 'vitest';
 import { KAFKA_PORT } from '../../src/sim/simulated-client-listeners.ts';
@@ -14,7 +14,7 @@ async function listed({ simulation }: World, name: string, version: 12 | 13): Pr
   return brokers.map(({ nodeId }) => nodeId);
 }
 
-test('only recent librdkafka clients still see a dead broker in Metadata responses during a grace period', () =>
+test('Metadata responses keep listing a dead broker for a grace period, but only for recent librdkafka clients', () =>
   inWorld({ brokers: 3, hasGateways: true }, async (world) => {
     const { cluster, simulation } = world;
     for (let death = 1; death <= 2; death += 1) {

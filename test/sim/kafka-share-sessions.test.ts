@@ -35,7 +35,10 @@ class Member {
     ];
   }
 
-  /** The errors, and the acquired ranges with their counts, such as `0-2#1`. */
+  /**
+   * Sends a ShareFetch request, and returns any errors and the acquired records as text. For
+   * example, `0-2#1` means offsets 0 to 2 with a delivery count of 1.
+   */
   async fetch(shareSessionEpoch: number, fields: Fetch = {}): Promise<string> {
     const answer = await this.client.ask('ShareFetch', 2, {
       ...this.id,
@@ -128,7 +131,7 @@ describe('a share session', () => {
   test('responds immediately to a ShareFetch that carries acknowledgements, without waiting for new records', () =>
     withQueue(async (a) => {
       await a.fetch(0);
-      // The simulation ends before this wait does.
+      // `maxWaitMs` exceeds the simulation's time limit, so the test fails if the broker waits.
       expect(await a.fetch(1, { topics: a.topics([0, 2, ACCEPT]), maxWaitMs: 300_000 })).toBe('');
     }));
 
@@ -189,7 +192,8 @@ describe('bad input', () => {
       const unknown = { topicId: uuid('AAAAAAAAAAAAAAAAAAAABA'), partitions };
       const words = await a.fetch(0, { topics: [...a.topics(), { topicId, partitions }, unknown] });
       expect(words).toMatch(/UNKNOWN_TOPIC_OR_PARTITION UNKNOWN_TOPIC_ID$/);
-      // An error ends the wait, perhaps before the leader has opened the partition.
+      // A ShareFetch returns as soon as a partition has an error, possibly before the valid
+      // partition is ready. So the records can be in either the first response or the second.
       await pause(simulation, 100);
       expect(`${words} ${await a.fetch(1)}`).toContain('0-2#1');
     }));

@@ -1,6 +1,6 @@
-// Goal: the Kafka gateway gives transactional clients Kafka's error codes for their version, and
-// nothing is partially visible after a rejection.
-// Method: one simulated broker with its gateways, and a client that sends single requests.
+// Goal: a rejected transactional request gets the error code that Kafka returns for that request
+// version, and leaves no partial result visible.
+// Method: one simulated broker, and a client that sends individual Kafka protocol requests.
 import { describe, expect, test } from 'vitest';
 import { finalizeUpgrade } from '../../src/broker/admin-operation-registry.ts';
 import { ERRORS, errorNameOf } from '../../src/model/errors.ts';
@@ -248,7 +248,7 @@ describe('bad input', () => {
       expect((await client.fetch(12, 0)).highWatermark).toBe(0);
     }));
 
-  test("a write that uses a transactional producer's id is rejected unless it also has that producer's transactional id", () =>
+  test('a produce request with a transactional producer id is rejected if its transactional id is wrong or missing', () =>
     withClient(async (client, world) => {
       const victim = await client.start('pay');
       await client.start('other');
@@ -294,7 +294,8 @@ test("an EndTxn request that arrives late on an old connection does not commit t
     const producer = await old.start('pay');
     await old.add(producer);
     await old.write(producer, 'first', { version: 9 });
-    // This connection adds nothing to a transaction, so only its age shows that its EndTxn is late.
+    // This connection never adds a partition to a transaction. So the broker can tell that its
+    // EndTxn is stale only because the producer has since used a newer connection.
     const unused = await Client.connect(world);
     const client = await Client.connect(world);
     expect(await client.end(producer, true, 3)).toBe('ok');
@@ -306,7 +307,7 @@ test("an EndTxn request that arrives late on an old connection does not commit t
     expect(await world.committed()).toEqual(['first']);
   }));
 
-test('a batch that reuses the sequence numbers of an aborted batch is rejected, because acknowledging it as a duplicate would lose its records', () =>
+test('a batch that reuses the sequence numbers of an aborted batch is rejected instead of acknowledged as a duplicate', () =>
   withClient(async (client, world) => {
     const producer = await client.start('pay');
     await client.add(producer);
@@ -316,7 +317,7 @@ test('a batch that reuses the sequence numbers of an aborted batch is rejected, 
     expect(await client.write(producer, 'a', { version: 7 })).toBe('INVALID_TXN_STATE');
     expect(await client.write(producer, 'a', { version: 11 })).toBe('TRANSACTION_ABORTABLE');
     expect(await client.write(producer, 'b', { version: 11, baseSequence: 1 })).toBe('ok');
-    // The batch is no longer the producer's last one.
+    // Batch "a" must still be rejected now that batch "b" has been written after it.
     expect(await client.write(producer, 'a', { version: 11 })).toBe('TRANSACTION_ABORTABLE');
     expect(await client.write(producer, 'b', { version: 11, baseSequence: 1 })).toBe('ok');
     await client.end(producer, true, 1);
@@ -358,8 +359,8 @@ test('until the upgrade is finalized, transactions are rejected with an error th
         raw.ask('FindCoordinator', 2, { key: 'pay', keyType: 1 });
       const features = async (version: number) =>
         (await client.raw.ask('ApiVersions', version, SOFTWARE)).finalizedFeatures;
-      // This is the only error on which librdkafka gives up, and it passes the message to the
-      // application.
+      // librdkafka gets an authorization error, because that is the only error that makes it stop
+      // retrying and pass the error message to the application.
       expect(await find()).toMatchObject({
         errorCode: ERRORS.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code,
         errorMessage: expect.stringContaining('npx flotilla cluster upgrade --finalize'),

@@ -8,11 +8,13 @@ import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { simulate, type SimulatedCluster } from '../../src/testing/index.ts';
 
 const TOPICS = { orders: 3, payments: 2, mails: 1 };
-/** Check often, so that little virtual time has to pass. */
+/** Run the leader balance check every second, so that the tests need little virtual time. */
 const OFTEN = { 'leader.imbalance.check.interval.seconds': 1 };
-/** Two balance checks and a few rounds. */
+/** Long enough for two leader imbalance checks and a few batches of leadership transfers. */
 const BALANCED_WITHIN = '5s';
-/** Long enough for every replica to learn of the new leader, and longer than two balance checks. */
+/**
+ * How long a stopped broker stays down. This gives every replica time to learn of the new leader.
+ */
 const AWAY = '1s';
 const LONG = '6s';
 

@@ -11,7 +11,10 @@ import { batchOf, inWorld, leaderOf, pause, type World } from '../support/sim-br
 const TP = { topic: 't', partition: 0 };
 const RECORDS = 5;
 
-/** Returns the leader and the other brokers. */
+/**
+ * Creates a topic and produces `RECORDS` records to it. Returns the broker ids, with the
+ * partition's leader first.
+ */
 async function withRecords({ simulation, cluster }: World): Promise<[number, ...number[]]> {
   const asked = cluster.broker(cluster.ids[0]!);
   await asked.createTopic({ name: TP.topic, partitionCount: 1, replicationFactor: 3 });
@@ -29,7 +32,7 @@ async function withRecords({ simulation, cluster }: World): Promise<[number, ...
   return [leader, ...cluster.ids.filter((id) => id !== leader)];
 }
 
-test('every replica serves only the records that it knows to be committed', async () => {
+test("a read from a broker's local replica, whether leader or follower, returns only committed records", async () => {
   await inWorld({ brokers: 3 }, async (world) => {
     const { cluster } = world;
     const [leader, ...others] = await withRecords(world);
@@ -69,7 +72,7 @@ test('a broker whose disk hangs still serves a fetch by proxying it to the leade
     await cluster.broker(2).createTopic({ name: TP.topic, placed: [[2, 1, 3]] });
     const request = { ...TP, acks: -1 as const, timeoutMs: 5000 };
     await cluster.broker(2).produce({ ...request, records: batchOf('a record') });
-    // After that, the broker has no records in memory.
+    // Restart broker 1, so that it has no records cached in memory.
     await cluster.stopBroker(1);
     await cluster.startBroker(1);
     await pause(simulation, 3000);
@@ -78,7 +81,7 @@ test('a broker whose disk hangs still serves a fetch by proxying it to the leade
     await using client = new RawKafkaClient(await network.connect(address));
     simulation.disk(hostOf(1)).stall(60_000);
     const startedMs = simulation.now;
-    // Send the requests as kafkajs does.
+    // Use Fetch version 11, as kafkajs does.
     const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1e6 }];
     const answer = await client.ask('Fetch', 11, {
       maxWaitMs: 5000,

@@ -1,5 +1,5 @@
-// Goal: a read over several partitions is fair, bounded and authorized, and a replica reports why
-// it has failed.
+// Goal: a fetch from several partitions starves none of them, stays within its byte limit, and
+// checks permissions. A write to a failed replica returns an error that explains the failure.
 // Method: one broker in virtual time.
 import { describe, expect, test } from 'vitest';
 import type { PartitionRead, ReadOutcome } from '../../src/broker/non-forwarding-broker-api.ts';

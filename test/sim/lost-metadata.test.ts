@@ -1,5 +1,7 @@
-// Goal: a broker that no longer receives metadata does not block anything.
-// Method: simulated brokers. The metadata replica fails on a broker that leads partitions.
+// Goal: a broker that no longer receives metadata updates gives up its partition leaderships, and
+// does not block reassignments.
+// Method: simulated brokers. The test makes the metadata replica fail on a broker that leads
+// partitions.
 import { expect, test } from 'vitest';
 import {
   listMoves,
@@ -20,7 +22,8 @@ test('a broker whose metadata replica has failed gives up all partition leadersh
     cluster.replica(1, key)!.fail('one of its sectors is bad');
     const seen = new Set<number | undefined>();
     await pause(simulation, 15_000);
-    // The broker remains the preferred leader.
+    // Broker 1 is still the preferred leader, so check for 20 seconds that leadership does not move
+    // back to it.
     for (let look = 0; look < 40; look += 1) {
       seen.add(await leaderOf(cluster.broker(2), 't'));
       await pause(simulation, 500);
@@ -47,7 +50,8 @@ test('a broker gives up its partition leaderships if it finds its metadata log d
     const disk = simulation.disk('broker-1');
     disk.corrupt('/data/__cluster_metadata-0/00000000000000000000.log', 300, 0xff);
     disk.failNext('write', '/data/__cluster_metadata-0', 'io');
-    // The broker may also be the controller, in which case the outcome is unknown.
+    // Trigger a write to the metadata log. Ignore any error, because the request can fail if broker
+    // 1, whose write fails, happens to be the controller.
     const change = cluster.broker(2).alterTopicConfig('t', { 'retention.ms': '1000' });
     await change.catch(() => undefined);
     await pause(simulation, 30_000);

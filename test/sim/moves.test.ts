@@ -23,7 +23,10 @@ async function replicasOf({ cluster }: World, partition = 0): Promise<readonly n
   return topic!.partitions[partition]!.replicas;
 }
 
-/** Writes through any broker until stopped, and then returns the acknowledged records. */
+/**
+ * Starts producing records, using each running broker in turn. `stop` ends the writes, and returns
+ * the values that were acknowledged.
+ */
 function writeOn(world: World): { stop: () => Promise<string[]> } {
   const writer = { isOn: true };
   const acknowledged: string[] = [];
@@ -53,7 +56,10 @@ function writeOn(world: World): { stop: () => Promise<string[]> } {
   };
 }
 
-/** Broker 3 leads the only partition, and is started again with a damaged log. */
+/**
+ * Creates a partition that broker 3 leads, and starts producing to it. Then stops broker 3,
+ * corrupts the end of its log, and restarts it. Returns the producer, which is still running.
+ */
 async function restartWithDamage(world: World): Promise<ReturnType<typeof writeOn>> {
   const { cluster, simulation } = world;
   await cluster.broker(1).createTopic({ name: TOPIC, placed: [[3, 1, 2]] });
@@ -111,7 +117,7 @@ describe('a partition moves', () => {
     });
   });
 
-  test('back onto a broker automatically, replacing a replica whose directory was deleted', async () => {
+  test("back to a broker automatically after that broker's replica directory is deleted", async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2, 3]] });
@@ -126,7 +132,7 @@ describe('a partition moves', () => {
     });
   });
 
-  test('automatically to a new replica on the same broker if that broker finds the log damaged at startup', async () => {
+  test('its data to a new replica on the same broker when that broker finds a damaged log at startup', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
       const writer = await restartWithDamage(world);
@@ -167,7 +173,13 @@ test('a replica that was moved off a broker and back keeps its journaled writes 
 });
 
 describe('a replica that lost its log is copied again', () => {
-  /** Broker 2 loses `t-0` while this or other partitions move to broker 4. */
+  /**
+   * Deletes broker 2's replica of `t-0` while some reassignments are stuck, and checks that the
+   * replica gets back in sync. The reassignments are stuck because their target, broker 4, is down.
+   *
+   * `lost` says whether `t-0` itself is being reassigned. `others` is the number of other
+   * partitions that are being reassigned.
+   */
   async function heals(movesOf: {
     readonly lost: boolean;
     readonly others: number;
@@ -195,7 +207,7 @@ describe('a replica that lost its log is copied again', () => {
     });
   }
 
-  test('even if a dead broker blocks the reassignments of ten other partitions', () =>
+  test('even while ten other partitions have reassignments that are stuck because the target broker is down', () =>
     heals({ lost: false, others: 10 }));
   test('even if a reassignment of the same partition is stuck because a target broker is down', () =>
     heals({ lost: true, others: 0 }));
@@ -332,7 +344,10 @@ describe('a throttled move', () => {
   });
 });
 
-/** Retries like the command does, because the controller may be the broker that is leaving. */
+/**
+ * Removes a broker from the cluster. Like `flotilla broker remove`, it retries on errors, because
+ * the broker that is being removed might be the controller.
+ */
 async function remove({ cluster, simulation }: World, id: number): Promise<void> {
   const admin = cluster.broker(5);
   for (let refused = 0; ; refused += 1) {
@@ -360,8 +375,9 @@ describe('replacing and draining brokers', () => {
       });
       await admin.ask(movePartitions, { moves, reason: 'test' });
       await arrived(world);
-      // These brokers remain metadata voters until they are replaced, because the rest would not be
-      // a majority.
+      // Brokers 1 to 3 are the voters of the metadata partition. After their removal, they keep
+      // voting until the new brokers have replaced them. Otherwise the metadata quorum would lose
+      // its majority.
       for (const id of [1, 2, 3]) await remove(world, id);
       await pause(simulation, 10_000);
       for (const id of [1, 2, 3]) {
@@ -377,8 +393,8 @@ describe('replacing and draining brokers', () => {
       expect(brokers.map((broker) => broker.nodeId)).toEqual([4, 5, 6]);
       expect([4, 5, 6]).toContain(controller);
       expect((await cluster.broker(4).clusterHealth()).reasons).toEqual([]);
-      // A starting broker knows of no committed metadata yet, so its image contains no other
-      // brokers.
+      // Restart all three new brokers at once. They must find each other again, even though a
+      // starting broker has not loaded the broker list from the metadata log yet.
       for (const id of [4, 5, 6]) cluster.kill(id, 'power');
       await Promise.all([4, 5, 6].map((id) => cluster.startBroker(id)));
       await pause(simulation, 10_000);
@@ -415,7 +431,8 @@ describe("a reassignment's target broker that dies before it has copied the part
   const outcome = (reason: string, alsoKilled?: 'controller') =>
     inWorld({ brokers: 5, virtualMsMax: 900_000 }, async (world) => {
       const { cluster, simulation } = world;
-      // The records of these tests are old enough to be deleted.
+      // Disable retention, which would otherwise delete the test records because of their old
+      // timestamps.
       const configs = { 'retention.ms': '-1' };
       await cluster.broker(2).createTopic({ name: TOPIC, placed: [[1, 2, 3]], configs });
       const writer = writeOn(world);

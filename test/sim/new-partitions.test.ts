@@ -1,5 +1,6 @@
-// Goal: a group starts partitions that are newer than the group at their first record, even if
-// brokers learn of them late or retention has removed records.
+// Goal: if a partition is added after a group was created, the group reads it from its first
+// record. This holds even if brokers learn of the partition late, or if retention has deleted some
+// of its records.
 // Method: simulated brokers, and a member that assigns itself the partitions that the test chooses.
 import { expect, test } from 'vitest';
 import type { BrokerApi } from '../../src/api/broker-api.ts';
@@ -18,7 +19,8 @@ import { batchOf, inWorld, pause, type World } from '../support/sim-broker.ts';
 const TOPIC = 'orders';
 
 /**
- * Picks a group that is not coordinated by the controller, which always has the latest metadata.
+ * Picks a group whose coordinator is not the controller. The test needs a coordinator with stale
+ * metadata, and the controller's metadata is never stale.
  */
 async function groupElsewhere({ cluster }: World, controller: number): Promise<string> {
   for (let number = 1; ; number += 1) {
@@ -86,15 +88,15 @@ test('a group whose committed offset is 0 resumes at the log start offset after 
       await cluster.broker(leader!).own.deleteRecords({ topic: TOPIC, partition, beforeOffset: 3 });
     }
     expect(await committedOffset(broker, 'billing', TOPIC, 0)).toBe(3);
-    // A consumer has read this far. What its client does when the next record is missing depends on
-    // its settings.
+    // Partition 1 has a committed offset above 0, so the broker returns it unchanged although that
+    // record was deleted. The consumer's own offset reset policy decides what happens next.
     expect(await committedOffset(broker, 'billing', TOPIC, 1)).toBe(1);
     const { offsets } = await broker.group({ kind: 'fetch-offsets', groupId: 'billing' });
     expect(offsets.map(({ offset }) => offset)).toEqual([0, 1]);
   });
 });
 
-test("a group's committed offset of 0 is reported as the log start offset, so OffsetFetch fails retriably while the partition has no leader", async () => {
+test('OffsetFetch for a committed offset of 0 fails retriably until the partition has a leader, and then returns the log start offset', async () => {
   await inWorld({ brokers: 3 }, async (world) => {
     const { simulation, cluster } = world;
     const coordinator = await withCoordinator(world);

@@ -46,7 +46,10 @@ async function hangIn({ cluster, broker }: Scene, producerId: number): Promise<v
   await leaveHanging(replica, { producerId, producerEpoch: 0 });
 }
 
-/** A member of `billing` that has partition A, and stays alive while it waits. */
+/**
+ * Commits `offset` for the group `billing`, and adds a member that is assigned partition A. Returns
+ * a function that waits and then sends a heartbeat, so that the member stays in the group.
+ */
 async function memberAt({ broker, wait }: Scene, offset: number) {
   await broker.group(commitOf('billing', 'orders', offset));
   const more = { requiresKnownMemberId: false, sessionTimeoutMs: 60_000 };
@@ -248,7 +251,8 @@ describe('the diagnosis of a group', () => {
       expect(await lags()).toEqual([0, 0]);
       await producer.send(A, 'a2', 'a3');
       await producer.end('abort');
-      // The coordinator queries the leader only for a group that is making no progress.
+      // Query the lag a few times while the group is idle. Once the committed offset has stopped
+      // moving, the broker asks the partition leader whether any readable records are left.
       for (let round = 0; round < 3; round += 1) {
         await stay(1500);
         await lags();

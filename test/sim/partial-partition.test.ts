@@ -1,9 +1,9 @@
-// Goal: a partial network partition, in which two brokers cannot reach each other but a third
-// reaches both, blocks no client. Each partition has a leader with a majority, and a client whose
-// broker cannot reach a leader switches to one that can. The same applies to readers that follow a
-// topic through a broker that is cut off from all others.
-// Method: every pair of brokers, and every single broker, is cut off while a producer writes to
-// partitions that are led by all three. Where no broker reaches a leader, connections are counted.
+// Goal: a partial network partition blocks no client. If two brokers cannot reach each other but a
+// third reaches both, every topic partition still has a leader. A client whose broker cannot reach
+// that leader switches to another broker. A consumer also switches if its broker is completely
+// isolated.
+// Method: while a producer writes, the tests cut each link between two brokers, or isolate each
+// broker, in turn. They also count a client's reconnects while no broker can reach a leader.
 import { expect, it } from 'vitest';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { simulate, type SimulatedCluster } from '../../src/testing/index.ts';
@@ -14,17 +14,23 @@ const PAIRS = [
   [1, 3],
   [2, 3],
 ] as const;
-/** Time to detect the silent peer, confirm that it stays silent, and retry with growing backoff. */
+/**
+ * The longest that a send is allowed to take. This leaves time to notice that the other broker has
+ * stopped responding, to confirm that, and to retry with backoff.
+ */
 const ACKNOWLEDGED_MS_MAX = 12_000;
 const HELD_MS = 13_000;
 /**
- * The limit for a reader. A long poll may hang for 7 s in the network partition before its broker
- * reports it.
+ * The longest time that a reader may go without receiving a record. During a network partition, a
+ * long poll can hang for 7 s before the broker reports an error.
  */
 const QUIET_MS_MAX = 10_000;
 const FOLLOWED_MS = 20_000;
 const LEADERLESS_MS = 300_000;
-/** Reconnects happen after 2, 4, 8 and 16 s, and then every 32 s. */
+/**
+ * The maximum number of times that a consumer may connect during five minutes without a leader. It
+ * waits 2, 4, 8 and 16 seconds between attempts, and 32 seconds from then on.
+ */
 const CONNECTS_MAX = 15;
 const SESSION_MS = 12_000;
 
@@ -60,7 +66,10 @@ interface Follower {
   close(): Promise<void>;
 }
 
-/** Connects to `broker` first, and falls back to the others. */
+/**
+ * Starts a consumer of `orders`. The consumer connects to `broker` first, and falls back to the
+ * other brokers.
+ */
 async function follow(
   cluster: SimulatedCluster,
   broker: number,
@@ -129,7 +138,10 @@ async function expectAllRead(
   }
 }
 
-/** Drops all traffic between brokers `a` and `b` while a producer writes through `writer`. */
+/**
+ * Checks that the consumers (`followers`) keep receiving records while the network between brokers
+ * `a` and `b` is down. The records are produced through the broker `writer`.
+ */
 async function expectToGoOn(
   cluster: SimulatedCluster,
   followers: readonly Follower[],
@@ -140,7 +152,8 @@ async function expectToGoOn(
   await writeFor(cluster, writer, FOLLOWED_MS);
   cluster.heal();
   await cluster.ready();
-  // A reader that stalls until the network heals is detected by the delay of its next record.
+  // Write a few more records. If a reader stalled during the network partition, its next record
+  // reveals the long gap in `quietMsMax`.
   await writeFor(cluster, writer, 300);
   await expectAllRead(cluster, followers);
   for (const { quietMsMax } of followers) expect(quietMsMax).toBeLessThan(QUIET_MS_MAX);
@@ -157,7 +170,8 @@ it.each(PAIRS)(
       ]);
       const writer = 6 - a - b;
       await expectToGoOn(cluster, followers, { a, b, writer });
-      // The client finds the third broker at the latest after it has tried both of the others.
+      // In the worst case, a client tries brokers `a` and `b` before it connects to the third
+      // broker.
       for (const { connects } of followers) expect(connects).toBeLessThanOrEqual(3);
     });
   },
@@ -174,7 +188,7 @@ it.each([1, 2, 3])(
   },
 );
 
-it('readers do not hop rapidly between brokers while there is no leader, and resume when there is one', async () => {
+it('readers do not reconnect excessively while there is no leader, and resume once a leader is elected', async () => {
   await simulate({ topics: { orders: PARTITIONS.length }, seed: 1 }, async (cluster) => {
     const followers = await Promise.all([follow(cluster, 1), follow(cluster, 2, 'group')]);
     await writeFor(cluster, 1, 1000);
@@ -199,8 +213,9 @@ it("a consumer stays in its group when a network partition separates the consume
     const client = await cluster.client();
     const coordinator = (await client.findCoordinator('group')).nodeId;
     const broker = coordinator === 1 ? 2 : 1;
-    // This way no subscription makes the client switch brokers, and no commit keeps it in the
-    // group.
+    // Make the consumer's broker the partition leader, so that the consumer has no reason to switch
+    // brokers in order to read. Auto-commit is turned off below, so only heartbeats keep the
+    // consumer in the group.
     await client.transferLeadership({ topic: 'orders', partition: 0 }, nodeId(broker));
     const brokers = [cluster.urls[broker - 1]!, ...cluster.urls];
     const consumer = cluster

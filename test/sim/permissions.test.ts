@@ -133,7 +133,7 @@ describe('setting the dead-letter topic of a group', () => {
     }));
 });
 
-test("a client that is limited to certain record keys cannot see why other records failed, or change a share group's offsets", () =>
+test("a client with read access to only some keys cannot see a share group's failure reasons or change its offsets", () =>
   onShareStage(ONE_BROKER, async (queue, stage) => {
     await queue.add(['job']);
     const member = await queue.join('ann');

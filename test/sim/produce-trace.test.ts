@@ -1,6 +1,7 @@
-// Goal: a traced receipt has a latency breakdown, whichever broker received the request, and the
-// error for an uncommitted batch reports how far it got.
-// Method: simulated brokers in virtual time, so the order of the steps is the same in each run.
+// Goal: a produce request with `trace: true` gets a latency breakdown in its response, whichever
+// broker receives it. If the batch is not committed, the error shows which stages it completed.
+// Method: the brokers are simulated in virtual time, so the stages occur in the same order in every
+// run.
 import { expect, test } from 'vitest';
 import type { BrokerError } from '../../src/model/errors.ts';
 import { batchOf, inWorld, leaderOf, pause, type World } from '../support/sim-broker.ts';

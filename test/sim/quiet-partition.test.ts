@@ -1,7 +1,7 @@
 // Goal: an idle partition keeps its acknowledged records when a power failure coincides with one
 // damaged or missing file.
-// Method: simulated brokers. One was down, and one of the other two has the damage when they
-// restart.
+// Method: three simulated brokers. Broker 3 is down while the records are written. Brokers 1 and 2
+// then lose power, and broker 1 restarts with a damaged or missing segment.
 import { expect, test } from 'vitest';
 import type { SimDisk } from '../../src/sim/disk.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
@@ -15,7 +15,10 @@ async function write(world: World, topic: string, value: string): Promise<void> 
   await world.cluster.broker(1).produce({ ...request, records: batchOf(value) });
 }
 
-/** Writes enough for the journal to move past the records of the quiet partition. */
+/**
+ * Writes enough to the `busy` topic that the journal (the broker's shared write-ahead log) discards
+ * its copy of the `quiet` topic's records.
+ */
 async function beBusy(world: World): Promise<void> {
   for (let n = 0; n < 40; n += 1) await write(world, 'busy', 'x'.repeat(9000));
   await pause(world.simulation, 12_000);

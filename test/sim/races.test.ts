@@ -50,8 +50,8 @@ describe('across restarts', () => {
       await cluster.broker(1).produce(write('first'));
       const leader = (await leaderOf(cluster.broker(1), TOPIC))!;
       const [asker, third] = cluster.ids.filter((id) => id !== leader) as [number, number];
-      // From now on nothing commits without the requesting broker, so its request is still pending
-      // when it dies.
+      // With the third broker down, the leader needs `asker` for a majority. So the produce
+      // requests that `asker` forwards are still uncommitted when it is killed.
       cluster.kill(third);
       await pause(simulation, 200);
       for (let n = 0; n < 4; n += 1)
@@ -137,7 +137,8 @@ describe('under faults', () => {
       const disk = simulation.disk(`broker-${leader}`);
       await cluster.broker(other).produce(write('before'));
       disk.isFull = true;
-      // The journal still has space, until the log has to write its own segments.
+      // This write still succeeds, because the journal file has preallocated space. The broker
+      // notices the full disk later, when it writes the record to a segment file.
       await cluster.broker(other).produce(write('in between'));
       await pause(simulation, 15_000);
       expect(await leaderOf(cluster.broker(other), TOPIC)).not.toBe(leader);
@@ -156,8 +157,8 @@ describe('under faults', () => {
     });
   });
 
-  // Small writes are already durable in the journal when the disks fill up. Without a journal, or
-  // with large writes, some are in flight.
+  // The two settings cover different cases. With the journal, small writes still become durable
+  // after the disks fill up. Without the journal, they remain in flight, as large writes would.
   test.each([{}, { 'journal.bytes': 0 }])(
     'all committed records can be read while the disks of all brokers are full (settings %j)',
     async (settings) => {
@@ -245,7 +246,8 @@ describe('under faults', () => {
 
   test('the controller does not accept a second request to create a topic while the first one is still being committed', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
-      // A new cluster writes its level once all brokers have registered.
+      // Let the new cluster finish its own metadata writes. It records its feature level once all
+      // brokers have registered.
       await pause(simulation, 500);
       const { controller } = await cluster.broker(1).describeCluster();
       const others = cluster.ids.filter((id) => id !== controller);
@@ -267,7 +269,7 @@ describe('under faults', () => {
       await cluster.broker(1).createTopic(SHAPE);
       await pause(simulation, 500);
       for (let n = 0; n < 5; n += 1) await cluster.broker(1).produce(write(`${n}`));
-      // Only what was written before a restart is read from the disk.
+      // Restart the brokers to empty their caches, so that the read below has to go to the disk.
       for (const id of cluster.ids) await cluster.stopBroker(id);
       await Promise.all(cluster.ids.map((id) => cluster.startBroker(id)));
       await pause(simulation, 3000);

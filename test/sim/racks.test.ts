@@ -1,4 +1,5 @@
-// Goal: the loss of one rack never takes a majority of a partition's replicas, unless health has warned of it.
+// Goal: no single rack holds a majority of a partition's replicas, unless the health check reports
+// that risk.
 // Method: six simulated brokers in three racks.
 import { expect, test } from 'vitest';
 import { batchOf, inWorld, pause } from '../support/sim-broker.ts';

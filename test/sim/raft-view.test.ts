@@ -37,7 +37,7 @@ function leaderOf({ servers }: RaftGroup) {
   return leaders.toSorted((a, b) => b.term - a.term)[0];
 }
 
-test('the Raft view shows the state of each server and the messages between the servers', async () => {
+test("describing a partition's Raft group returns the state of each server and the messages between the servers", async () => {
   await withTopic(async (world) => {
     const group = await watch(world, 2);
     expect(group.servers.map(({ nodeId }) => nodeId)).toEqual([1, 2, 3]);

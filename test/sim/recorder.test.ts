@@ -91,7 +91,7 @@ describe('the recording of a Raft group', () => {
 });
 
 describe('an excerpt of a recording', () => {
-  /** Server 1 leads, appends a thousand times, and server 2 takes over. */
+  /** Server 1 becomes leader and appends 3,000 entries. Then server 2 takes over. */
   const events = [
     recordedState(1, 0, {}),
     recordedState(2, 0, {}),

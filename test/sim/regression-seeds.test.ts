@@ -1,5 +1,5 @@
-// Goal: product bugs that random cluster runs have found stay fixed.
-// Method: one seed from seeds.txt for each product bug.
+// Goal: Flotilla bugs that the randomized cluster simulation once found stay fixed.
+// Method: for each such bug, rerun the simulation with the seed that exposed it (seeds.txt).
 import { readFileSync } from 'node:fs';
 import { describe, test } from 'vitest';
 import { expectPromisesKept } from '../support/swarm-seed.ts';

@@ -1,6 +1,7 @@
-// Goal: an operator who inspects a group sees that it is committing, even if it repeats the same
-// offset and nothing is written.
-// Method: one simulated broker, and a client that commits two partitions as Java consumers do.
+// Goal: a group's description shows the time of its latest offset commit. This holds even if the
+// commit repeats the previous offset, in which case nothing is written to the log.
+// Method: one simulated broker, and a client that commits the offsets of two partitions
+// periodically, as the Java consumer does.
 import { expect, test } from 'vitest';
 import { viewGroup } from '../../src/broker/diagnostics/groups/describe-group-with-lag.ts';
 import { commitOf } from '../support/group-member.ts';

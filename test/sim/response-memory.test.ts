@@ -21,9 +21,15 @@ const BATCHES = 60;
 const BATCH_BYTES_MAX = 3000;
 const PLACE = { host: 'broker-1', port: 9999 };
 const LIMITS = { answerBytesOfAllMax: 8000, fetchBytesLeast: 2000, fetchBytesInFlight: 8000 };
-/** By then the broker has released everything that it held or read ahead for a client. */
+/**
+ * How long the test waits after the last fetch, so that the broker has time to release the memory
+ * that it used for responses and prefetched records.
+ */
 const FORGOTTEN_MS = 15_000;
-/** A client that uses version 11 may be kafkajs, for which the broker reads ahead. */
+/**
+ * The Fetch versions and session modes to test. Version 11 is included because kafkajs uses it, and
+ * the broker prefetches records for clients that might be kafkajs.
+ */
 const READERS = [
   { version: 11, hasSession: false },
   { version: 12, hasSession: false },

@@ -202,7 +202,8 @@ describe('a backup of the data directories of all brokers', () => {
       await operator.pause(15_000);
       const before = operator.dataOf(1).disk.clone('process');
       await operator.write(5, 100);
-      // The journal is copied last, so it starts after the end of the copied partition.
+      // Simulate a backup that copied the partition directory first and the journal later. The
+      // records in between are missing from both.
       await operator.copy(1);
       const { disk, path } = operator.dataOf(1);
       const partition = `${TOPIC}-0`;

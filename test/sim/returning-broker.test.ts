@@ -14,8 +14,9 @@ import { inWorld, pause, type World } from '../support/sim-broker.ts';
 const METADATA = { topic: METADATA_TOPIC, partition: 0 };
 
 /**
- * Waits until the broker is ready or meets the caller's condition. On failure, reports the last
- * reasons.
+ * Waits until the broker is ready. A caller can wait for another state by passing `isAsWanted`,
+ * which receives the broker's reasons for not being ready. On timeout, the test fails and shows
+ * those reasons.
  */
 async function untilReady(
   { cluster, simulation }: World,
@@ -122,7 +123,8 @@ test('a new broker joins the cluster even if the controller is not in the broker
     const { cluster, simulation } = world;
     await cluster.admit(7, cluster.broker(1));
     for (const id of [4, 5]) await cluster.join(id);
-    // Broker 7 counts as lost by then, so the other two become voters.
+    // Broker 7 is registered but has not started. Wait until it has been unreachable for so long
+    // that it is passed over as a metadata voter. Brokers 4 and 5 then become voters.
     await pause(simulation, 90_000);
     await cluster.broker(1).transferLeadership(METADATA, nodeId(4));
     await cluster.startBroker(7);

@@ -46,7 +46,10 @@ async function retried(world: ScheduleWorld, call: (broker: BrokerApi) => Promis
   }
 }
 
-/** Resolves when a follower of the topic has received a batch, so that the next fault interrupts a delivery. */
+/**
+ * Waits up to one second for a follower of the topic to receive a new batch. A fault that is
+ * injected right afterward then hits while scheduled records are being delivered.
+ */
 async function untilDelivering({ cluster, sleep }: ScheduleWorld): Promise<void> {
   const followed = (): number =>
     cluster.ids
@@ -213,7 +216,11 @@ describe('after a crash between appending a scheduled record and recording its d
     return sent!;
   }
 
-  /** The partition keeps its 1,000 latest producers even after they have expired, and forgets the others when it stops. */
+  /**
+   * Makes the partition drop the scheduler's producer state at the next broker shutdown. A
+   * partition always keeps its 1,000 most recent producers, so write from 1,100 new producers and
+   * then let them all expire.
+   */
   async function expireProducers({ broker, simulation }: ScheduleWorld) {
     const writes = Array.from({ length: 1100 }, (_, at) => {
       const builder = new BatchBuilder({ producer: { id: 5000 + at, epoch: 0, baseSequence: 0 } });
@@ -251,7 +258,8 @@ describe('after a crash between appending a scheduled record and recording its d
       const sent = await appendWithoutResponse(world);
       await expireProducers(world);
       expect(await restart(world)).toEqual(['a']);
-      // A deposed leader may send the batch at any time, even after it was deleted.
+      // A deposed leader might resend the batch at any time, even after its records have been
+      // deleted. The batch must not be appended again.
       const { broker } = world.cluster.node(1);
       const known = await broker.own.describeProducers(sent);
       expect(known.filter(({ producerId }) => producerId < 5000)).toEqual([]);
@@ -262,7 +270,7 @@ describe('after a crash between appending a scheduled record and recording its d
       expect(end.offset).toBe(1101);
     }));
 
-  test('the scheduler warns and appends the record again if it can no longer check for a duplicate', () =>
+  test('the scheduler logs a warning and delivers the record again if the first copy has already been deleted', () =>
     withMails(options, async (world) => {
       await appendWithoutResponse(world);
       await expireProducers(world);

@@ -1,7 +1,8 @@
 // Goal: scheduled records arrive on time, can be replaced and canceled, and respect limits and
 // permissions.
-// Method: simulated brokers, used through the producer, through operations, and through the
-// authorization layer by users with tokens.
+//
+// Method: schedule records on simulated brokers, using the producer or the admin operations. The
+// permission tests act as users with tokens.
 import { describe, expect, test } from 'vitest';
 import type { BrokerApi } from '../../src/api/broker-api.ts';
 import {
@@ -201,9 +202,9 @@ describe('the broker', () => {
       expect(await valuesIn(broker)).toHaveLength(2);
     }));
 
-  test("refuses to finalize an upgrade while a user's topic has the name of the internal scheduling topic", () =>
+  test("rejects a request to finalize an upgrade while a user's topic has the name of the internal scheduling topic", () =>
     withMails({ metadataLevel: 6 }, async ({ broker, cluster }) => {
-      // An older version would have created the topic for any client.
+      // Simulate a topic that a client created before the upgrade, when this name was not reserved.
       const topicId = uuid('AAAAAAAAAAAAAAAAAAAABA');
       const topic = { name: SCHEDULE_TOPIC, topicId, replicationFactor: 1, isInternal: true };
       await cluster
@@ -241,7 +242,8 @@ describe('permissions', () => {
     withMails({ brokers: 3 }, async (world) => {
       const grants = [{ operations: ['read', 'write'], topic: TOPIC, keyPrefix: 'c17/' }] as const;
       const { broker } = await userWith(world, 'bob', ['all topic mails'], grants);
-      // One id for each partition of the internal topic, so that some requests are forwarded.
+      // Use enough ids to cover every partition of the internal topic that stores scheduled
+      // records. Some requests must then be forwarded to another broker.
       const others = ['a', 'b', 'c', 'd', 'e', 'f'];
       for (const id of others) {
         await schedule(world.broker, DAY_MS, id === 'a' ? [message(id)] : keyed(id, 'c18/x'));
@@ -263,7 +265,8 @@ describe('permissions', () => {
     withMails({ brokers: 3 }, async (world) => {
       const grants = [{ operations: ['read', 'write'], topic: TOPIC, key: 'c17' }] as const;
       const { broker } = await userWith(world, 'bob', ['all topic mails'], grants);
-      // One id for each partition of the internal topic, so that some requests are forwarded.
+      // Scheduled records are stored in an internal topic that is partitioned by id. Use several
+      // ids, so that some requests have to be forwarded to another broker.
       const ids = ['a', 'b', 'c', 'd', 'e', 'f'];
       for (const id of ids) await schedule(broker, DAY_MS, keyed(id, 'c17'));
       await schedule(world.broker, DAY_MS, keyed('other', 'c170'));

@@ -53,7 +53,7 @@ describe('a job handler of a share consumer', () => {
       expect([most, new Set(done).size]).toEqual([4, 40]);
     }));
 
-  it('that throws gets its job again with growing delays, until the job becomes a dead letter', () =>
+  it('is retried with growing delays if it throws, until the job is sent to the dead-letter topic', () =>
     withQueue(async (world) => {
       await world.send('bad', 'good');
       const times: number[] = [];
@@ -315,7 +315,7 @@ describe('a for-await loop over jobs', () => {
 });
 
 describe('dead letters', () => {
-  it('go to the configured topic, which later workers keep using', () =>
+  it('go to the topic that an earlier worker configured, even if the current worker configures none', () =>
     withQueue(async (world) => {
       for (const config of [{ deadLetterTopic: 'dlq.all' }, {}]) {
         await using worker = await world.worker(config);
@@ -425,7 +425,8 @@ it.each([1, 2])(
           await cluster.restart(victim);
           sockets.at(-1)!.close('cut by the test');
         }
-        // Much shorter than the lock duration.
+        // This timeout is much shorter than the record lock duration, so the test fails if a job is
+        // redelivered only when its lock expires.
         await world.drained('60s');
         expect(jobs.filter((job) => !isBad(job) && !done.has(job))).toEqual([]);
         const letters = await world.deadLetters();

@@ -1,5 +1,5 @@
-// Goal: postponing, pausing, rate limits, attempts and dead letters work as docs/guides/queues.md
-// describes.
+// Goal: share consumers support delayed redelivery, pausing, rate limits, delivery attempt limits
+// and dead letters, as described in docs/guides/queues.md.
 // Method: simulated brokers and the public client API.
 import { describe, expect, it } from 'vitest';
 import { ConfigResourceTypes } from '../../src/client/kafkajs-enums.ts';
@@ -118,14 +118,16 @@ describe('a share group consumer', () => {
       }
       await world.send(...numbers(140));
       await world.drained('12s');
-      // A job starts one response latency after its permit is granted.
+      // At 14 jobs per second, each job must start at least a second after the job that is 14
+      // places before it. The check allows 10 ms of slack, because the broker's responses reach the
+      // workers with varying latency.
       const periods = starts.slice(14).map((at, first) => at - starts[first]!);
       expect(Math.min(...periods)).toBeGreaterThan(990);
       expect(Math.min(...byWorker)).toBeGreaterThan(0);
       for (const worker of workers) await worker.stop();
     }));
 
-  it("does not exceed the rate limit by restarting, even as the group's only member", () =>
+  it('stays within the rate limit when it is stopped and started again', () =>
     withQueue(async (world) => {
       await world.send(...numbers(10));
       let started = 0;

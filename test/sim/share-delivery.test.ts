@@ -1,7 +1,7 @@
-// Goal: a share group delivers each record to one member at a time until it is finished, and a slow
-// or failing record blocks no others.
-// Method: simulated brokers. Each test is one script in virtual time. Members connect to broker 1,
-// which leads nothing.
+// Goal: a share group delivers each record to one member at a time until the record is finished. A
+// slow or failing record does not block the others.
+// Method: each test runs a scripted scenario on simulated brokers in virtual time. Members connect
+// to broker 1, which is not the leader of any partition.
 import { describe, expect, test } from 'vitest';
 import { errorOf } from '../support/group-member.ts';
 import { numbered, onShareStage, QUEUE, seen } from '../support/share-stage.ts';
@@ -48,7 +48,8 @@ describe('records that a share group consumes', () => {
       for (let partition = 0; partition < 6; partition += 1)
         await queue.add(numbered(100), { ...A, partition });
       const member = await queue.join('one');
-      // The leaders open their partitions at the first fetch.
+      // Fetch once as a warm-up, because a leader loads a partition's share group state only on the
+      // first fetch.
       await member.fetch(1);
       await stage.pause(100);
       const partitions = new Set<number>();

@@ -1,7 +1,7 @@
-// Goal: share groups avoid the known bugs of log-based queues around leader and coordinator
-// changes, resets, deletions, and records that crash their consumer.
-// Method: simulated brokers. Each test is one script in virtual time. Broker 2 leads A, and broker
-// 3 leads B and is the coordinator.
+// Goal: share groups avoid bugs that are known from other log-based queues. The tests cover leader
+// changes, coordinator changes, resets, deletions, and records that crash their consumer.
+// Method: each test runs a fixed scenario on simulated brokers in virtual time. Broker 2 leads
+// partition A. Broker 3 leads partition B and is also the coordinator.
 import { expect, test } from 'vitest';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';
@@ -51,7 +51,7 @@ test('the leader confirms an acknowledgement or redelivers a released record onl
     expect(await accepted).toBeGreaterThanOrEqual(400);
   }));
 
-test('a leader releases the records that were acquired through a broker that it can no longer reach', () =>
+test("a partition leader releases a share consumer's acquired records when the broker that forwarded the consumer's fetch dies", () =>
   onShareStage({}, async (queue, stage) => {
     await queue.add(['a']);
     const [one, other] = [await queue.join('one', 1), await queue.join('other', 3)];

@@ -1,5 +1,6 @@
-// Goal: no job disappears without a dead letter, or at least a log line, a metric and a finding.
-// Nothing blocks a queue permanently.
+// Goal: a share group never loses a record silently. The record either goes to the dead-letter
+// topic, or its loss appears in the broker's log, a metric and the group's diagnostics. Nothing
+// blocks a share group permanently.
 // Method: simulated brokers, and members that the test drives step by step.
 import { gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
@@ -156,7 +157,8 @@ it("a share group's offsets can be reset even when the coordinator's state is at
     await member.heartbeat();
     const jobs = [];
     while (jobs.length < 240) jobs.push(...(await member.fetch(240)));
-    // In one step, so that the coordinator is full only afterwards.
+    // Release the jobs with long failure reasons, to fill the coordinator's state to its size
+    // limit. Send all releases at once, so that the state does not fill up before the last one.
     await Promise.all(
       jobs.map((job, at) => member.tell('release', [job], { reason: String(at).padEnd(500, '!') })),
     );

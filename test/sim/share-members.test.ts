@@ -40,7 +40,7 @@ test('a member gets its assignment again if heartbeat responses were lost, and a
     expect(partitionsOf(await queue.join('one'))).toEqual([0]);
   }));
 
-test('a share group member that stops heartbeating is removed even after a coordinator failover, and the group can be deleted only once it is empty', () =>
+test('a share group cannot be deleted until its last member has timed out, even across a coordinator failover', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.configure({ 'share.session.timeout.ms': '6000' });
     await queue.add(['a']);

@@ -41,7 +41,7 @@ async function repeated(world: QueueWorld): Promise<string[]> {
   return jobs;
 }
 
-/** Measures the cost of 1,000 empty jobs. */
+/** Runs 1,000 no-op jobs, and counts the worker's requests and the coordinator's state writes. */
 async function costs(config: Partial<ShareConsumerConfig>) {
   const counts = { requests: 0, writes: 0 };
   await withQueue(async (world) => {
@@ -71,7 +71,7 @@ describe('1,000 no-op jobs in a share group', () => {
     },
   );
 
-  it('need more than 100 requests at a concurrency of 10 if prefetching is off', async () => {
+  it('take more than 100 requests to process if prefetching is off and 10 jobs run at a time', async () => {
     const { requests, writes } = await costs({ concurrency: 10, fetchAhead: 0 });
     expect(requests).toBeGreaterThan(100);
     expect(writes).toBeGreaterThan(25);
@@ -105,7 +105,7 @@ describe('a share group worker with short jobs', () => {
       }
     }));
 
-  it('never runs more than `concurrency` jobs, and starts them in order', () =>
+  it('starts the jobs in order and never runs more than `concurrency` of them at once', () =>
     withQueue(async (world) => {
       await world.send(...numbered(500));
       const started: string[] = [];
@@ -131,7 +131,8 @@ describe('a share group worker with short jobs', () => {
       expect([jobs.length, jobs.some(({ signal }) => signal.aborted)]).toEqual([200, false]);
     }));
 
-  // Slow handlers leave prefetched records at the stop. Fast ones leave a fetch in flight.
+  // With 1 ms jobs, the worker stops while it still holds prefetched records. With 0 ms jobs, it
+  // stops while a fetch is in flight.
   it.each([0, 1])(
     'does not increase the delivery count of prefetched records when it stops (jobs of %i ms)',
     (ms) =>

@@ -1,4 +1,5 @@
-// Goal: jobs that a worker prefetched from a leader that has since gone away disturb no other job.
+// Goal: when a partition leader fails, the records that a share consumer prefetched from it do not
+// affect the processing of other records.
 // Method: simulated brokers and the public client API.
 import { describe, expect, it } from 'vitest';
 import { QUEUE, withQueue } from '../support/queue-world.ts';
@@ -15,7 +16,9 @@ describe('a share consumer that releases unprocessed records during a leader cha
         const [atWork, twice]: [string[], string[]] = [[], []];
         const first = await world.worker({ concurrency: 20 }, { brokers });
         const slow = new Set<string>();
-        // The jobs after the slow ones are in the prefetch buffer when the leader is cut off.
+        // Jobs 450 to 469 are slow, and the leader is isolated while they run. At that point, the
+        // jobs from 470 onward are still in the prefetch buffer. Once started, those jobs never
+        // finish.
         await first.run(async ({ offset }) => {
           if (Number(offset) < 450 || slow.has(offset)) return;
           if (Number(offset) >= 470) await new Promise(() => atWork.push(offset));
@@ -35,8 +38,9 @@ describe('a share consumer that releases unprocessed records during a leader cha
       { brokers: 3 },
     ));
 
-  // With 0 ms, the acknowledgements of the prefetched records are still pending. With 150 ms, their
-  // release is.
+  // The handler delay decides which request is stuck waiting for the dead leader. With 0 ms, the
+  // worker processes its prefetched records and tries to acknowledge them. With 150 ms, the
+  // prefetched records wait too long, so the worker tries to release them.
   it.each([0, 150])(
     'keeps consuming other partitions when one partition loses its leader (handler delay: %i ms)',
     (ms) =>

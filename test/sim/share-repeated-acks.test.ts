@@ -1,6 +1,6 @@
-// Goal: a retried acknowledgement only ends the attempt that it refers to.
+// Goal: a retried acknowledgement does not affect a later delivery of the same record.
 // Method: simulated brokers and the real client. The leader applies the first acknowledgement, but
-// responds with a timeout.
+// responds with a timeout error, so the client retries it.
 import { afterEach, expect, it, vi } from 'vitest';
 import { SharePartition } from '../../src/broker/share/share-partition.ts';
 import { BrokerError } from '../../src/model/errors.ts';

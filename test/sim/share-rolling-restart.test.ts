@@ -1,6 +1,7 @@
-// Goal: a job only loses an attempt through its own failure or the crash of its worker, and never
-// runs twice at the same time.
-// Method: simulated brokers and workers that use the public client API, through restarts of both.
+// Goal: a share group record uses up a delivery attempt only if its handler fails or its consumer
+// crashes. It is never processed by two handlers at once.
+// Method: the tests restart simulated brokers and share consumers. The consumers use the public
+// client API.
 import { describe, expect, it } from 'vitest';
 import { deferred } from '../../src/client/deferred.ts';
 import type { ShareConsumer, SharedMessage } from '../../src/client/types.ts';
@@ -174,7 +175,7 @@ describe('a share group worker', () => {
       expect([attempts, await world.deadLetters()]).toEqual([[1, 2, 3], []]);
     }));
 
-  it('that keeps crashing on three poison jobs sends only those three to the dead-letter topic', () =>
+  it('sends only the three jobs that keep crashing it to the dead-letter topic', () =>
     withQueue(async (world) => {
       await world.send(...numbers(50));
       const stop = await world.supervised({}, async ({ offset }, crash) => {

@@ -1,7 +1,7 @@
-// Goal: share groups lose no record and waste no work when brokers lag, responses are lost, or
-// there are many workers and batches.
-// Method: simulated brokers. Each test is one script in virtual time. Broker 2 leads A, and broker
-// 3 leads B and is the coordinator.
+// Goal: share groups neither lose records nor do unnecessary work when brokers lag, when responses
+// are lost, or when there are many workers and batches.
+// Method: simulated brokers in virtual time. Broker 2 leads partition A. Broker 3 leads partition B
+// and is also the group coordinator.
 import { afterEach, expect, test, vi } from 'vitest';
 import { LeaderPartitions } from '../../src/broker/share/leader-side-share-partitions.ts';
 import { BatchReader } from '../../src/broker/share/batch-cache.ts';
@@ -24,7 +24,10 @@ const SLOW_ELECTIONS = {
 installRecordCodecs();
 afterEach(() => vi.restoreAllMocks());
 
-/** The leader of A receives the change a second later. */
+/**
+ * Changes the share group's config, but delays the update to the partition leader (broker 2) by one
+ * second.
+ */
 async function configureLate(stage: Stage, changes: Record<string, string>): Promise<void> {
   const metadata = { topic: METADATA_TOPIC, partition: 0 };
   await stage.insist(() => stage.broker.transferLeadership(metadata, nodeId(1)));

@@ -1,6 +1,6 @@
-// Goal: a state machine replica that was down while the entries that it missed were replaced by a
-// snapshot gets the snapshot and then the rest of the log, and reaches the same state as the
-// others.
+// Goal: a replica catches up from a snapshot. While it is down, a snapshot replaces the entries
+// that it missed. It must then receive the snapshot and the rest of the log, and reach the same
+// state as the other replicas.
 // Method: three simulated hosts with one Raft group whose state machine takes a snapshot every few
 // records. The power fails while the snapshot is being installed.
 import { expect, test } from 'vitest';

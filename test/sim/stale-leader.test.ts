@@ -1,8 +1,7 @@
-// Goal: a leader that does not know yet that it is deposed never reports an offset as out of range
-// if the next leader has it. On that error, a reader without epochs (kafkajs) would permanently
-// reset its position.
-// Method: a reader that has reached the end at the next leader repeatedly fetches from the old one,
-// which is cut off.
+// Goal: a stale leader never returns OFFSET_OUT_OF_RANGE for an offset that the new leader has.
+// That error would make a consumer without leader epochs, such as kafkajs, reset its position.
+// Method: isolates the leader, writes to the new leader, and then repeatedly fetches from the old
+// leader at the new leader's end offset.
 import { expect, it } from 'vitest';
 import type { NodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { BrokerError } from '../../src/model/errors.ts';
@@ -11,7 +10,10 @@ import { batchOf, inWorld, leaderOf, pause, type World } from '../support/sim-br
 
 const TP = { topic: 'orders', partition: 0 };
 const SEEDS = [1, 2, 3];
-/** Longer than the old leader needs to notice, which is two maximum election timeouts. */
+/**
+ * How long the test keeps fetching from the old leader. This is longer than that leader needs to
+ * notice that it has lost its quorum, which takes up to twice the maximum election timeout.
+ */
 const ASKED_MS = 1500;
 
 async function write(cluster: SimCluster, id: number, value: string): Promise<number> {
@@ -19,7 +21,7 @@ async function write(cluster: SimCluster, id: number, value: string): Promise<nu
   return (await cluster.broker(id).produce(request)).lastOffset;
 }
 
-/** Waits until that broker knows of a leader. */
+/** Waits until broker `asked` reports a leader for which `isMeant` returns true. */
 async function untilLed(
   { simulation, cluster }: World,
   asked: number,
@@ -32,7 +34,10 @@ async function untilLed(
   }
 }
 
-/** Fetches repeatedly at that offset, and returns the outcomes. */
+/**
+ * Fetches from broker `id` at `offset` repeatedly, and returns the distinct outcomes: an error
+ * name, or 'read' for a successful fetch.
+ */
 async function outcomesAt(
   { simulation, cluster }: World,
   id: number,

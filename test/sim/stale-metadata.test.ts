@@ -17,7 +17,9 @@ const TOPIC = 'events';
 const PARTITION = { topic: TOPIC, partition: 0 };
 const SETTINGS = { 'log.retention.check.interval.ms': 1000, 'log.cleaner.backoff.ms': 500 };
 const RECORDS = 50;
-/** By then the journal has moved the records into segments. */
+/**
+ * How long to wait for the broker to move the produced records from its journal into segment files.
+ */
 const SETTLED_MS = 15_000;
 
 type Configs = Readonly<Record<string, string>>;
@@ -119,7 +121,8 @@ test('a stalled retention check does not apply its outdated config to records th
     const configs = { 'retention.ms': '-1', 'retention.bytes': '2048' };
     const { leader, stale, controller } = await isolateFollower(world, configs);
     simulation.network.heal();
-    // The controller confirms the old config, but the retention check resumes only after the writes.
+    // Stall the retention check right after it has confirmed the old config with the controller. It
+    // resumes only after the config has changed and new records have been written.
     const { own } = cluster.broker(stale);
     const confirm = own.metadataCaughtUp.bind(own);
     let resume!: () => void;

@@ -1,5 +1,6 @@
-// Goal: the batching of stream writes and table updates delays no client. Method: simulated brokers,
-// on which a delay shows as virtual time.
+// Goal: batching the writes to streams, and the updates of stream state, adds no significant
+// latency for clients.
+// Method: simulated brokers, with the latency measured in virtual time.
 import { expect, test } from 'vitest';
 import { GroupCommit } from '../../src/broker/durable-streams/coalesce-stream-writes.ts';
 import { STREAM_TABLE_TOPIC } from '../../src/model/topic-partition.ts';
@@ -23,7 +24,7 @@ async function followerOfStream({ cluster, on }: StreamWorld): Promise<number> {
   return (leader! % 3) + 1;
 }
 
-test('stream batches wait at most 50 ms for the write in progress to finish, and are then written together', () =>
+test('queued stream batches are written together when the previous write finishes, or after 50 ms at the latest', () =>
   withStreams({}, async ({ simulation, sleep }) => {
     const clock = simulation.clock('test');
     const groupCommit = new GroupCommit(clock);
@@ -42,7 +43,8 @@ test('stream batches wait at most 50 ms for the write in progress to finish, and
     await sleep(8);
     schedule(5);
     await sleep(100);
-    // The last batch waits only 50 ms for the batch that takes five seconds.
+    // The third write starts at 10 ms and takes five seconds. The fourth write does not wait for it
+    // to finish, and starts 50 ms later.
     expect(startsMs).toEqual([0, 10, 10, 60]);
   }));
 
@@ -71,7 +73,7 @@ test("a live reader on a follower receives a new append without waiting for the 
     expect(clock.monotonic() - beginMs).toBeLessThan(500);
   }));
 
-test('a small streams.max is enforced exactly, even when streams are created in quick succession in partitions that other brokers lead', () => {
+test('the cluster-wide streams.max limit holds exactly when streams are created in quick succession on different partition leaders', () => {
   const settings = { 'streams.num.partitions': 6, 'streams.max': 8 };
   return withStreams({ brokers: 3, settings }, async ({ on, sleep }) => {
     const reasons: string[] = [];
@@ -83,11 +85,12 @@ test('a small streams.max is enforced exactly, even when streams are created in 
   });
 });
 
-test('a live reader that starts at "now" does not receive an earlier write that was committed while the leader loaded its checkpoint', () => {
+test('a reader that starts at "now" does not receive earlier writes, even if they were committed while the leader was loading its checkpoint', () => {
   const settings = { 'streams.num.partitions': 2 };
   const limits = { streams: { checkpointIntervalMs: 500, checkpointFromRecords: 1 } };
   return withStreams({ settings, limits }, async ({ on, cluster, sleep }) => {
-    // This stream is in the other partition, so the partition under test has a checkpoint at offset 0.
+    // The stream `chat/2` is stored in a different partition from the stream under test. So the
+    // partition under test is still empty when its checkpoint is written.
     await on(1).create({ name: 'chat/2' });
     await sleep(3000);
     await cluster.stopBroker(1);

@@ -1,7 +1,7 @@
-// Goal: no message of a durable stream is lost, duplicated or reordered, and all brokers have the same
-// table at the same offset.
-// Method: many writers and readers on simulated brokers under random faults. STREAM_SEEDS=1..1000 runs
-// a range of seeds.
+// Goal: no message of a durable stream is lost, duplicated or reordered. Brokers that have applied
+// the log up to the same offset agree on the state of every stream.
+// Method: many writers and readers use simulated brokers under random faults. Set
+// STREAM_SEEDS=1..1000 to run a range of seeds.
 import { expect, test } from 'vitest';
 import {
   StreamError,
@@ -29,7 +29,8 @@ const CLIENT_TIMEOUT_MS = 3000;
 const OPTIONS = {
   brokers: 3,
   settings: { 'streams.num.partitions': PARTITIONS },
-  // Small values, so that a short run has many spans, skip links and interrupted checkpoints.
+  // Use small limits, so that even a short run splits each stream into many offset ranges (spans)
+  // and has faults that interrupt checkpoint writes.
   limits: {
     streams: {
       spanGapBytes: 250,
@@ -48,7 +49,11 @@ class Scenario {
   /** The acknowledged messages of each stream, with the positions that were returned for them. */
   readonly acknowledged = new Map(NAMES.map((name) => [name, new Map<string, string>()]));
   readonly uncertain = new Set<string>();
-  /** Samples of the brokers' tables, by partition and offset. */
+  /**
+   * Snapshots of the stream state that the brokers held in memory during the run, keyed by
+   * partition and log offset. `checkTables` compares each snapshot with a replay of the log up to
+   * that offset.
+   */
   readonly tables = new Map<string, Set<string>>();
   isOver = false;
   private readonly world: StreamWorld;
@@ -86,7 +91,10 @@ class Scenario {
     }
   }
 
-  /** Writers wake up at the same moments, so that they share batches and faults hit them in flight. */
+  /**
+   * Sleeps until a multiple of 250 ms, so that several writers wake up together. Their writes then
+   * share a batch, and faults hit those writes while they are in flight.
+   */
   nextRound(): Promise<void> {
     return this.world.sleep(250 * this.random(1, 3) - (this.world.simulation.now % 250));
   }
@@ -101,7 +109,10 @@ class Scenario {
     }
   }
 
-  /** Without a producer, an append whose outcome is unknown must not be repeated. */
+  /**
+   * Appends messages without a producer id. The broker cannot deduplicate such appends, so an
+   * append whose outcome is unknown is never retried.
+   */
   async writePlainly(name: string): Promise<void> {
     for (let count = 0; !this.isOver; count += 1) {
       const message = `plain-${count};`;
@@ -159,7 +170,11 @@ class Scenario {
     }
   }
 
-  /** Waits briefly until a follower has an uncommitted batch. A fault of its leader then loses responses. */
+  /**
+   * Waits until a follower receives a new batch, and returns that follower's leader, or undefined
+   * after 700 ms. The batch is probably not acknowledged yet, so a fault on that leader leaves the
+   * client without a response.
+   */
   async leaderAwaitingCommit(): Promise<number | undefined> {
     const { cluster, sleep } = this.world;
     const topic = this.random(0, 3) === 0 ? STREAM_TABLE_TOPIC : 'streams';
@@ -202,14 +217,18 @@ class Scenario {
       const isOfWriter = (message: string): boolean => message.startsWith(writer);
       expect(certain.filter(isOfWriter)).toEqual([...acknowledged.keys()].filter(isOfWriter));
     }
-    // A retry of a producer returns the stream's current end, so only plain appends have exact positions.
+    // Check the returned positions only for non-idempotent (plain) appends. A retried idempotent
+    // append returns the stream's current end rather than the position of its own data.
     const positions = certain.flatMap((one) =>
       one.startsWith('plain') ? acknowledged.get(one)! : [],
     );
     expect(positions).toEqual([...new Set(positions)].toSorted());
   }
 
-  /** Compares every sample with a table that has replayed the log without a checkpoint. */
+  /**
+   * Checks the copies of the stream tables that `sampleTables` took during the run. Each copy must
+   * equal the table that results from replaying the log from the beginning to the same offset.
+   */
   async checkTables(): Promise<void> {
     for (const { partition } of this.world.cluster.node(1).streams.host.partitions) {
       const replayed = new StreamTable();

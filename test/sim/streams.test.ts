@@ -118,10 +118,11 @@ describe('writes', () => {
       expect(await readText(on(1), name)).toBe('[12345678901234567890,[1],"]",{"a":[]}]');
     }));
 
-  test('to a recreated stream cannot be read with a position from the deleted stream', () =>
+  test('to a recreated stream are not returned to a reader whose position is from the deleted stream', () =>
     withStreams({}, async ({ on }) => {
       await on(1).create(text);
-      // All of these records have the same timestamp.
+      // Send the requests concurrently, so that both versions of the stream get the same creation
+      // timestamp.
       const [, { stream }] = await Promise.all([
         on(1).delete(name),
         on(1).create({ ...text, body: bytesOf('old') }),
@@ -132,7 +133,7 @@ describe('writes', () => {
       expect(await readText(on(1), name)).toBe('new');
     }));
 
-  test('are rejected if they would exceed streams.max or max.message.bytes', () =>
+  test('are rejected if they would exceed the maximum number of streams or the maximum message size', () =>
     withStreams({ settings: { 'streams.max': 2, 'message.max.bytes': 4096 } }, async ({ on }) => {
       const created = ['a', 'b', 'c'].map((one) => reasonOf(on(1).create({ ...text, name: one })));
       expect(await Promise.all(created)).toEqual(['succeeded', 'succeeded', 'too-many-streams']);
@@ -188,7 +189,7 @@ describe('a write whose response is lost', () => {
       expect(await readText(on(follower), name)).toBe('once');
     }));
 
-  test('fails with outcome-unknown if the leader has not changed and may still execute the write', () =>
+  test('fails with the reason "outcome-unknown" if the same leader is still running and might yet execute the write', () =>
     withStreams({ brokers: 3 }, async (world) => {
       const { on, cluster } = world;
       await on(1).create(text);
@@ -197,7 +198,7 @@ describe('a write whose response is lost', () => {
       expect(await reasonOf(appendText(on(follower), name, 'x'))).toBe('outcome-unknown');
     }));
 
-  test('succeeds on retry if it creates or deletes a stream, even when the delayed first attempt runs first', () =>
+  test('reports success for a retried create or delete, even if the original attempt runs just before the retry', () =>
     withStreams({ brokers: 3 }, async (world) => {
       const { on, cluster } = world;
       await on(1).create({ name: 'other' });
@@ -283,7 +284,8 @@ describe('expiry', () => {
   test('reads and waiting readers extend the TTL of a stream, but a head request does not', () =>
     withStreams({}, async ({ on, sleep }) => {
       await on(1).create({ ...text, ttlSeconds: 2 });
-      // The first read is too early to write a record, but it still counts.
+      // The first read comes so soon after the stream's creation that the broker writes no record
+      // to extend the TTL. The stream must still survive for a full TTL after that read.
       for (const ms of [150, 1950, 1950]) {
         await sleep(ms);
         await on(1).read({ name });

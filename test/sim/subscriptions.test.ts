@@ -118,13 +118,14 @@ describe('subscriptions on real brokers', () => {
       reader.stop();
       await running;
       expect(reader.violations).toEqual([]);
-      // Data that was in flight when the network broke still arrives.
+      // The gap starts after the last record that the reader received. That offset is not fixed,
+      // because records that were in flight when the network partition began are still delivered.
       expect(reader.gaps).toMatchObject([{ kind: 'gap', from: reader.values.length }]);
       expect(reader.next).toBe(61);
     });
   });
 
-  test('a reader is notified if its topic was deleted and recreated, even if the new log grows past the offset that the reader had reached', async () => {
+  test("a reader is notified when its topic is recreated, even if the new log grows past the reader's offset", async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { simulation, cluster } = world;
       await prepare(world);
@@ -187,7 +188,8 @@ describe('subscriptions on real brokers', () => {
       const { simulation, cluster } = world;
       await prepare(world);
       for (let i = 0; i < 100; i += 1) await writeAnywhere(world, 'x'.repeat(20_000));
-      // This much data and a restart are needed, because the newest records are read from memory.
+      // Restart the brokers, so that the reader has to read from disk. Recent records are served
+      // from memory, which is also why the test writes 2 MB above.
       for (const id of cluster.ids) cluster.kill(id, 'power');
       await Promise.all(cluster.ids.map((id) => cluster.startBroker(id)));
       await pause(simulation, 3000);

@@ -1,8 +1,8 @@
-// Goal: under any faults that leave the disks of a majority intact, no guarantee to a client is
-// broken, and the cluster is healthy soon after the last fault.
-// Method: random runs of complete brokers (src/sim/randomized-runs), with a few seeds by default and
-// SIM_SEEDS=A..B for others. `npm run sim -- --seed N --trace` replays one. A seed is only useful
-// if it is deterministic, so one seed is run twice.
+// Goal: as long as a majority of the disks stay intact, the cluster keeps all its guarantees to
+// clients during faults, and is healthy soon after the last fault.
+// Method: randomized simulations of complete brokers (src/sim/randomized-runs). A few seeds run by
+// default, and SIM_SEEDS=A..B selects others. `npm run sim -- --seed N --trace` replays a seed. One
+// seed runs twice, to check that the simulation is deterministic.
 import { describe, expect, test } from 'vitest';
 import { runSwarm } from '../../src/sim/randomized-runs/run-simulation.ts';
 import { fastTurns, settle } from '../../src/sim/seed-runner/run-pending-microtasks.ts';

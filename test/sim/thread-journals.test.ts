@@ -1,6 +1,8 @@
-// Goal: a directory that crashed with `threads: 2` opens with all its records, and becomes an ordinary directory again.
-// Method: a whole broker in virtual time, on the files that a simulated broker of commit cac06ea3 left after a power failure.
-// All records of the topic are only in its two thread journals.
+// Goal: after a broker with the legacy setting `threads: 2` has crashed, the next start recovers
+// all records and migrates the data directory to the standard layout.
+// Method: a simulated broker starts on saved files, which a simulated broker built from commit
+// cac06ea3 left after a power failure. In these files, the topic's records exist only in the two
+// per-thread journals (write-ahead logs).
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
@@ -23,7 +25,10 @@ const TREE = JSON.parse(gunzipSync(readFileSync(FIXTURE)).toString()) as Record<
 
 const diskOf = ({ simulation }: World) => simulation.disk('broker-1');
 
-/** The broker has not started yet. Its configuration still has `threads: 2`. */
+/**
+ * Copies the crashed broker's files to a simulated disk, and then runs `script`, which must start
+ * the broker itself. The broker is still configured with `threads: 2`.
+ */
 function withCrashedDirectory(script: (world: World) => Promise<void>): Promise<void> {
   const simulation = new Simulation({ seed: 1, settle });
   const cluster = new SimCluster(simulation, { brokers: 1, settings: { threads: 2 } });

@@ -10,7 +10,7 @@ import { copyDirectory, removeDirectory } from '../support/directory-copy.ts';
 import { inWorld, pause } from '../support/sim-broker.ts';
 import { DELETED, Table, TABLE_DIRECTORY, TABLE_WORLD } from '../support/table.ts';
 
-/** A copy rate of a few records per second. */
+/** A replication throttle, in bytes per second, that allows only a few records per second. */
 const SLOW = 1500;
 
 test('a key stays deleted on a follower that was down during the deletion', async () => {
@@ -120,8 +120,8 @@ test('a tombstone written after two brokers are restored from backups also delet
     await pause(simulation, 5000);
     await table.write(DELETED, 'old');
     await table.write(DELETED, null);
-    // Wait until the replica has more than before. Until then it has no producer state and compacts
-    // nothing.
+    // Write more than the 40 records that broker 3 had before the restore. Broker 3 does not
+    // compact until the commit index has caught up with its old producer state.
     await table.fill(60);
     await cluster.startBroker(3);
     await table.agree([1, 2, 3]);

@@ -57,7 +57,7 @@ test('the topic list and the topic details report the offsets and sizes of parti
   });
 });
 
-test('a topic description lists an unreachable broker under `notAsked`, and describing an unknown topic fails', async () => {
+test('a topic description lists the brokers that could not be reached', async () => {
   await withTopic(async ({ cluster, simulation }) => {
     cluster.kill(1);
     await pause(simulation, 3000);

@@ -1,6 +1,8 @@
-// Goal: compaction removes nothing that a replica later needs to know how a transaction ended.
-// Method: simulated brokers that run their own compaction. Replicas crash or start over after
-// markers have become removable.
+// Goal: after compaction, every replica can still determine whether a transaction was committed or
+// aborted.
+//
+// Method: simulated brokers compact their logs until transaction markers can be removed. Then a
+// replica crashes, or a new replica starts with an empty log.
 import { expect, test } from 'vitest';
 import { movePartitions } from '../../src/broker/admin-operation-registry.ts';
 import { offset } from '../../src/model/branded-id-and-offset-types.ts';
@@ -85,7 +87,8 @@ test("a new replica's last stable offset reaches the high watermark even if Dele
       await producer.end('commit');
     }
     await severalPasses(world);
-    // This forgets the markers of idle producers.
+    // Writing a checkpoint also drops the transaction markers of expired producers from the
+    // producer state.
     await replica(1).producers!.storeCheckpoint(replica(1).commitIndex);
     await severalPasses(world);
     expect(await markersIn(replica(1))).toBeLessThanOrEqual(1);
@@ -112,7 +115,7 @@ test('a replica that repairs its log from a less compacted replica exposes no ab
     await producer.send(A, 'a=aborted');
     await producer.end('abort');
     await severalPasses(world);
-    // The replica gets the compacted log, in which no batch belongs to a transaction.
+    // Broker 3 catches up from the compacted log, which no longer contains the aborted batch.
     await cluster.startBroker(3);
     await pause(simulation, 10_000);
     await cluster.stopBroker(3);

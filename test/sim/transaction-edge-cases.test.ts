@@ -96,7 +96,8 @@ describe('a late transaction marker does not end the next transaction (KAFKA-194
       await producer.end('commit');
       await producer.send(A, 'second');
       await stage.pause(3000);
-      // Producers expire at a checkpoint.
+      // The broker expires idle producers only when it checkpoints the producer state. Write a
+      // record to trigger a checkpoint.
       await stage.plain(A, 'plain');
       await repeatFirstCommit(stage, producer, A);
       await producer.send(A, 'third');
@@ -202,7 +203,8 @@ test('no replica returns a record of an open or aborted transaction during or af
     await producer.send(A, 'aborted');
     cluster.kill(2);
     await watch(600);
-    // The marker is in the logs for a while before it is committed.
+    // Slow down the disks, so that some reads happen after the abort marker is appended but before
+    // it is committed.
     for (const id of [1, 3]) simulation.disk(`broker-${id}`).slowDown([5, 10]);
     await Promise.all([producer.end('abort'), watch(200)]);
     expect(await stage.phase()).toBe('CompleteAbort');
@@ -236,7 +238,8 @@ test.each([1, 2] as const)(
       const old = await stage.producer('pay', { protocol });
       await old.send(A, 'old');
       await stage.producer('pay', { protocol });
-      // Only A has a marker with the new epoch.
+      // The old producer wrote only to A, so only A got an abort marker with the new epoch. B has
+      // no such marker, but must reject the old producer too.
       for (const tp of [A, B]) {
         expect(await errorOf(stage.broker.produce(old.write(tp, 'zombie')))).toBe(
           'INVALID_PRODUCER_EPOCH',

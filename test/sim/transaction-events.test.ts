@@ -22,7 +22,7 @@ describe.each(OUTCOMES)('an open transaction whose eventual outcome is "%s"', (o
   const ifCommitted = (...values: string[]) => (outcome === 'commit' ? values : []);
 
   test.each(['retention', 'DeleteRecords'])(
-    'stays open when its first records are deleted by %s',
+    'stays open when %s deletes its first records',
     (how) => {
       const configs = { ...SMALL, 'retention.bytes': how === 'retention' ? '2000' : '-1' };
       const settings = { 'log.retention.check.interval.ms': 200 };
@@ -64,7 +64,7 @@ describe.each(OUTCOMES)('an open transaction whose eventual outcome is "%s"', (o
     });
   });
 
-  test('is transferred by InstallSnapshot to a broker that was down, and can then be completed', () => {
+  test('can still be completed after a broker catches up from a snapshot and becomes the leader', () => {
     const settings = {
       'transaction.state.log.segment.bytes': 1024,
       'offsets.topic.segment.bytes': 1024,

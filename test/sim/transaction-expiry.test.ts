@@ -1,5 +1,6 @@
-// Goal: nothing that a transaction uses expires, but an unused transactional id does.
-// Method: a simulated broker with short retention times. Each test is one script in virtual time.
+// Tests that offsets, groups and transactional ids do not expire while an open transaction uses
+// them, and that an idle transactional id does expire. The tests run a simulated broker with short
+// expiration times.
 import { expect, test } from 'vitest';
 import { commitOf, committedOffset, errorOf } from '../support/group-member.ts';
 import { A, GROUP, onStage } from '../support/transaction-stage.ts';

@@ -1,5 +1,5 @@
-// Goal: a coordinator or leader that may be stale neither confirms nor rejects anything until it is
-// sure.
+// Goal: a transaction coordinator or partition leader whose state might be out of date gives no
+// final response until it has confirmed that state.
 // Method: simulated brokers with cut or stalled links. Each test is one script in virtual time.
 import { expect, test } from 'vitest';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
@@ -13,7 +13,8 @@ test('an isolated transaction coordinator returns a retriable error, not a fenci
     for (const other of ['broker-2', 'broker-3']) {
       stage.simulation.network.partition('broker-1', other);
     }
-    // A successor may have assigned this epoch.
+    // Use an epoch that broker 1 has never seen. Broker 1 is isolated, so it cannot rule out that a
+    // new coordinator has assigned this epoch.
     const producerEpoch = producer.identity.producerEpoch + 1;
     const request = { kind: 'add', ...producer.named, producerEpoch, partitions: [A] } as const;
     const error = await errorOf(stage.cluster.broker(1).own.transaction(request));

@@ -1,7 +1,7 @@
-// Goal: compaction keeps the last committed value of each key, and eventually removes everything
-// else of a transaction.
-// Method: simulated brokers that compact small segments by themselves, with a key map that holds
-// ten keys.
+// Goal: compaction keeps the last committed value of each key, and eventually removes aborted
+// records and transaction markers.
+// Method: simulated brokers compact small segments in the background, with a dedupe buffer that
+// holds ten keys.
 import { expect, test } from 'vitest';
 import { keysIn } from '../../src/partition/compaction/offset-map.ts';
 import { A, onStage, type Stage, type StageOptions } from '../support/transaction-stage.ts';
@@ -10,7 +10,8 @@ const MAP_BYTES = 280;
 const COMPACTED = {
   settings: {
     'journal.bytes': 0,
-    // The last marker of a producer stays as long as the producer is remembered.
+    // Expire producer ids quickly, because compaction keeps a producer's last transaction marker
+    // until the producer's id expires.
     'producer.id.expiration.ms': 1000,
     'log.cleaner.backoff.ms': 100,
     'log.cleaner.dedupe.buffer.size': MAP_BYTES,
@@ -28,8 +29,11 @@ const UNCOMMITTED = { readUncommitted: true };
 const KEYS = Array.from({ length: 25 }, (_, n) => `k${n}`);
 
 /**
- * Markers are removed in the pass after the one that cleaned their batches, and only new records
- * trigger a pass.
+ * Waits until compaction has left only `values` in the log, apart from the 'tick' records that this
+ * function writes.
+ *
+ * The ticks are needed because compaction runs only when there are new records, and it takes an
+ * extra pass to remove transaction markers.
  */
 function untilOnly(stage: Stage, values: readonly string[]): Promise<void> {
   return stage.until(async () => {

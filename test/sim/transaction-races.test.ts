@@ -1,7 +1,7 @@
-// Goal: between any two steps of a replica, a reader never sees an open transaction, and never
-// misses a committed one.
-// Method: simulated brokers. A test reads right after a step of the consensus core, before the
-// effects of that step run.
+// Goal: a reader never sees the records of an open transaction and never misses those of a
+// committed one, not even briefly.
+// Method: simulated brokers. The tests inspect a replica immediately after its Raft core has
+// handled an input, before the resulting disk writes and messages are issued.
 import { expect, test } from 'vitest';
 import { partitionKey } from '../../src/model/topic-partition.ts';
 import {
@@ -14,7 +14,7 @@ import { ScriptedProducer } from '../support/transaction-world.ts';
 
 const A = { topic: 'orders', partition: 0 };
 
-test("a read immediately after the high watermark advances returns a transaction's records only if the transaction has committed", () =>
+test("a read at the moment the high watermark advances sees a transaction's records only after the transaction commits", () =>
   inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
     const broker = cluster.broker(1);
     const { topicId } = await broker.createTopic({ name: A.topic, placed: [[1, 2, 3]] });

@@ -1,6 +1,6 @@
-// Goal: a transaction is visible completely or not at all, through any broker and with either
-// producer protocol.
-// Method: simulated brokers. Each test is one script in virtual time.
+// Goal: readers see either all records of a transaction or none. This must hold through any broker,
+// and with both versions of the transaction protocol (KIP-890).
+// Method: simulated brokers in virtual time.
 import { describe, expect, test } from 'vitest';
 import { committedOffset, errorOf } from '../support/group-member.ts';
 import { batchOf, inWorld, pause, type World } from '../support/sim-broker.ts';

@@ -1,7 +1,7 @@
-// Goal: writes that cannot reach a majority do no harm. A producer that can retry safely gets an
-// error as soon as the leader knows that it has lost the majority, and a write that waits longer
-// holds no memory. Method: simulated brokers. The leader is cut off from the other replicas, and
-// the batches are garbage collected while their responses are pending.
+// Tests produce requests to a leader that is cut off from its followers, using simulated brokers.
+// An idempotent producer must get an error as soon as the leader detects that it has lost its
+// majority. Other requests keep waiting, and the broker must not keep their batches in memory while
+// they wait.
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
@@ -17,10 +17,16 @@ import { inWorld, leaderOf, pause, type World } from '../support/sim-broker.ts';
 import { settle } from '../support/settle.ts';
 
 const TP = { topic: 'orders', partition: 0 };
-/** The leader steps down after an election timeout of 1.2 s. */
+/**
+ * The longest time that an isolated leader is allowed to take to step down: the election timeout of
+ * 1.2 s, plus a margin.
+ */
 const DEPOSED_MS_MAX = 1500;
 
-/** Returns the leader, and a broker without a replica that can still reach it. */
+/**
+ * Creates a topic and cuts its leader off from the followers. Returns the leader and `other`, a
+ * broker that hosts no replica of the topic and can still reach the leader.
+ */
 async function isolated({
   simulation,
   cluster,
@@ -47,14 +53,18 @@ test('a pending write of an idempotent producer fails with REQUEST_TIMED_OUT as 
       .broker(leader)
       .produce({ ...TP, acks: -1, records, timeoutMs: 30_000 })
       .catch((refusal) => refusal);
-    // The error is not NOT_LEADER_OR_FOLLOWER, because the next leader may have the batch.
+    // The outcome is unknown, because the next leader might have the batch. NOT_LEADER_OR_FOLLOWER
+    // would wrongly tell the producer that the batch was not written.
     expect(error.errorName).toBe('REQUEST_TIMED_OUT');
     expect(clock.monotonic() - sentMs).toBeLessThan(DEPOSED_MS_MAX);
   });
 });
 
 const BATCHES = 30;
-/** The log keeps its newest batches for readers. */
+/**
+ * Some batches are expected to stay in memory, because the log caches its newest batches for
+ * readers. Their number must stay below this limit.
+ */
 const KEPT_MAX = 16;
 
 test.each(['leader', 'other'] as const)(

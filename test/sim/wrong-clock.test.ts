@@ -80,7 +80,8 @@ test('a clock that jumps ahead does not make compaction remove tombstones before
       const request = { topic: 'table', partition: 0, acks: -1 as const, timeoutMs: 5000 };
       await cluster.broker(1).produce({ ...request, records });
     }
-    // The log is compacted, and all replicas are known to be.
+    // Wait until the log has been compacted and the leader knows that compaction has finished on
+    // every replica.
     await pause(simulation, 20_000);
     setClock(world, WEEKS);
     await pause(simulation, 20_000);

@@ -1,8 +1,11 @@
 /**
- * Corrupts stored logs, votes and metadata. Durable data must be returned intact or the damage must
- * be detected, in which case nothing is truncated. Wrong data is never served. Damage may be
- * treated as a torn write only above the durable mark. A log's durable mark is stored in its seals,
- * so damaging a seal can lower it.
+ * Corrupts stored logs, votes and metadata, and then checks recovery. Recovery must either return
+ * all durable data intact, or report the damage without truncating anything. It must never serve
+ * wrong data.
+ *
+ * The block headers in a log record how far the log had been synced. Only beyond that position is
+ * recovery allowed to treat damage as a torn write. If a header is itself damaged, the test uses
+ * the position that the rest of the log still proves.
  */
 import assert from 'node:assert/strict';
 import { nodeId, term } from '../../src/model/branded-id-and-offset-types.ts';
@@ -75,15 +78,15 @@ async function damageLog(seed: number, random: SimRandom, figures: Figures): Pro
 interface LogAtRest {
   readonly rig: LogRig;
   /**
-   * All past versions of the log. A lost write exposes earlier content, and nothing confirms the
-   * last write.
+   * The content of the log after each step. Recovery is allowed to return an earlier version,
+   * because it cannot always detect that the last write was lost.
    */
   readonly pasts: readonly LogContent[];
 }
 
 /**
- * Builds a log with no writes in flight. The logs of two groups differ only in their values and
- * identity.
+ * Builds a random log and waits until all its writes are synced. Two calls with the same seed and
+ * different partition ids build logs with the same layout but different record values.
  */
 async function logAtRest(seed: number, id: PartitionId, older: SimDisk[] = []): Promise<LogAtRest> {
   const random = new SimRandom(seed, 'log-at-rest');
@@ -138,7 +141,10 @@ async function outcomeOfLog(
   }
 }
 
-/** Excludes segments below the base, which recovery may delete. */
+/**
+ * Returns the name and contents of each segment file. Segments that lie entirely before the start
+ * of the log (`base`) are left out, because recovery is allowed to delete them.
+ */
 async function segmentsOf(disk: SimDisk, base: LogBase): Promise<[string, Uint8Array][]> {
   const names = (await disk.list(DIRECTORY)).map(({ name }) => name);
   const all = names.filter((name) => name.endsWith('.log'));
@@ -153,8 +159,9 @@ async function segmentsOf(disk: SimDisk, base: LogBase): Promise<[string, Uint8A
 }
 
 /**
- * How far the log is provably durable without `[from, to)` of one file, judging by seals, later
- * segments and a clean stop.
+ * Returns the log position up to which recovery can still prove that the log was synced, given that
+ * the bytes `[from, to)` of one file are damaged. The proof can come from an intact block header
+ * (`seal`), from a later segment, or from the file that marks a clean shutdown.
  */
 async function markWithout(rig: LogRig, { path, from, to, kind }: Damaged): Promise<Position> {
   const names = (await rig.disk.list(DIRECTORY)).map(({ name }) => name);
@@ -165,13 +172,15 @@ async function markWithout(rig: LogRig, { path, from, to, kind }: Damaged): Prom
   let mark: Position = rig.log.base.position;
   const file = await rig.disk.open(path, 'read');
   const source = { file, fileBytes: await file.size(), identity: encodePartitionIdentity(GROUP) };
-  // A stale sector may contain valid data too.
+  // A stale or misdirected sector can contain data that looks valid. With such damage, do not rely
+  // on the `newest-*` marker file as proof that the segment's first entries were synced.
   const isOld = kind === 'stale sector' || kind === 'misdirected sector';
   const isNamed = !isOld && names.includes(`newest-${last!.slice(0, -'.log'.length)}`);
   await walkRuns(source, 0, (run) => {
     const { seal, filePosition } = run;
-    // The previous segment gives this one's start, and its name in another file proves that it was
-    // not empty.
+    // Everything before this segment is known to be durable, because the previous segment shows
+    // where this one starts. If a `newest-` marker file names this segment, then its first group of
+    // entries is known to be durable too.
     if (filePosition === 0) mark = later(mark, isNamed ? openRun(run).at(-1)!.end : seal.prev);
     const isTouched = filePosition < to && from < filePosition + SEAL_BYTES;
     if (!isTouched) mark = later(mark, seal.synced);

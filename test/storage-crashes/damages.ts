@@ -28,16 +28,24 @@ export type DamageKind = (typeof KINDS)[number];
 
 export interface DamageContext {
   readonly random: SimRandom;
-  /** The disks that misplaced or stale sectors are taken from. */
+  /**
+   * To simulate a misdirected or stale sector, the wrong bytes are copied from one of these disks.
+   */
   readonly sources: readonly SimDisk[];
-  /** The same file of another partition. */
+  /**
+   * A disk that holds another partition. Its files are used to simulate a file that was replaced
+   * with that partition's file of the same name.
+   */
   readonly foreign?: SimDisk;
 }
 
 const SECTOR_BYTES = 512;
 const PAGE_BYTES = 4096;
 
-/** Undefined when it would change nothing. */
+/**
+ * Returns a copy of the disk with a random kind of corruption in the file at `path`. Returns
+ * undefined if the chosen corruption would leave the file unchanged.
+ */
 export async function damageFile(
   sound: SimDisk,
   path: string,

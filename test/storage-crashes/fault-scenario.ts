@@ -1,9 +1,12 @@
 /**
- * Random runs of a log whose disk fails once. Either an operation fails, possibly leaving a short
- * write or pages that only appear clean, or the disk is full for a while. On a full disk, the log
- * waits and then continues. After any other failure, it must report no more progress and serve only
- * correct data. Once the disk is healthy, everything that was reported durable must survive any
- * crash. Faults are also injected during startup.
+ * Runs random operations on a log and injects one disk fault per run.
+ *
+ * If the disk is temporarily full, the log must wait and then continue. If a disk operation fails,
+ * the log must stop reporting entries as durable, and must never return wrong data. A failed
+ * operation can leave a partial write, or cached pages that never reach the disk.
+ *
+ * Once the disk is healthy again, everything that was reported as durable must survive any crash.
+ * Faults are also injected during startup.
  */
 import assert from 'node:assert/strict';
 import { isAtOrBefore, isBefore } from '../../src/model/log-position.ts';
@@ -65,8 +68,8 @@ function orderFault(disk: SimDisk, random: SimRandom): string {
   }
   const operation = pickOne(OPERATIONS, random);
   const kind = operation === 'write' || operation === 'sync' ? pickOne(KINDS, random) : 'io';
-  // Small files are truncated to zero all the time, but a segment is truncated only when the log
-  // is.
+  // Direct most truncation faults at segment files. Segments are truncated far less often than the
+  // log's small files, so they would otherwise rarely get a fault.
   const isOfSegment = operation === 'truncate' && random.chance(0.7);
   const elsewhere = random.chance(0.3) ? '/data/journal' : '/data/log';
   disk.failNext(operation, isOfSegment ? '.log' : elsewhere, kind, random.integer(1, NTH_MAX));
@@ -88,9 +91,9 @@ async function liveOn(world: LogWorld, random: SimRandom): Promise<Outcome> {
     try {
       await execute(world, step);
     } catch (error) {
-      // Expected failures of a read, a retention run, a clean stop or a start. A half-finished
-      // truncation leaves less to read, and an unreadable sector is reported as damage that names
-      // the fault.
+      // A `DiskFault` is always expected. A `LogDamage` error is expected in two cases. First, the
+      // log has already failed, which can leave a truncation half done. Second, the error reports
+      // the injected fault as an unreadable sector.
       const isExpected =
         error instanceof LogDamage &&
         (rig.recorder.failures.length > 0 || error.message.includes('simulated'));
@@ -145,8 +148,9 @@ async function checkLeft(rig: LogRig, seed: number, figures: Figures): Promise<v
 }
 
 /**
- * A start on a failing disk must report the disk fault and not damage, and must not break the next
- * start.
+ * Injects I/O errors while the log is being opened. If opening fails, the error must be a
+ * `DiskFault`, not a report of corruption. Once the disk works again, the log must recover
+ * correctly.
  */
 async function checkStartFaults(
   image: SimDisk,

@@ -1,6 +1,7 @@
 /**
- * Random runs of the hard state file, with crash images at every operation. Each image must open,
- * and must contain each group's last acknowledged state or a later one that was in flight.
+ * Runs random operations on the file that stores Raft terms and votes, and simulates a crash at
+ * every disk operation. After each crash, the file must open. For each Raft group, it must contain
+ * the last acknowledged state, or a later state that was still being written.
  */
 import assert from 'node:assert/strict';
 import { nodeId, term, uuid } from '../../src/model/branded-id-and-offset-types.ts';
@@ -20,14 +21,17 @@ export const HARD_STATE_PATH = '/data/hard-state';
 const GROUPS = 8;
 const STEPS = 25;
 const REPEATED_EVERY = 5;
-/** The rows per write. A few such writes fill the file. */
+/** The number of Raft groups that one large write updates. A few such writes fill the file. */
 const BURST = 400;
 
 const TOPIC = uuid('AAAAAAAAAAAAAAAAAAAAAQ');
 export const keyOf = (partition: number): PartitionKey =>
   partitionKey({ topicId: TOPIC, partition });
 
-/** By group: the last acknowledged state, followed by those in flight, oldest first. */
+/**
+ * The hard states that each Raft group is allowed to have after a crash. Each list starts with the
+ * last acknowledged state, followed by the states that are still being written, oldest first.
+ */
 type Possible = ReadonlyMap<PartitionKey, readonly (HardState | undefined)[]>;
 
 interface TakenImage extends Image {
@@ -101,7 +105,10 @@ class HardStateRun {
     });
   }
 
-  /** Writes the states of this many groups in one event loop turn, which makes one block. */
+  /**
+   * Writes the hard state of `groups` Raft groups. The writes start in the same event loop turn, so
+   * they are stored as one block of the file.
+   */
   private async write(groups: number): Promise<void> {
     const first = this.random.integer(0, GROUPS - 1);
     await Promise.all(Array.from({ length: groups }, (_, i) => this.put(keyOf(first + i))));

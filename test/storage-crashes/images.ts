@@ -14,7 +14,10 @@ const EXTREMES: Readonly<Record<string, PowerCut>> = {
   'written, all names': { data: 'written', entries: 'made' },
 };
 
-/** For these, the survival of each directory entry is random too. */
+/**
+ * Power failures with a random result. In each of them, it is random which unsynced directory
+ * entries survive.
+ */
 const DRAWN: Readonly<Record<string, PowerCut>> = {
   'torn at 512 B': { sectorBytes: 512 },
   'torn at 4 KiB': { sectorBytes: 4096 },

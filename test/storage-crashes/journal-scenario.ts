@@ -1,9 +1,11 @@
 /**
- * Random runs of several logs that share a journal with small, frequently reused files. Most runs
- * write records of one size, so that old entries lie exactly where new ones are expected. Each
- * crash image must open with everything that was reported durable and nothing that was durably
- * truncated, and again after another power failure. If a journal file is missing, the image must
- * either be rejected or lose nothing.
+ * Randomized crash tests for several logs that share one journal (write-ahead log). The journal
+ * files are small, so they are reused often. In most runs all records have the same size, so a
+ * stale entry in a reused file lies exactly where recovery expects a new one.
+ *
+ * After each simulated crash, the logs must contain every entry that was reported as durable, and
+ * no entry whose truncation was durable. The same must hold after a second power failure. If a
+ * journal file is missing, recovery must either fail or lose no data.
  */
 import assert from 'node:assert/strict';
 import type { LogEntry } from '../../src/model/log-entry.ts';
@@ -28,7 +30,10 @@ import { messageOf } from './log-scenario.ts';
 import { onSomePlatform } from '../support/log-rig.ts';
 
 const ROUNDS = 60;
-/** Before this many rounds, hardly any journal file has been reused. */
+/**
+ * No crash images are taken during this many initial rounds, because hardly any journal file has
+ * been reused yet.
+ */
 const ROUNDS_BEFORE_IMAGES = 10;
 const LOGS_MAX = 5;
 
@@ -130,7 +135,8 @@ async function cut(log: SegmentedLog, model: Model, random: SimRandom): Promise<
   const to = model.entries.at(-1)!.end;
   log.truncate(to);
   model.maker.backTo(to);
-  // Resolves once the truncation has been executed.
+  // The checkpoint is written only to wait for the truncation. Its promise resolves after the
+  // truncation has been executed.
   await log.storeCheckpoint(new Uint8Array(1));
   model.gone = new Set([...model.gone, ...cutOff]);
 }

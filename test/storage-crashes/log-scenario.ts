@@ -1,8 +1,12 @@
 /**
- * Random runs of a log, with crash images at every disk write, including during recovery. Each
- * image must recover to a prefix of some version of the log that contains everything reported
- * durable. It must recover to the same content after another power failure, and to the same indexes
- * with or without the index files.
+ * Runs random operations on a log. At every disk write, including during recovery, the test takes a
+ * copy of the disk as a crash would leave it. It then recovers the log from the copy, and checks
+ * that:
+ *
+ * - The recovered log is a prefix of a version that the log had in memory.
+ * - It contains everything that was reported as durable.
+ * - A second power failure does not change its content.
+ * - Its indexes are the same whether or not the index files survived.
  */
 import assert from 'node:assert/strict';
 import { isAtOrBefore, isSamePosition, showPosition } from '../../src/model/log-position.ts';
@@ -29,14 +33,23 @@ import { afterHardCut, imagesOf, type Image } from './images.ts';
 
 const STEPS_MIN = 10;
 const STEPS_MAX = 40;
-/** One in this many recoveries is not followed by another power failure. */
+/**
+ * After recovering a crash image, the test normally cuts the power again and repeats the recovery.
+ * It skips this second recovery for one in this many images.
+ */
 const ONCE_EVERY = 4;
-/** The expensive checks run on one in this many images. */
+/**
+ * These two checks are expensive, so they run on only some of the crash images. One image in 97 is
+ * crashed again during its recovery, and one in 10 has its index files verified.
+ */
 const CRASHED_AGAIN_EVERY = 97;
 const INDEXES_EVERY = 10;
 
 interface TakenImage extends Image {
-  /** The image's number within this run. */
+  /**
+   * The sequence number of this crash image (a copy of the disk as a crash would leave it) within
+   * the run.
+   */
   readonly number: number;
   readonly after: string;
   readonly expected: Expectation;
@@ -66,7 +79,9 @@ export async function liveLog(seed: number, figures: Figures): Promise<void> {
   });
   await rig.open({ hasJournal: seed % 2 === 0, mayBeOlder: seed % 3 === 0 });
   world = newLogWorld(rig);
-  // Old entries can lie exactly where new ones should.
+  // In every third run, give all appended records the same size. After a truncation, stale entries
+  // on disk can then line up exactly with the new ones, which makes them harder for recovery to
+  // tell apart.
   const equalBytes = seed % 3 === 0 ? random.integer(10, 400) : undefined;
   let roomAgain = Promise.resolve();
   for (let left = random.integer(STEPS_MIN, STEPS_MAX); left > 0; left -= 1) {
@@ -82,22 +97,26 @@ export async function liveLog(seed: number, figures: Figures): Promise<void> {
 }
 
 /**
- * The steps that wait for disk space or need none. Other steps report that they were rejected or
- * skipped.
+ * The steps that are allowed to run while the disk is full, because they either wait for space or
+ * need none. A full disk would make the other steps fail or be skipped, so the test runs them only
+ * when there is space.
  */
 const MAY_BE_FULL: ReadonlySet<Step['kind']> = new Set([
   ...(['append', 'marker', 'gap', 'wait', 'turns', 'truncate', 'reset', 'read'] as const),
 ]);
 const FULL_TURNS_MAX = 5;
 
-/** Resolves when space is available again. */
+/** Makes the disk full for a short, random time. Resolves when the disk has free space again. */
 async function fill(disk: SimDisk, random: SimRandom): Promise<void> {
   disk.isFull = true;
   await turnsOfTimers(random.integer(1, FULL_TURNS_MAX));
   disk.isFull = false;
 }
 
-/** Many short appends produce many combinations of runs, segments and truncations. */
+/**
+ * Picks a random operation to perform on the log. Appends are short and frequent, so that writes,
+ * segment boundaries and truncations occur in many combinations.
+ */
 export function drawStep(random: SimRandom): Step {
   const share = (): number => random.integer(0, 1000) / 1000;
   const drawn = random.integer(1, 36);
@@ -179,7 +198,10 @@ export async function recoverAgain(
   assert.ok(isSamePosition(again.lastPosition, lastPosition), 'a second recovery is the same');
 }
 
-/** Also crashes at every operation of the recovery. */
+/**
+ * Tests crashes during recovery. Recovers `image`, takes new crash images at every disk operation
+ * of that recovery, and checks that each new image also recovers.
+ */
 async function crashAgain(image: TakenImage, figures: Figures): Promise<void> {
   const disk = image.disk.clone('process');
   const inner: Image[] = [];

@@ -1,7 +1,9 @@
 /**
- * `npm run suite -- storage-crashes [SUBJECT...] [--images N] [--seed S]`: checks N crash images,
- * disk faults and corruptions, and prints statistics. If one does not recover correctly, prints a
- * line that begins with VIOLATION and exits with code 1.
+ * Tests that the storage layer recovers from simulated crashes, disk faults and corruption. Each
+ * resulting disk state is called an image. If recovery from an image goes wrong, the program prints
+ * a line that begins with VIOLATION and exits with code 1.
+ *
+ * Usage: `npm run suite -- storage-crashes [SUBJECT...] [--images N] [--seed S]`
  */
 import { useNativeCrc32c } from '../../src/nodejs/native-crc32c.ts';
 import { commandLine } from '../support/command-line.ts';

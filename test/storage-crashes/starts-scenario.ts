@@ -1,7 +1,9 @@
 /**
- * Random runs of two brokers, one of which sends its starts and time marks to the other, with crash
- * images at every operation. The sender's directory must contain everything that it has sent, and
- * the receiver's what it last stored or something newer.
+ * Crash-tests the `starts` file, in which brokers record the versions of their data directories.
+ * One broker sends its latest version to another, and a crash is simulated at every disk operation.
+ *
+ * After a crash, the sender must still know every version that it has sent. The receiver must have
+ * the last version that it stored, or a newer one.
  */
 import assert from 'node:assert/strict';
 import { StartHistory, type SeenStart } from '../../src/host/files/broker-start-history.ts';

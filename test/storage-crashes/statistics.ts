@@ -5,9 +5,12 @@ export class Violation extends Error {
 }
 
 export class Figures {
-  /** Identical images of the same operation are counted once. */
+  /**
+   * The number of disk images that the simulated crashes produced. Identical images from the same
+   * disk operation are counted once.
+   */
   images = 0;
-  /** Images that were opened and read to the end. */
+  /** The number of crashed disk images that were recovered and read to the end. */
   recoveries = 0;
   private readonly imagesMax: number;
   private readonly counts = new Map<string, Map<string, number>>();
@@ -45,7 +48,10 @@ export class Figures {
  */
 export interface Subject {
   readonly what: string;
-  /** This subject's share of the images in a full run. */
+  /**
+   * A weight that determines how many of a run's crashed disk images are used to test this
+   * component.
+   */
   readonly share: number;
   readonly live: (seed: number, figures: Figures) => Promise<void>;
 }

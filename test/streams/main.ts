@@ -19,7 +19,8 @@ const DRAINED = nodeId(4);
 
 const directory = join(tmpdir(), `flotilla-streams-suite-${process.getuid?.() ?? 'user'}`);
 copySync(join(import.meta.dirname, 'project'), directory);
-// npm's variables describe the project that started the suite, not the one that is installed here.
+// Remove the environment variables that `npm run` set for the Flotilla package. They do not apply
+// to the separate package that is installed in `directory`.
 const env = Object.fromEntries(
   Object.entries(process.env).filter(
     ([name]) => !/^npm_(?:package_|config_local_prefix$)/.test(name),

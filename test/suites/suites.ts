@@ -4,9 +4,9 @@ import { testFiles, type TestGroup } from './test-files.ts';
 type Command = readonly [program: string, ...args: string[]];
 
 export interface Suite {
-  /** The faults that the suite finds. */
+  /** A short description of the kinds of bugs that the suite detects. */
   readonly finds: string;
-  /** Approximately, on two idle cores and without arguments. */
+  /** Roughly how long the suite takes on two idle cores when it is run without arguments. */
   readonly takes: string;
   readonly command: Command;
   /** The arguments of each run in CI. CI leaves out a suite that has none. */
@@ -43,7 +43,8 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     command: tests('console'),
     ci: IN_FULL,
   },
-  // CI uses fixed seeds here and below, so that a failure there is caused by the change.
+  // In CI, the randomized suites use fixed seeds. A CI failure is therefore caused by the code
+  // change, and not by a new seed.
   sim: {
     finds: 'violated guarantees in random runs of a simulated cluster (--seeds 1..100)',
     takes: '5 min',

@@ -1,11 +1,14 @@
 /**
- * Assigns each test file to `npm test` or to exactly one suite. A file that is named on the command
- * line of `npm test` runs wherever it belongs.
+ * Assigns each test file either to `npm test` or to exactly one suite. `npm test -- FILE` runs the
+ * given file even if it belongs to a suite.
  */
 import { readdirSync } from 'node:fs';
 import { ROOT } from '../tidy/sources.ts';
 
-/** `npm test` runs these although the rest of their folder belongs to a suite. */
+/**
+ * Smoke tests that plain `npm test` runs. The other files in these folders run only as part of a
+ * separate suite.
+ */
 const SMOKE_TESTS: ReadonlySet<string> = new Set([
   'test/e2e/kafka-responses.test.ts',
   'test/e2e/kafka-listener.test.ts',
@@ -55,7 +58,7 @@ const SLOW_TESTS: ReadonlySet<string> = new Set([
   'test/unit/testing/run-simulated-test.test.ts',
 ]);
 
-/** The slowest files whose subject other tests also cover. They do not fit into the time of CI. */
+/** Test files that are too slow to run in CI. Other tests also cover the same features. */
 const EXTENDED_TESTS: ReadonlySet<string> = new Set([
   'test/contract/client-consumer-kafkajs-websocket.test.ts',
   'test/contract/client-kafkajs-websocket.test.ts',

@@ -1,7 +1,10 @@
 /**
- * One random run: a plain, a tiered and a compacted topic are written while leaders change and the
- * bucket misbehaves. No head may ever name a missing object. Afterwards the archive must equal the
- * committed log, a restore must reproduce it, and no object may be left over.
+ * One randomized test of the archive. It writes to a plain topic, a tiered topic and a compacted
+ * topic, while leaders change and object store requests fail or are delayed.
+ *
+ * At all times, every object that a partition's manifest lists must exist. At the end, the archive
+ * must match the committed log, a restore must reproduce that log, and no orphaned objects can
+ * remain.
  */
 import assert from 'node:assert/strict';
 import { decodeHead, decodePage, type HeadEntry } from '../../src/archive/partition-manifest.ts';
@@ -59,7 +62,8 @@ export function runArchiveScenario(seed: number): Promise<void> {
       async () => (await world.head('plain')).start >= (await world.offset('plain', 'earliest')),
     );
     const [plain, archivedPlain] = [await world.read('plain'), await world.archived('plain')];
-    // Each replica applies retention itself, so an earlier leader may have started later.
+    // The archive can start later than the current leader's log. Each replica applies retention
+    // independently, so a previous leader might have deleted more records.
     const { start } = await world.head('plain');
     assert.deepEqual(
       archivedPlain,
@@ -90,7 +94,8 @@ export function runArchiveScenario(seed: number): Promise<void> {
     const configs = { 'cleanup.policy': 'delete', 'retention.bytes': '-1' };
     const expected = await world.archived(copied);
     await world.restore({ topic: copied, as: 'copy', configs });
-    // The archive of the compacted topic may be replaced during the restore.
+    // For the compacted topic (`table`), compare only the latest value of each key, because its
+    // archived records might be replaced during the restore.
     const contentOf = (rows: typeof expected) => (copied === 'table' ? tableOf(rows) : rows);
     assert.deepEqual(contentOf(await world.read('copy')), contentOf(expected));
     assert.deepEqual(violations, []);
@@ -127,7 +132,7 @@ async function writeRecords(world: ArchiveWorld, random: SimRandom, isOver: () =
     const stepped = step(`${n}`.padEnd(200, '.')).catch((error: unknown) => {
       if (!(error instanceof BrokerError)) throw error;
     });
-    // A request to a broker that is killed never ends.
+    // Limit the wait, because a request never completes if its broker is killed.
     await Promise.race([stepped, world.sleep(600)]);
     await world.sleep(25);
   }
@@ -160,7 +165,10 @@ async function disturb(
   }
 }
 
-/** Returns the keys that a head names, directly or through a page. */
+/**
+ * Returns the keys of all objects that a partition's archive manifest (head) references, either
+ * directly or through nested manifest pages.
+ */
 function namedBy(bucket: MemoryBucket, headKey: string): string[] {
   const namesOf = (entry: HeadEntry): string[] => {
     const key = headKey.replace(/head$/, entry.name);

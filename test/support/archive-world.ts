@@ -198,7 +198,10 @@ export class ArchiveWorld implements World {
     return rows;
   }
 
-  /** Waits until the archive has all records of these topics, and a catalog is newer than that. */
+  /**
+   * Waits until the archive has all records of these topics. It then waits a little longer, so that
+   * a new snapshot of the metadata and group offsets is archived too.
+   */
   async caughtUp(...topics: string[]): Promise<void> {
     for (const topic of topics) {
       const isComplete = async () =>

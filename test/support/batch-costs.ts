@@ -5,7 +5,10 @@ import { batchOf, inWorld, pause } from './sim-broker.ts';
 
 export interface BatchLoad {
   readonly partitionCount: number;
-  /** Batches are sent round-robin to the partitions' leaders. */
+  /**
+   * The number of batches to produce per millisecond. They are spread over the partitions in
+   * round-robin order.
+   */
   readonly batchesPerMs: number;
   readonly durationMs: number;
 }

@@ -1,19 +1,23 @@
 /**
- * A broker process started by a test. It cannot outlive the test: it stops when its standard input
- * closes, which happens when the parent exits, and a test worker that is terminated kills it.
+ * A broker process that a test starts. The broker cannot outlive the test process, for two reasons.
+ * The test process kills it on exit, and the broker also stops by itself when its standard input
+ * closes.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 
 export interface BrokerChildOptions {
-  /** The path of main.js. */
+  /** The path of the built CLI's entry point, main.js. */
   readonly command: string;
   readonly configPath: string;
   /** The file that the broker's output is appended to. */
   readonly logPath: string;
   /** Added to this process's environment. */
   readonly env?: Readonly<Record<string, string>> | undefined;
-  /** A command that execs the broker. */
+  /**
+   * A command prefix for starting the broker. The command must replace itself with the broker
+   * process (exec).
+   */
   readonly wrapper?: readonly string[] | undefined;
   /** Replaces the default arguments, `broker start`. */
   readonly args?: readonly string[];

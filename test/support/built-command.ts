@@ -13,12 +13,15 @@ import { promisify } from 'node:util';
 
 export const ROOT = new URL('../..', import.meta.url).pathname;
 const BUILDS = join(ROOT, 'node_modules/.cache/flotilla-tests');
-/** Older builds are deleted, since no test runs that long. */
+/**
+ * A build is deleted once it has not been used for this long. No test runs long enough to still
+ * need it.
+ */
 const BUILD_KEPT_MS = 60 * 60 * 1000;
 
 let built: Promise<string> | undefined;
 
-/** The path of main.js. */
+/** Compiles the CLI if necessary, and returns the path of its entry point, main.js. */
 export function builtCommand(): Promise<string> {
   built ??= build();
   return built;
@@ -38,7 +41,8 @@ async function buildInto(directory: string): Promise<void> {
   const own = `${directory}.${process.pid}`;
   const dist = join(own, 'dist');
   if (!copyBuilt(dist)) await compile(dist);
-  // Needed for the version and for `"type": "module"`.
+  // The built CLI needs package.json for its version number, and so that Node loads it as an ES
+  // module.
   cpSync(join(ROOT, 'package.json'), join(own, 'package.json'));
   try {
     renameSync(own, directory);

@@ -30,7 +30,10 @@ export class TestAuthority {
     writeFileSync(this.caFile, this.ca.certificate);
   }
 
-  /** For `localhost` and 127.0.0.1 unless the request says otherwise. Replaces the files of the same name. */
+  /**
+   * Issues a certificate and writes it to `<name>.pem` and `<name>.key`, overwriting any existing
+   * files. By default, it is a broker certificate for `localhost` and 127.0.0.1.
+   */
   issue(name: string, request: Partial<CertificateRequest> = {}): CertificateFiles {
     const certificateFile = join(this.directory, `${name}.pem`);
     const keyFile = join(this.directory, `${name}.key`);

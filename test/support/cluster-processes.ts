@@ -46,7 +46,10 @@ export interface ClusterOptions {
   readonly waitMsMax?: number;
   /** The parent of the cluster's directory. Defaults to the system's temporary directory. */
   readonly root?: string;
-  /** The main.js of another release. Called each time a broker starts. */
+  /**
+   * Returns the path of the main.js that a broker should run, so that a test can use a different
+   * release. Called each time the broker starts.
+   */
   readonly commandOf?: (nodeId: number) => string;
   /** Per-broker overrides. */
   readonly environmentOf?: (nodeId: number) => BrokerEnvironment;
@@ -130,7 +133,8 @@ export class ClusterProcesses implements AsyncDisposable {
         return cluster;
       } catch (error) {
         await cluster.stop();
-        // Another program took a port between the check and the start.
+        // Retry only if a port was in use. Another program can take a port after it was found to be
+        // free.
         if (attempt === START_ATTEMPTS || !String(error).includes('already listening on'))
           throw error;
       }
@@ -291,7 +295,10 @@ export class ClusterProcesses implements AsyncDisposable {
     });
   }
 
-  /** Connects to broker `nodeId`, or to any running broker. `stop` closes the connection. */
+  /**
+   * Connects to broker `nodeId`, or to any running broker if it is omitted. The connection is
+   * closed when the cluster stops.
+   */
   async client(nodeId?: number): Promise<FlotillaConnection> {
     const options = { clientName: 'e2e' };
     const connection =
@@ -326,8 +333,9 @@ export class ClusterProcesses implements AsyncDisposable {
   }
 
   /**
-   * Waits until every partition of `names` (default: all topics) is led by a running broker, or by
-   * one that joined later.
+   * Waits until every partition of the named topics (default: all topics) has a running leader. A
+   * leader that this object does not manage, such as a broker that joined later, is assumed to be
+   * running.
    */
   async waitLed(...names: string[]): Promise<TopicDescription[]> {
     return await this.until('every partition has a leader', async () => {

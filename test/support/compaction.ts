@@ -1,4 +1,7 @@
-/** Removes records from the closed segments of a replica, as compaction does, whatever their keys. */
+/**
+ * Compacts the closed segments of a replica. The caller's filter decides which records are kept,
+ * regardless of their keys.
+ */
 import { ORIGIN } from '../../src/model/log-position.ts';
 import type { Replica } from '../../src/partition/replica.ts';
 import type { BatchFilter } from '../../src/storage/log.ts';

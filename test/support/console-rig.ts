@@ -20,8 +20,8 @@ export interface OpenOptions extends BrowserContextOptions {
 
 export class ConsoleRig {
   /**
-   * Shared by all tests, so each uses its own topics and groups. A test that kills brokers starts
-   * its own cluster.
+   * All tests share this cluster, so each test uses its own topics and groups. A test that kills
+   * brokers starts a separate cluster.
    */
   readonly cluster: TestCluster;
   private readonly browser: Browser;
@@ -69,7 +69,8 @@ export class ConsoleRig {
           const { scrollWidth, clientWidth } = page.document.documentElement;
           return Math.max(0, scrollWidth - clientWidth);
         };
-        // A chart that measures its container resizes a few frames after the page.
+        // Wait for any horizontal overflow to go away. After the viewport changes, charts take a
+        // few animation frames to resize.
         for (let frames = 0; overflowNow() > 0 && frames < 100; frames += 1) {
           await new Promise((resolve) => page.requestAnimationFrame(resolve));
         }
@@ -103,7 +104,7 @@ export class ConsoleRig {
     return (await Promise.all(descriptions)).join('\n');
   }
 
-  /** A page left open would keep rendering while others are tested. */
+  /** Closes all open pages, so that they do not keep rendering during later tests. */
   async closePages(): Promise<void> {
     await Promise.all(this.browser.contexts().map((context) => context.close()));
   }

@@ -1,7 +1,9 @@
 /**
- * Runs the containers of config/docker/compose.yaml without Docker, in Linux namespaces that use
- * the command, variables, user, volume and published ports from those files. Requires root.
- * Everything is removed when this process exits.
+ * Runs the containers of config/docker/compose.yaml in plain Linux namespaces, without Docker. Each
+ * container gets the command, environment variables, user, volume and published ports that the
+ * Compose file and the Dockerfile specify.
+ *
+ * This requires root. Everything is removed when this process exits.
  */
 import { removeSync } from 'fs-extra/esm';
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
@@ -36,7 +38,8 @@ const NET = '172.31.0';
 /** The user `node` of the image. */
 const UID = 1000;
 /**
- * The mount point of the sources in each container, regardless of their permissions on the host.
+ * Where the repository is mounted in each container. This path is readable even if the repository's
+ * parent directories on the host are not.
  */
 const SOURCES = '/mnt';
 const POLL_MS = 50;
@@ -73,13 +76,15 @@ export function readServices(): Readonly<Record<string, Service>> {
   return (parse(COMPOSE, { merge: true }) as { services: Record<string, Service> }).services;
 }
 
-/** A network and mount namespace that lasts as long as its process. */
+/**
+ * A Linux network namespace and mount namespace. An idle child process (`holder`) keeps them alive.
+ */
 class Namespace {
   readonly pid: number;
   private readonly holder: ChildProcess;
 
   constructor() {
-    // The process exits when its standard input closes, and therefore with this process.
+    // `cat` exits when its standard input closes, so it cannot outlive the test process.
     const stdio: ['pipe', 'ignore', 'inherit'] = ['pipe', 'ignore', 'inherit'];
     this.holder = spawn('unshare', ['--net', '--mount', 'cat'], { stdio });
     this.pid = this.holder.pid!;

@@ -6,7 +6,7 @@ import { HOST } from './free-ports.ts';
 interface Pair {
   readonly client: Socket;
   readonly server: Socket;
-  /** The server has responded on this connection, so cutting it loses requests in flight. */
+  /** True once the server has sent data on this connection. Only such connections can be cut. */
   isAlive: boolean;
 }
 

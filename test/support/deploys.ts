@@ -8,13 +8,13 @@ import type { QueueWorld } from './queue-world.ts';
 export interface DeploysOutcome {
   readonly sent: number;
   readonly done: number;
-  /** Runs that a stopping worker aborted. */
+  /** The number of times that a running job was aborted because its worker was stopping. */
   readonly interrupted: number;
   readonly restarts: number;
   readonly deadLetters: number;
   /**
-   * Jobs that ran concurrently with themselves, ran again after completing, ran early, or lost an
-   * attempt.
+   * One message for each violation: a job ran twice, ran before its postponement ended, or used up
+   * a delivery attempt.
    */
   readonly faults: readonly string[];
 }

@@ -1,11 +1,15 @@
 /**
- * One random run of cluster formation. The pods start during a period of faults, store some records,
- * and go through a second period of faults. SeededPods checks that there are never two clusters.
+ * One randomized test of forming a new cluster. The brokers (pods) start while faults are being
+ * injected. The test then writes some records and injects more faults. Throughout the run,
+ * SeededPods checks that the brokers never form two separate clusters.
  */
 import { batchOf, pause, readAll } from './sim-broker.ts';
 import { SeededPods, type Lookup, type Pod } from './seeded-pods.ts';
 
-/** Long enough for a cluster to be founded twice. */
+/**
+ * How long faults are injected while the cluster forms. This is long enough for a bug to create a
+ * second cluster.
+ */
 const FOUNDING_FAULTS_MS = 8000;
 const RUNNING_FAULTS_MS = 6000;
 const RECORDS = ['tea', 'coffee'];
@@ -16,7 +20,8 @@ export type Outcome = 'healed' | 'lost-majority';
 export async function runFormation(seed: number): Promise<Outcome> {
   const world = new SeededPods(seed, seed % 5 === 0 ? 5 : 3);
   const { pods, simulation } = world;
-  // Without advertised.host, a broker has to find itself among the seeds.
+  // Set advertised.host in only half of the runs. In the other half, each broker has to work out
+  // which of the seed addresses is its own.
   if (seed % 2 === 0) for (const pod of pods) pod.settings['advertised.host'] = pod.name;
   try {
     return await world.run(async () => {
@@ -44,7 +49,11 @@ export async function runFormation(seed: number): Promise<Outcome> {
   }
 }
 
-/** One lost disk must heal. After more, the operator may have to delete the rest and start over. */
+/**
+ * Starts all pods and waits for a healthy cluster. If at most one disk was lost, the cluster must
+ * recover on its own. If more were lost and the cluster does not recover, this does what an
+ * operator would do: it wipes all disks and forms a new cluster.
+ */
 async function recover(world: SeededPods, wiped: ReadonlySet<Pod>): Promise<Outcome> {
   const mustHeal = wiped.size <= 1;
   world.start(...world.pods);
@@ -74,7 +83,14 @@ async function injectFaults(world: SeededPods, periodMs: number): Promise<Readon
     else world.kill(pod, random.integer(0, 1) === 0 ? 'process' : 'power');
     later(random.integer(0, 2) === 0 ? 4000 : 100, () => world.start(pod));
   };
-  /** Each wipe or crash comes at a random time, after a number of steps, or after a format. */
+  /**
+   * Schedules a crash of the pod, which also wipes its disk if `losesDisk` is true. One of three
+   * triggers is chosen at random:
+   *
+   * - A random delay has passed.
+   * - The pod has made a random number of disk operations and connection attempts.
+   * - The pod has just formatted its disk.
+   */
   const schedule = (pod: Pod, losesDisk: boolean): void => {
     const strike = (maxMs: number): void => later(maxMs, () => crash(pod, losesDisk));
     const trigger = random.integer(0, 2);
@@ -92,7 +108,11 @@ async function injectFaults(world: SeededPods, periodMs: number): Promise<Readon
   const hiddenUntilMs = new Map<string, number>();
   const hide = (from: Pod, to: Pod, forMs: number): void =>
     void hiddenUntilMs.set(`${from.name} ${to.name}`, simulation.now + forMs);
-  /** The others hear from the pod only in rounds that slow lookups keep open for seconds. */
+  /**
+   * Delays the moment at which the other pods can act on this pod's status. A pod queries all seeds
+   * at once and waits for every query to finish. So it is enough to make the DNS lookups of the
+   * other seeds slow, which this function does for one second.
+   */
   const delayNewsOf = (pod: Pod): void => {
     const others = pods.filter((other) => other !== pod);
     for (const from of pods) for (const to of others) hide(from, to, 1000);
@@ -104,7 +124,8 @@ async function injectFaults(world: SeededPods, periodMs: number): Promise<Readon
   world.resolve = (from, host): Lookup => {
     if (isolated.has(from.name) !== isolated.has(host)) return { failsAfterMs: 50 };
     if (simulation.now >= (hiddenUntilMs.get(`${from.name} ${host}`) ?? 0)) return { host };
-    // A stale name leads to another pod, which only advertised.host can reveal.
+    // Sometimes simulate a stale DNS record that points to the wrong pod. Do this only if
+    // `advertised.host` is set, because brokers need that setting to detect the mistake.
     const isStale = 'advertised.host' in from.settings && random.integer(0, 5) === 0;
     if (isStale) return { host: anyPod().name };
     return { failsAfterMs: random.integer(0, 1) === 0 ? 3950 : random.integer(0, 3950) };

@@ -1,16 +1,24 @@
 /**
- * Ports for the servers that tests start. Between the choice of a port and its use, and while a killed broker is down, nothing
- * listens on it. So the process also binds the UDP port of that number until it ends, and other tests leave the number alone.
+ * Reserves TCP ports for the servers that tests start.
+ *
+ * A port looks free before its server has started, and while a killed broker is down, so another
+ * test could take it. To prevent this, the test process binds the UDP port with the same number
+ * until it exits. Other tests skip a TCP port if the matching UDP port is bound.
  */
 import { createSocket, type Socket } from 'node:dgram';
 import { createServer } from 'node:net';
 
 export const HOST = '127.0.0.1';
-/** Below the ports that the kernel gives to outgoing connections. */
+/**
+ * This range is below the kernel's ephemeral port range, so outgoing connections do not take these
+ * ports.
+ */
 const PORTS = { first: 21_000, last: 27_999 };
 const ROOM_ABOVE = 4000;
 
-/** All different, and claimed for this process. */
+/**
+ * Returns `count` distinct free ports, and reserves them so that no other test process uses them.
+ */
 export async function freePorts(count: number): Promise<number[]> {
   const span = PORTS.last - PORTS.first + 1;
   const found: number[] = [];
@@ -22,7 +30,10 @@ export async function freePorts(count: number): Promise<number[]> {
   return found;
 }
 
-/** A value for `--port-step` with which that many brokers find their ports free. It claims those ports. */
+/**
+ * Finds a value for `--port-step` that gives every broker free ports, and reserves those ports. The
+ * first broker uses `ports`, and each further broker adds the step to the previous broker's ports.
+ */
 export async function freePortStep(ports: readonly number[], brokers: number): Promise<number> {
   const stepMax = Math.floor(ROOM_ABOVE / brokers);
   for (let step = 1; step <= stepMax; step += 1) {
@@ -31,20 +42,28 @@ export async function freePortStep(ports: readonly number[], brokers: number): P
     );
     const claims = await Promise.all(further.map(tryClaim));
     if (!claims.includes(undefined)) return step;
-    // Claims left over from this step would be in the way of the next ones.
+    // This step does not work, because one of its ports is taken. Release the other ports, since
+    // the next step might need some of them.
     await Promise.all(claims.map(release));
   }
   throw new Error(`No step up to ${stepMax} leaves ports for ${brokers} brokers.`);
 }
 
-/** False if a test has claimed the port, or if a program listens on it. */
+/**
+ * Reserves the port for this process. Returns false if a test has already reserved it, or if a
+ * program is listening on it.
+ */
 export async function claim(port: number): Promise<boolean> {
   return (await tryClaim(port)) !== undefined;
 }
 
-/** Returns the socket that holds the claim. */
+/**
+ * Reserves the port by binding a UDP socket to the same port number, and returns that socket.
+ * Returns undefined if the port is already reserved or in use.
+ */
 async function tryClaim(port: number): Promise<Socket | undefined> {
-  // The claim comes first: the check listens for a moment, which would fail the owner's server.
+  // Claim the port before calling `canListen`, which briefly listens on it. If another test owns
+  // the port, that brief listen could keep the other test's server from starting.
   const socket = await bindUdp(port);
   if (socket === undefined || (await canListen(port))) return socket;
   await release(socket);

@@ -27,9 +27,15 @@ const COMMITTERS = ['alpha', 'beta', 'gamma', 'delta'];
 const MEMBERS_GROUP = 'crowd';
 const MEMBERS = 3;
 const FAULTS = 12;
-/** Longer than any request takes. */
+/**
+ * How long a client waits for a response before it gives up. This is longer than any request should
+ * take.
+ */
 const WAIT_MS_MAX = 25_000;
-/** After these errors, the request may still be executed later, even after its own retry. */
+/**
+ * A request that failed with one of these errors might still reach the broker and be executed, even
+ * after the client's retry has completed.
+ */
 const MAY_COME_LATE = new Set(['NETWORK_EXCEPTION', 'REQUEST_TIMED_OUT', 'no answer']);
 
 interface GroupSwarmOutcome {
@@ -128,7 +134,8 @@ export class GroupSwarm {
       );
       await this.pause(this.random.integer(0, 200));
       if (!this.random.chance(0.1)) continue;
-      // Pause, because the next commit would hide the loss of this one.
+      // Stop committing for a while, and then check the offset. If the last commit was lost,
+      // committing again right away would hide the loss.
       await this.pause(this.random.integer(0, 4000));
       await this.read(ledger, (work) => this.ask(work));
     }
@@ -273,7 +280,10 @@ export class GroupSwarm {
     return outcome;
   }
 
-  /** A killed broker never responds. */
+  /**
+   * Resolves with 'no answer' once the broker is killed or WAIT_MS_MAX has passed. Each request is
+   * raced against this promise, because a killed broker never responds.
+   */
   private async whileAlive(broker: BrokerApi): Promise<Asked> {
     const endMs = this.simulation.now + WAIT_MS_MAX;
     const isAlive = (): boolean => this.fleet.up.some((id) => this.fleet.broker(id) === broker);
@@ -367,8 +377,8 @@ export class GroupSwarm {
   }
 
   /**
-   * Listing groups does not wait for a coordinator that is moving to its preferred broker, so it is
-   * retried.
+   * Lists the groups through broker `id`, with retries. The request can fail temporarily while a
+   * coordinator is moving to its preferred broker.
    */
   private async listAt(id: number, attempts = 50): Promise<readonly GroupListing[]> {
     try {

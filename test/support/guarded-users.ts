@@ -1,4 +1,7 @@
-/** Users with ACLs on a simulated cluster: each gets the guarded broker that its connection would have. */
+/**
+ * Creates users with ACLs on a simulated cluster. Each user gets a broker API that enforces the
+ * user's permissions, as a real connection would.
+ */
 import { accessOf, type Access } from '../../src/broker/access-control/authorizer-types.ts';
 import { guarded } from '../../src/broker/access-control/authorize.ts';
 import type { LocalBroker } from '../../src/broker/non-forwarding-broker-api.ts';

@@ -1,4 +1,7 @@
-/** A bare host in the simulator, for testing the parts of `broker/` that are built on it. */
+/**
+ * Starts a `Host`, the component that runs a broker's replicas, in the simulator without the rest
+ * of the broker. Tests use it for the code in `broker/` that depends on a `Host`.
+ */
 import { Host, type PartitionSpec, type HostLimits } from '../../src/host/multi-raft-host.ts';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import type { ReplicaId } from '../../src/model/log-entry.ts';

@@ -22,7 +22,7 @@ export class JoinedBroker {
     this.kafkaAddress = `127.0.0.1:${ports[1]}`;
   }
 
-  /** Resolves when the others are connected to it. */
+  /** Starts the broker, and resolves once `cluster describe` reports it as connected. */
   static async start(cluster: ClusterProcesses, nodeId: number): Promise<JoinedBroker> {
     const directory = mkdtempSync(join(tmpdir(), 'flotilla-joined-'));
     const ports = await freePorts(3);

@@ -13,7 +13,7 @@ import { BOOTSTRAP } from './log-rig.ts';
 export const JOURNAL = '/data/journal';
 export const LOGS = 5;
 
-/** One process that uses the disk. */
+/** The storage of one simulated broker process: a journal and the logs that share it. */
 export class Process {
   readonly logs: SegmentedLog[] = [];
   readonly recorders: LogRecorder[] = [];

@@ -1,4 +1,7 @@
-/** Connections to simulated brokers that send what real clients send: the same handshake, and the same request versions. */
+/**
+ * Imitates real Kafka clients in tests against simulated brokers. Each profile sends the same
+ * handshake and uses the same API versions as the real client.
+ */
 import type { TopicPartition } from '../../src/model/topic-partition.ts';
 import type { RequestDraft } from '../../src/protocol/kafka/api-registry.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
@@ -12,7 +15,10 @@ import type { World } from './sim-broker.ts';
 type Api = 'Metadata' | 'Produce' | 'Fetch' | 'InitProducerId' | 'AddPartitionsToTxn' | 'EndTxn';
 
 export interface Profile extends Readonly<Record<Api, number>> {
-  /** Undefined on a connection without a handshake. */
+  /**
+   * The version of the ApiVersions request that the client sends. Undefined if it sends none on
+   * this connection.
+   */
   readonly ApiVersions: number | undefined;
   readonly softwareName?: string;
 }
@@ -132,7 +138,10 @@ export class ProfiledClient {
     return nameOf(responses[0]!.partitionResponses[0]!);
   }
 
-  /** Returns 'disconnected' if the connection closes instead. */
+  /**
+   * Sends EndTxn and returns the name of its error code, or 'disconnected' if the connection closes
+   * before the response.
+   */
   end(producer: TransactionalProducer, outcome: 'commit' | 'abort'): Promise<string> {
     const request = { ...producer, committed: outcome === 'commit' };
     return this.raw.ask('EndTxn', this.profile.EndTxn, request).then(nameOf, () => 'disconnected');

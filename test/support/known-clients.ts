@@ -17,9 +17,9 @@ export interface KnownToken {
 }
 
 export interface KnownClients {
-  /** By token. */
+  /** The accepted tokens, keyed by the token string. */
   readonly tokens?: Record<string, KnownToken>;
-  /** By user. */
+  /** Maps each user name to that user's password. */
   readonly passwords?: Record<string, string>;
 }
 

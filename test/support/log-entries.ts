@@ -90,7 +90,10 @@ export class EntryMaker {
     return this.place({ kind: 'configuration', prev: position, end, term, configuration });
   }
 
-  /** A gap that replaces compacted batches spanning this many offsets. */
+  /**
+   * Returns a placeholder entry for a range of `offsets` offsets whose batches were removed by
+   * compaction.
+   */
   gap(offsets: number): LogEntry {
     const { position, term } = this;
     return this.place({ kind: 'gap', prev: position, end: afterBatch(position, offsets), term });

@@ -1,7 +1,9 @@
 /**
- * A SegmentedLog on a simulated disk, together with a model of what it must contain: every version
- * that the log has had in memory, and how far it was reported durable. After a crash, the log must
- * be a prefix of one of those versions, and at least as long as was reported.
+ * A SegmentedLog on a simulated disk, with a model for checking crash recovery.
+ *
+ * The model records every state that the log has had in memory, and the position up to which the
+ * log was reported as durable. After a crash, the recovered log must be a prefix of one of those
+ * states, and must reach at least that position.
  */
 import assert from 'node:assert/strict';
 import { cutEntries, joinGaps, partOf } from '../../src/model/compaction-gap-entry.ts';
@@ -64,16 +66,23 @@ export async function turnsOfTimers(count: number): Promise<void> {
 }
 
 const JOURNAL = '/data/journal';
-/** Marks a data directory that an older version may still use. */
+/**
+ * If this path exists, the test log assumes that an older Flotilla version might still open the
+ * data directory.
+ */
 const MAY_BE_OLDER = '/data/older';
 /** Small, so that journal files are created and deleted often. */
 const JOURNAL_FILE_BYTES = 1500;
 /**
- * The journal's timer never fires, so entries move to the log only when a new journal file starts.
+ * A clock whose timers never fire. With this clock, entries move from the journal (the shared
+ * write-ahead log) to the log's own files only when a new journal file starts.
  */
 const JOURNAL_CLOCK = { ...FAKE_CLOCK, setTimer: () => ({ cancel: () => undefined }) };
 
-/** A synchronous `BatchFilter`, which the model can call too. */
+/**
+ * Returns the compacted form of a batch, or undefined to remove the batch. Unlike a `BatchFilter`,
+ * it must be synchronous, because the test also uses it to compute the expected log contents.
+ */
 export type KeptAtOnce = (batch: Uint8Array) => Uint8Array | undefined;
 
 export interface OpenOptions {
@@ -138,9 +147,15 @@ export interface LogContent {
 export interface Expectation {
   /** Every version of the log since the last reported reset. */
   readonly history: readonly LogContent[];
-  /** The latest version was reported durable up to here, and has not been truncated since. */
+  /**
+   * The position up to which the log has reported its entries as durable. A truncation moves this
+   * position back.
+   */
   readonly durable: Position;
-  /** The base was reported to have reached this position. */
+  /**
+   * The log has reported that its start (`base`) advanced to this position, so the start on disk
+   * must not be earlier.
+   */
   readonly baseAtLeast: Position;
 }
 
@@ -153,12 +168,15 @@ export class LogRig {
   private readonly onDisk: (disk: SimDisk) => void;
   private content: LogContent = { base: newLogStart(BOOTSTRAP).base, entries: [] };
   private history: LogContent[] = [this.content];
-  /** The position of the latest truncation, while it may still be pending on disk. */
+  /** The position of the log's latest truncation, which might not have reached the disk yet. */
   private latestCut: Position | undefined;
   private durable: Position = ORIGIN;
   private baseAtLeast: Position = ORIGIN;
 
-  /** `onDisk` is called with each disk that the log moves to, before the disk is used. */
+  /**
+   * `onDisk` lets a test set up each simulated disk before the log uses it. It is called for the
+   * initial disk, and for each post-crash disk passed to `moveTo`.
+   */
   constructor(disk: SimDisk, onDisk: (disk: SimDisk) => void = () => {}, id = GROUP) {
     this.disk = disk;
     this.onDisk = onDisk;
@@ -166,7 +184,7 @@ export class LogRig {
     this.maker = this.makerAt(ORIGIN, 1);
   }
 
-  /** Switches to a crash image. Call `reopen` next. */
+  /** Switches to `disk`, a copy of the disk as a crash would have left it. Call `reopen` next. */
   moveTo(disk: SimDisk): void {
     this.disk = disk;
     this.onDisk(disk);
@@ -180,7 +198,10 @@ export class LogRig {
     return [this.content.base.position, ...this.content.entries.map((entry) => entry.end)];
   }
 
-  /** The positions where a read or a truncation may begin or end, including those inside gaps. */
+  /**
+   * Valid start and end positions for a read or a truncation: every entry boundary, plus the middle
+   * of each range that compaction removed (a gap).
+   */
   get places(): Position[] {
     const inside = this.content.entries.flatMap(({ kind, prev, end }) => {
       const middle = Math.floor((prev.nextOffset + end.nextOffset) / 2);
@@ -189,7 +210,11 @@ export class LogRig {
     return [...this.boundaries, ...inside].sort(comparePositions);
   }
 
-  /** `mayBeOlder`: an older version may use the directory. `hasJournal`: small writes go to a journal first. */
+  /**
+   * Opens a new log. With `hasJournal`, small writes go to a write-ahead journal first. With
+   * `mayBeOlder`, the data directory is marked as one that an older Flotilla version might still
+   * open.
+   */
   async open({ hasJournal = false, mayBeOlder = false } = {}): Promise<this> {
     await this.disk.makeDirectory('/data');
     if (hasJournal) await this.disk.makeDirectory(JOURNAL);
@@ -223,8 +248,8 @@ export class LogRig {
         if (!current()) return;
         this.durable = position;
         if (this.latestCut !== undefined && isAtOrBefore(position, this.latestCut)) return;
-        // The truncation has reached the disk, so only this version or an extension of it can be
-        // recovered.
+        // Once the whole current log is synced, including any truncation, a crash cannot bring back
+        // an earlier version of the log. So forget the earlier versions.
         if (isSamePosition(position, this.log.lastPosition)) this.forgetHistory();
       },
       reset: (base) => {
@@ -258,15 +283,17 @@ export class LogRig {
   }
 
   /**
-   * Requires a fully synced log. Until the rewrite finishes, any number of segments may have been
-   * rewritten on disk.
+   * Rewrites the closed segments in `range`. The log must be fully synced. A crash can interrupt
+   * the rewrite after any segment, so each partly rewritten log is added to the model as a valid
+   * version.
    */
   async rewrite(range: LogRange, keptOf: KeptAtOnce): Promise<void> {
     const { rewriter } = this.log;
     const before = this.content;
     const upTo = (to: Position): LogContent => rewritten(before, { ...range, to }, keptOf);
-    // A rewrite does not wait for a truncation after its range, so the disk may have the rewrite
-    // but not the truncation.
+    // Record every state that a crash during the rewrite could leave on disk. The rewrite does not
+    // wait for a pending truncation of later entries. So the disk can have the rewritten segments
+    // together with entries that were already truncated in memory.
     const head = before.entries.filter(({ end }) => isAtOrBefore(end, range.to));
     const uncut = this.history.filter(
       (state) => !isPrefixOf(state, before) && isPrefixOf({ ...before, entries: head }, state),
@@ -289,7 +316,10 @@ export class LogRig {
     this.maker = this.makerAt(base.position, base.term + 1);
   }
 
-  /** The base that a compaction up to `at` would have. */
+  /**
+   * Returns the base (position, term and Raft configuration) that the log would have if all entries
+   * up to `at` were dropped.
+   */
   baseAt(at: Position): LogBase {
     const before = this.content.entries.filter((entry) => isAtOrBefore(entry.end, at));
     const placed = before.findLast((entry) => entry.kind === 'configuration');
@@ -309,7 +339,10 @@ export class LogRig {
     };
   }
 
-  /** Entries of another Raft group are labeled as such. */
+  /**
+   * Creates an entry generator. For any partition other than the default `GROUP`, record values
+   * start with "other", so that the records of the two partitions can be told apart.
+   */
   private makerAt(at: Position, term: number): EntryMaker {
     return new EntryMaker(at, term, this.id === GROUP ? '' : 'other ');
   }

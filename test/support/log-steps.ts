@@ -36,13 +36,20 @@ export type Step =
 export interface LogWorld {
   readonly rig: LogRig;
   /**
-   * The core never truncates or drops committed entries. The model treats any position passed to
-   * retention as committed.
+   * The position up to which the test treats the log as committed. As in Raft, the test never
+   * truncates committed entries. Retention and compaction steps advance this position, because they
+   * work only on committed entries.
    */
   committed: Position;
-  /** The states stored with each base, in call order. */
+  /**
+   * The log stores a state snapshot whenever its start position moves. This lists those snapshots
+   * and their positions, oldest first.
+   */
   states: readonly { readonly at: Position; readonly state: Uint8Array }[];
-  /** Any of these may be stored; the last one is newest. */
+  /**
+   * The checkpoints that could be on disk after a crash, oldest first. There is more than one while
+   * a checkpoint write or a log reset is in progress.
+   */
   checkpoints: readonly (Uint8Array | undefined)[];
 }
 
@@ -64,7 +71,7 @@ export async function perform(world: LogWorld, one: Step): Promise<void> {
   checkAnswers(world.rig);
 }
 
-/** If the log fails during the step, the step rejects or has no effect. */
+/** Executes one step. If the log fails in the meantime, the step either throws or has no effect. */
 export async function execute(world: LogWorld, one: Step): Promise<void> {
   const { rig } = world;
   const { log, maker } = rig;
@@ -121,7 +128,10 @@ export function keepSome(salt: number): KeptAtOnce {
   };
 }
 
-/** A state that identifies its position and when it was made. */
+/**
+ * Creates a fake state machine snapshot for the position `at`, and adds it to `world.states`. The
+ * snapshot contains a counter and the position, so that the test can tell snapshots apart.
+ */
 function stateAt(world: LogWorld, at: Position): Uint8Array {
   const state = new TextEncoder().encode(`${world.states.length} at ${showPosition(at)}`);
   world.states = [...world.states, { at, state }];
@@ -161,7 +171,8 @@ async function restart(world: LogWorld, one: Step & { kind: 'restart' | 'crash' 
     await rig.log.close();
     await rig.reopen({ tailCacheBytes: one.tailCacheBytes });
   } else {
-    // The old log keeps running on the abandoned disk.
+    // Simulate the crash by reopening the log on a copy of the disk. The old log is never closed,
+    // but its writes cannot reach the copy.
     rig.moveTo(rig.disk.clone(one.how));
     await rig.reopen();
   }

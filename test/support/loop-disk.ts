@@ -1,8 +1,12 @@
 /**
- * A file system in a file, mounted through a loop device. Unsynced writes stay in that file
- * system's page cache, so a copy of the backing file is what the disk would hold after a power
- * failure. Requires root. `copy` needs a consistent image, so it retries until the device sees no
- * write during the copy (the kernel writes back in the background).
+ * Simulates power failures with a real file system, which is stored in an image file and mounted
+ * through a loop device. This requires root.
+ *
+ * Unsynced writes stay in the page cache of the mounted file system. So a copy of the image file
+ * contains what the disk would hold after a power failure.
+ *
+ * The kernel can write to the image in the background, which would make the copy inconsistent. If
+ * that happens, `copy` tries again.
  */
 import { removeSync } from 'fs-extra/esm';
 import { execFileSync } from 'node:child_process';
@@ -25,7 +29,10 @@ const SECTORS_WRITTEN = 6;
 const IN_FLIGHT = 8;
 
 export interface LoopDiskOptions {
-  /** The parent of its directory. Defaults to the system's temporary directory. */
+  /**
+   * Where to create the directory for the disk image and its mount point. Defaults to the system's
+   * temporary directory.
+   */
   readonly root?: string;
   readonly bytes?: number;
 }

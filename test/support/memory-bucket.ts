@@ -13,9 +13,12 @@ export type Method = 'get' | 'put' | 'list' | 'delete';
 export type Fault = 'fail' | 'lose-response' | 'late' | 'slow' | undefined;
 
 export interface BucketLink {
-  /** The caller's clock, whose timers die with its process. */
+  /** The calling process's clock. Its timers are canceled if that process is killed. */
   readonly clock: Pick<Clock, 'setTimer'>;
-  /** Runs a late request, even if the caller has died. */
+  /**
+   * Schedules a request for later execution, to simulate the `late` fault. The request runs even if
+   * the caller's process has died by then.
+   */
   readonly later: (execute: () => void) => void;
   readonly slowMs: () => number;
 }
@@ -35,7 +38,10 @@ export class MemoryBucket {
     return [...this.objects.keys()].filter((key) => key.startsWith(prefix)).toSorted();
   }
 
-  /** Without a link, requests complete at once and never fail. */
+  /**
+   * Returns an ObjectStore for this bucket. Delays and faults are simulated only if `link` is
+   * given. Otherwise, every request succeeds immediately.
+   */
   store(link?: BucketLink): ObjectStore {
     const send = <T>(method: Method, key: string, execute: () => T): Promise<T> =>
       link === undefined ? Promise.resolve(execute()) : this.send(link, method, key, execute);

@@ -216,7 +216,9 @@ export class MemoryLog implements Log {
     }
   }
 
-  /** An in-memory log cannot store a checkpoint. */
+  /**
+   * Discards the checkpoint and reports success, because an in-memory log has nowhere to store it.
+   */
   async storeCheckpoint(): Promise<boolean> {
     return true;
   }

@@ -11,7 +11,10 @@ const UNSHARE = [
   ...['--net', '--mount', '--pid', '--fork', '--mount-proc', '--kill-child'],
 ];
 
-/** Which of these programs, and of the requirements of `inNamespaces`, this machine lacks. */
+/**
+ * Returns what this machine is missing. It checks for the given programs, and for the programs and
+ * permission that `inNamespaces` needs.
+ */
 export function missingPrograms(...programs: readonly string[]): string[] {
   const directories = (process.env['PATH'] ?? '').split(delimiter);
   const missing = ['unshare', 'ip', ...programs].filter(
@@ -24,8 +27,10 @@ export function missingPrograms(...programs: readonly string[]): string[] {
 }
 
 /**
- * Starts this script again inside new namespaces, where it calls `run` and resolves with its exit
- * code. `directory` is also the temporary directory there, and is deleted afterwards.
+ * Restarts this script inside new namespaces, and calls `run` there. Resolves with the exit code
+ * that `run` returns.
+ *
+ * `run` receives a temporary directory, which is also set as TMPDIR and is deleted afterward.
  */
 export async function inNamespaces(run: (directory: string) => Promise<number>): Promise<number> {
   const inside = process.env[DIRECTORY_VARIABLE];
@@ -35,9 +40,11 @@ export async function inNamespaces(run: (directory: string) => Promise<number>):
     return await run(inside);
   }
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-suite-'));
-  // Ctrl-C also ends the namespaces, and this process must survive it to clean up.
+  // Ignore Ctrl-C and SIGTERM in this parent process. Ctrl-C still stops the suite inside the
+  // namespaces, and the parent must stay alive to delete the temporary directory.
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => undefined);
-  // The shell is process 1, because Node does not reap orphans.
+  // Run the script under a shell, so that the shell becomes PID 1 of the namespace. PID 1 has to
+  // reap orphaned processes, and Node does not do that.
   const init = ['sh', '-c', '"$@"; exit $?', 'sh'];
   const script = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
   const { status } = spawnSync('unshare', [...UNSHARE, ...init, ...script], {

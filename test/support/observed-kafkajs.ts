@@ -1,13 +1,16 @@
 /**
- * Unmodified kafkajs, instrumented to count the retries of its calls. It is loaded without
- * NODE_ENV=test, which would change its defaults (15 retries instead of 5).
+ * Loads the real kafkajs package and counts how often it retries each call. NODE_ENV is unset while
+ * it loads, because with NODE_ENV=test kafkajs defaults to 15 retries instead of 5.
  */
 import { createRequire } from 'node:module';
 
 const require = createRequire(import.meta.url);
 
 interface RetryOptions {
-  /** Identifies the caller. kafkajs passes unknown options through. */
+  /**
+   * The name under which this client's retries are counted. kafkajs does not know this option, but
+   * passes it on to the instrumented retry function.
+   */
   readonly label?: string;
 }
 
@@ -51,7 +54,10 @@ const kafkajs = load();
 
 export const { CompressionTypes, Kafka, logLevel, Partitioners } = kafkajs;
 
-/** The default retry options of kafkajs, with a label. */
+/**
+ * Returns kafkajs options that make a client's retries be counted under `label`. The retry settings
+ * keep their defaults.
+ */
 export function labelled(label: string): { readonly retry: object } {
   return { retry: { label } };
 }
@@ -64,7 +70,7 @@ export function retriesMax(): number {
   return Math.max(0, ...retriesOf.values());
 }
 
-/** Such as `admin 1, producer 2`. */
+/** Formats the retry counts by label, for example `admin 1, producer 2`. */
 export function showRetries(): string {
   const parts = Array.from(retriesOf, ([label, count]) => `${label} ${count}`);
   return parts.sort().join(', ');

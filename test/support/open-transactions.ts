@@ -14,16 +14,21 @@ export const ORDERS = { topic: 'orders', partition: 0 };
 export const REFUNDS = { topic: 'refunds', partition: 0 };
 export const HANGING_PRODUCER = 777_777;
 
-/** The transaction timeout is longer than any test. */
+/** Starts a producer whose transaction timeout is so long that it never expires during a test. */
 export function producerOf(broker: BrokerApi, transactionalId: string): Promise<ScriptedProducer> {
   const options = { timeoutMs: 900_000 };
   return persistently(() => ScriptedProducer.start(broker, transactionalId, options), sleep);
 }
 
 /**
- * `orders` has a committed record, an aborted one, an open one of `transactionalId` at offset 4,
- * and a non-transactional one. `refunds` has a hanging transaction and a non-transactional record.
- * Both open transactions are overdue.
+ * Starts a cluster with two topics.
+ *
+ * `orders` has four records: one committed, one aborted, one in an open transaction (at offset 4),
+ * and one non-transactional. The open transaction belongs to `transactionalId`.
+ *
+ * `refunds` has a hanging transaction and a non-transactional record.
+ *
+ * Both unfinished transactions are old enough to be reported as overdue.
  */
 export async function startWithTransactions(transactionalId: string): Promise<TestCluster> {
   const cluster = await startCluster({

@@ -20,7 +20,7 @@ export interface Contents {
 
 const LIMITS = { bytesMin: 0, bytesMax: 1 << 20, waitMsMax: 0 };
 
-/** One entry for each partition. The batches must not be compressed. */
+/** Reads the contents of each partition of the topic. Compressed batches are not supported. */
 export function contentsOf(
   cluster: ClusterProcesses,
   topic: string,

@@ -1,4 +1,7 @@
-/** One of two simulated brokers, with its stored identities, peer links and handshake. */
+/**
+ * A test fixture for connections between brokers. Each `PeerSide` simulates one broker's end,
+ * including the handshake and the stored identities of its peers.
+ */
 import {
   handshakeAsDialer,
   handshakeAsListener,
@@ -30,7 +33,9 @@ export function hostOf(id: number): string {
   return `broker-${id}`;
 }
 
-/** An id that encodes its kind and its node. */
+/**
+ * Returns a fixed UUID for broker `id`. Pass 'D' for its `directoryId`, or 'F' for its `formatId`.
+ */
 export function idOf(kind: 'D' | 'F', id: number): Uuid {
   return uuid(`${kind}${String(id).padStart(20, '0')}A`);
 }
@@ -46,8 +51,8 @@ export function helloOf(id: number, changes: Partial<Hello> = {}): Hello {
 }
 
 /**
- * An item of the given size. The fake codec encodes each item as one number, and each frame as one
- * chunk.
+ * Creates a request with a body of `bytes` bytes. The test's fake codec sends only the request's
+ * `id`.
  */
 export function requestItem(id: number, bytes = 0): PeerItem {
   return { kind: 'request', id, body: new Uint8Array(bytes), payloads: [] };
@@ -73,7 +78,10 @@ export class PeerSide {
   /** The item ids in each received frame. */
   readonly frames: number[][] = [];
   readonly refusals: string[] = [];
-  /** If set, every caller is rejected because another process is running under its identity. */
+  /**
+   * If set, the handshake rejects every connecting broker with this error. This simulates finding
+   * that the same broker is already running in another process.
+   */
   atWork: Refusal | undefined;
   readonly links = new Map<NodeId, PeerLink>();
   readonly tunnels: Tunnels;
@@ -124,7 +132,10 @@ export class PeerSide {
     return new PeerSide(simulation, self, { identities, starts }, tunnelsMax);
   }
 
-  /** `isFor` simulates the names in the callers' certificates. */
+  /**
+   * Starts accepting peer connections. `isFor` simulates the check of whether a connecting broker's
+   * certificate is valid for a host name.
+   */
   async listen(isFor?: Connection['isFor']): Promise<void> {
     await this.network.listen({ host: hostOf(this.self.nodeId), port: PEER_PORT }, (connection) => {
       Object.assign(connection, { isFor });

@@ -4,7 +4,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { builtCommand } from './built-command.ts';
 
-/** The caller removes it. */
+/**
+ * Creates the project in a temporary directory and returns its path. The caller must delete the
+ * directory.
+ */
 export async function projectDirectory(): Promise<string> {
   const built = join(dirname(await builtCommand()), '../..');
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-project-'));

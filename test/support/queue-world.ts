@@ -61,8 +61,9 @@ export class QueueWorld {
   }
 
   /**
-   * A supervised worker process. `crash` disconnects it permanently, as if it had died, and starts
-   * a replacement. Resolves with a function that stops the current worker.
+   * Starts a share consumer that is restarted whenever it crashes. The handler simulates a crash by
+   * calling `crash`, which drops the consumer's connections and starts a new consumer. Resolves
+   * with a function that stops the current consumer.
    */
   async supervised(
     config: Partial<ShareConsumerConfig>,
@@ -92,7 +93,8 @@ export class QueueWorld {
   /** Waits until every job is completed or dead-lettered. */
   async drained(withinMax: `${number}s` = '60s'): Promise<void> {
     await this.cluster.until(async () => {
-      // Poll rarely, because each request costs real time.
+      // Poll only every 200 ms of virtual time, because simulating each request slows the test
+      // down.
       await this.cluster.sleep(200);
       const topics = await this.admin.fetchShareGroupOffsets(QUEUE);
       return topics[0]?.partitions.every(({ lag }) => lag === 0) === true;

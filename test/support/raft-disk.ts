@@ -69,8 +69,8 @@ export class RaftDisk implements LogIndex {
   }
 
   /**
-   * Completes the oldest `count` writes. Returns the inputs for the core, which never cover entries
-   * that are about to be truncated.
+   * Completes the oldest `count` writes, and returns the events that notify the Raft core. An entry
+   * is not reported as persisted if a pending write is going to truncate it.
    */
   flush(count = Infinity): Input[] {
     const inputs: Input[] = [];
@@ -106,7 +106,10 @@ export class RaftDisk implements LogIndex {
     this.hardStateWrites = [];
   }
 
-  /** Retention to a boundary that the caller knows to be committed and durable. The checkpoint is synced first. */
+  /**
+   * Simulates retention by dropping all entries up to `to`, both in memory and on disk. The caller
+   * must ensure that `to` is an entry boundary that is committed and durable.
+   */
   moveBase(to: Position): LogBase {
     const base = baseAt(this.memory, to);
     this.memory = dropBelow(this.memory, base);
@@ -114,7 +117,10 @@ export class RaftDisk implements LogIndex {
     return base;
   }
 
-  /** Compaction removes the batches between two boundaries that the caller knows to be committed and durable. */
+  /**
+   * Simulates compaction by removing the batches between `from` and `to`. The caller must ensure
+   * that these batches are committed and durable.
+   */
   compact(from: Position, to: Position): void {
     this.memory = withoutBatches(this.memory, from, to);
     this.stored = withoutBatches(this.stored, from, to);
@@ -172,7 +178,10 @@ export function endOf(log: LogContent): Position {
   return log.entries.at(-1)?.end ?? log.base.position;
 }
 
-/** The term of the entry that ends at `position`, or of the gap around it. */
+/**
+ * Returns the term of the entry that ends at `position`. If the position is inside a gap left by
+ * compaction, returns the term of that gap.
+ */
 export function termAt(log: LogContent, position: Position): number | undefined {
   return isSamePosition(position, log.base.position) ? log.base.term : entryAt(log, position)?.term;
 }

@@ -1,8 +1,14 @@
 /**
- * A text notation for logs, listing the entries in order. `4` is a one-record batch of term 4, and
- * `4*3` a three-record batch. `s4` is the start marker of term 4, `c4:1,2,3` a configuration, and
- * `c4:1,2>2,3` a joint configuration. `g4*3` is a gap that replaces three records of term 4. Equal
- * text means equal bytes.
+ * A text notation for Raft logs, which lists the entries in order. In these examples the term is 4:
+ *
+ *   4           a batch with one record
+ *   4*3         a batch with three records
+ *   s4          the entry that starts the term
+ *   c4:1,2,3    a configuration with voters 1, 2 and 3
+ *   c4:1,2>2,3  a joint configuration, with the old voters first
+ *   g4*3        a gap left by compacting three records
+ *
+ * Parsing the same text always produces the same bytes.
  */
 import { invariant } from '../../src/base/invariant.ts';
 import { term } from '../../src/model/branded-id-and-offset-types.ts';
@@ -57,7 +63,10 @@ export function pointFrom(text: string): PositionAndTerm {
   return { position: positionFrom(at!), term: term(Number(ofTerm)) };
 }
 
-/** `1,2,3`, or `1,2>2,3` from old to new voters, or `1,2,3+4` with a learner. */
+/**
+ * Parses a Raft configuration. `1,2,3` lists the voters. `1,2>2,3` is a joint configuration, with
+ * the old voters first. `1,2,3+4` adds server 4 as a learner.
+ */
 export function configurationFrom(text: string): Configuration {
   const [withOld, learners] = text.split('+');
   const parts = withOld!.split('>').map(replicas);

@@ -1,6 +1,6 @@
 /**
- * Builds Raft messages with positions as text: `appendEntries({ term: 2, prev: '(1,0)^1', entries:
- * '2 2*3' })`.
+ * Builds Raft messages for tests. Log positions and entries are written in the text notation that
+ * raft-logs.ts parses.
  */
 import { term as termOf } from '../../src/model/branded-id-and-offset-types.ts';
 import type { Configuration } from '../../src/model/log-entry.ts';
@@ -153,7 +153,7 @@ export class LoneServer {
     return this.said();
   }
 
-  /** Effects of these kinds, since the start. */
+  /** Returns all effects of the given kinds that server 1's Raft core has emitted so far. */
   effects(...kinds: string[]): unknown[] {
     return this.world.server(1).effects.filter(({ kind }) => kinds.includes(kind));
   }

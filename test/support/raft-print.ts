@@ -1,4 +1,7 @@
-/** Formats Raft messages and effects for golden traces: `position^term`, cause -> effect. */
+/**
+ * Formats Raft messages and effects as text, for the expected traces in tests. A log position and
+ * its term are written as `position^term`.
+ */
 import type { LogEntry } from '../../src/model/log-entry.ts';
 import { showPosition, type Position } from '../../src/model/log-position.ts';
 import type { Effect } from '../../src/raft/effects.ts';
@@ -43,7 +46,10 @@ export function showMessage(message: Message): string {
   }
 }
 
-/** Returns undefined for effects that are already shown as a message or a decision. */
+/**
+ * Formats an effect as one line of a trace. Returns undefined for effects that the trace already
+ * shows in another way, such as sending a message.
+ */
 export function showEffect(effect: Effect): string | undefined {
   switch (effect.kind) {
     case 'persist-hard-state': {

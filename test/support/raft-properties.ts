@@ -1,8 +1,10 @@
 /**
- * Checks the invariants across the servers of a RaftWorld: the five properties of the paper (Figure
- * 3), and that nothing is acknowledged before it is durable. Each is checked where it could first
- * be violated, which keeps a run of 90,000 steps cheap. For example, Log Matching holds if each
- * (position, term) always names the same entry with the same predecessor.
+ * Checks the five safety properties in Figure 3 of the Raft paper across all servers of a simulated
+ * Raft group. Also checks that no server acknowledges anything before it is durable.
+ *
+ * To keep long runs fast, each property is checked only on the events that could violate it. For
+ * example, Log Matching is checked whenever an entry is appended: all entries with the same
+ * position and term must have the same content and the same predecessor.
  */
 import { invariant } from '../../src/base/invariant.ts';
 import type { LogEntry } from '../../src/model/log-entry.ts';
@@ -22,7 +24,9 @@ import { LogMatching } from '../../src/sim/checkers/log-matching.ts';
 import { termAt, type LogContent, type RaftDisk } from './raft-disk.ts';
 import type { RaftServer } from './raft-world.ts';
 
-/** A world has one group. */
+/**
+ * The checkers need the name of a Raft group. A RaftWorld has only one group, so any name will do.
+ */
 const GROUP = 'the group';
 
 export class RaftProperties {
@@ -32,7 +36,10 @@ export class RaftProperties {
   /** The lowest term in which any server considered the entry committed. */
   private readonly termOfCommit = new Map<string, number>();
   private readonly servers: ReadonlyMap<number, RaftServer>;
-  /** True if the test plays the other servers, whose disks are then meaningless. */
+  /**
+   * True if the test scripts the messages of the other servers. Those servers store no entries, so
+   * the check that a majority has stored each committed entry is skipped.
+   */
   private readonly arePeersPlayed: boolean;
 
   constructor(servers: ReadonlyMap<number, RaftServer>, arePeersPlayed: boolean) {
@@ -98,8 +105,9 @@ export class RaftProperties {
     const raft = server.raft!;
     this.electionSafety.elected(GROUP, raft.currentTerm, server.id);
     for (const [from, entry] of this.committedFrom) {
-      // Only leaders of *higher* terms must have it, since a late vote can still elect a leader in
-      // an old term.
+      // A committed entry is required only on a leader whose term is higher than the term in which
+      // the entry was committed. A delayed vote can still elect a leader in an older term, and that
+      // leader might lack the entry.
       const isThere =
         this.termOfCommit.get(from)! >= raft.currentTerm ||
         isAtOrBefore(entry.end, raft.base.position) ||
@@ -141,8 +149,9 @@ export class RaftProperties {
 }
 
 /**
- * Checks Raft section 6, including after a truncation. The core and the log may disagree between
- * the effects of one step.
+ * Checks that a server uses the latest configuration in its log (Raft section 6), even after a
+ * truncation. Call this only after all effects of a step have run, because until then the Raft core
+ * can be ahead of the log.
  */
 export function checkConfiguration(raft: Raft, disk: RaftDisk): void {
   const isInForce = raft.configuration === disk.configuration;

@@ -230,7 +230,11 @@ export class RaftSchedule {
     }
   }
 
-  /** A random configuration is rarely accepted, so its new members are first added as learners. */
+  /**
+   * Asks the leader to switch to a random set of voters. If the leader would reject that change,
+   * the servers that would be new voters are added as learners instead, so that a later change is
+   * more likely to succeed.
+   */
   private changeMembership(): void {
     const ids = [...this.world.servers.keys()];
     const draw = (): ReplicaId[] => ids.filter(() => this.below(2) === 0).map(replicaOf);

@@ -1,6 +1,11 @@
 /**
- * Golden traces: a text file of blocks, each of some commands, a line `----`, and what the servers did and said.
- * The commands, one a line ("#" begins a comment; ids are server numbers):
+ * Runs the scripts of the Raft golden-file tests. A script is a text file of blocks. Each block has
+ * a list of commands, then a `----` line, and then the expected trace of the actions and messages
+ * of the servers.
+ *
+ * Each command is on its own line, and a line that starts with "#" is a comment. Servers are
+ * identified by number. The table below has example commands on the left and their effects on the
+ * right, with "|" between alternatives.
  *
  *   cluster 3 | cluster voters=1,2>2,3     servers 1 to n; all voters, or the configuration as in raft-logs.ts
  *   quiet                                  the rest of the block prints nothing
@@ -40,7 +45,10 @@ export class RaftScript {
   private world: RaftWorld | undefined;
   private readonly cut = new Set<number>();
 
-  /** The whole file with the outputs as they are now. */
+  /**
+   * Runs the commands in the golden file `text`. Returns the same text with each expected output
+   * replaced by the actual output.
+   */
   rewrite(text: string): string {
     const blocks = text.trimEnd().split(/\n\n+/);
     return `${blocks.map((block) => this.rewriteBlock(block)).join('\n\n')}\n`;

@@ -24,7 +24,7 @@ export interface RaftServer {
   raft: Raft | undefined;
   isLogHeld: boolean;
   isHardStateHeld: boolean;
-  /** The effects since the last start. */
+  /** The outputs that this server's Raft core has emitted since the server last started. */
   readonly effects: Effect[];
 }
 
@@ -37,8 +37,8 @@ export interface Packet {
 export interface WorldOptions {
   readonly configuration?: Configuration;
   /**
-   * Servers 1 to n, all voters by default. Servers that `configuration` does not name start without
-   * a configuration.
+   * The number of servers, with ids starting at 1. By default, all of them are voters. If
+   * `configuration` is set, the servers that it does not list start with an empty configuration.
    */
   readonly servers?: number;
   readonly raft?: Partial<Omit<RaftOptions, 'self' | 'drawElectionTicks' | 'trace'>>;
@@ -190,7 +190,10 @@ export class RaftWorld {
     this.stabilize();
   }
 
-  /** Delivers, in order, until no message is left. */
+  /**
+   * Delivers pending messages in order, including the ones sent in response, until none is left.
+   * Messages for which `accept` returns false stay pending.
+   */
   stabilize(accept: (packet: Packet) => boolean = () => true): void {
     for (let round = 0; ; round += 1) {
       invariant(round < 2000, 'the servers come to rest');
@@ -211,7 +214,10 @@ export class RaftWorld {
     this.receive(packet.to, packet.from, packet.message);
   }
 
-  /** Takes the messages of `from` out of the pool. */
+  /**
+   * Removes the undelivered messages that server `from` has sent, and returns them. Without `from`,
+   * does this for all servers.
+   */
   take(from?: number): Message[] {
     return this.takePackets((packet) => from === undefined || packet.from === from).map(
       ({ message }) => message,
@@ -324,8 +330,8 @@ export class RaftWorld {
   }
 
   /**
-   * Checks from the base, so earlier committed entries are compared again. This is cheap, and
-   * detects changes to them.
+   * Checks all of the server's committed entries, and not only the newly committed ones. This is
+   * cheap, and it detects an entry that changed after it was committed.
    */
   private checkCommitted(server: RaftServer): void {
     invariant(

@@ -1,7 +1,7 @@
 /**
- * A simulated reader that subscribes, grants credit at random, and resumes from its position after
- * every disconnect. It records violations of the guarantee that it sees each record once and in
- * order, or else is notified of a gap.
+ * A simulated reader that subscribes to a partition, grants flow-control credit at random, and
+ * resumes from its position after every disconnect. It expects to receive each record once and in
+ * order, unless the broker reports a gap. Anything else is recorded as a violation.
  */
 import { BrokerClient } from '../../src/client/connection/broker-client.ts';
 import type {
@@ -24,7 +24,9 @@ const PAUSE_MS_MAX = 30;
 const CREDIT_BYTES_MAX = 4000;
 const CREDIT_RECORDS_MAX = 8;
 
-/** Serves a broker's sessions on a simulated network. */
+/**
+ * Listens on the simulated network, and starts a broker-side client session for each connection.
+ */
 export async function openGateway(network: Network, modules: SessionModules): Promise<void> {
   await network.listen({ host: 'any', port: GATEWAY_PORT }, (connection) => {
     new Session(modules, connection);

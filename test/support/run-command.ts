@@ -38,7 +38,8 @@ export async function flotilla(
   const stderr: Buffer[] = [];
   child.stdout.on('data', (chunk: Buffer) => stdout.push(chunk));
   child.stderr.on('data', (chunk: Buffer) => stderr.push(chunk));
-  // A command that rejects its arguments never reads its input.
+  // Ignore errors on stdin. A command that rejects its arguments exits without reading its input,
+  // so the write can fail.
   child.stdin.on('error', () => undefined);
   child.stdin.end(options.input);
   const code = await new Promise<number | null>((resolve, reject) => {

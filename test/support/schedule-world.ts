@@ -12,7 +12,7 @@ import { inWorld, pause, type World } from './sim-broker.ts';
 export const TOPIC = 'mails';
 
 export interface ScheduleWorld extends World {
-  /** Broker 1, before any restart. */
+  /** The API of broker 1. It is not updated when that broker restarts. */
   readonly broker: BrokerApi;
   readonly logLines: readonly string[];
   readonly sleep: (ms: number) => Promise<void>;
@@ -67,7 +67,10 @@ export async function pendingIds(broker: BrokerApi): Promise<string[]> {
   return records.map(({ id }) => id);
 }
 
-/** Reads uncommitted, as Java's consumer does by default. */
+/**
+ * Returns the partition's records. It uses the read_uncommitted isolation level, which is the Java
+ * consumer's default.
+ */
 export async function recordsIn(broker: BrokerApi, partition = 0): Promise<RecordView[]> {
   const place = { topic: TOPIC, partition };
   const { offset = 0 } = await broker.listOffsets({ ...place, at: { kind: 'earliest' } });

@@ -1,6 +1,7 @@
 /**
- * Simulated brokers that know only their seeds, started the way `broker start` starts them. Every
- * formatted directory is checked against the invariant that there are never two clusters.
+ * Simulates brokers that start the way `broker start` does, with only a list of seed addresses to
+ * find each other. Whenever a broker formats its data directory, the simulation checks that the
+ * brokers have not formed two separate clusters.
  */
 import { addressesOf, voterHostOf } from '../../src/broker/advertised-addresses.ts';
 import { admitBrokers } from '../../src/broker/cluster-formation/admit-new-brokers.ts';
@@ -27,7 +28,7 @@ export const DATA = '/data';
 export interface Pod {
   readonly name: string;
   settings: Record<string, unknown>;
-  /** FLOTILLA_CLUSTER_ID */
+  /** The cluster id that the pod is configured with, as if FLOTILLA_CLUSTER_ID were set. */
   clusterId?: Uuid;
   isRunning: boolean;
   /** Undefined while the disk is empty. */
@@ -104,7 +105,10 @@ export class SeededPods {
     return true;
   }
 
-  /** True if every pod passes both probes, and the pods are the only brokers of the cluster. */
+  /**
+   * True if the broker in every pod is ready and passes its readiness probe, and the cluster has no
+   * other brokers.
+   */
   async isHealthy(): Promise<boolean> {
     for (const { node, probe } of this.pods) {
       if (node === undefined || node.readiness().length > 0) return false;
@@ -121,7 +125,7 @@ export class SeededPods {
       'peer.host': '0.0.0.0',
       'allow.unauthenticated': true,
       'disk.reserve.bytes': 4096,
-      // Fewer timer events make a seed cheaper.
+      // Longer intervals mean fewer timer events, so each simulation runs faster.
       'raft.tick.ms': 100,
       'raft.heartbeat.ms': 300,
       ...pod.settings,

@@ -20,6 +20,6 @@ export function sayHowToRepeat(error: Error, how: string, more: readonly string[
   const { message, stack = '' } = error;
   const [what, ...rest] = message.split('\n');
   error.message = [`${what} [${how}]`, ...rest, ...more].join('\n');
-  // JSON reports contain only the stack.
+  // Update the message inside the stack too, because JSON test reports contain only the stack.
   error.stack = stack.replace(message, () => error.message);
 }

@@ -1,4 +1,7 @@
-/** Share groups on simulated brokers: members that a test moves step by step. */
+/**
+ * A test harness for share groups on simulated brokers. The test drives each group member one
+ * request at a time.
+ */
 import { changeGroupConfigs } from '../../src/broker/admin-operations/group-configs.ts';
 import type { TopicPartition } from '../../src/model/topic-partition.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
@@ -25,8 +28,8 @@ export interface Job extends TopicPartition {
 const decoder = new TextDecoder();
 
 /**
- * Same layout as transaction-stage.ts: broker 2 leads A, and broker 3 leads B and is the
- * coordinator.
+ * Runs `script` on a simulated cluster that is set up as in transaction-stage.ts. Broker 2 leads
+ * orders/0 (`A`). Broker 3 leads orders/1 (`B`) and is the coordinator.
  */
 export function onShareStage(
   options: StageOptions,
@@ -84,7 +87,10 @@ export class ShareStage {
     });
   }
 
-  /** The dead letters, each with its value and its headers, without their common prefix. */
+  /**
+   * Reads the dead-letter topic, and returns one object per record with the record's value and
+   * headers. The `__dlq.errors.` prefix is stripped from the header names.
+   */
   async letters(): Promise<Record<string, string>[]> {
     const wanted = { ...LETTERS, offset: 0, bytesMin: 0, bytesMax: 1 << 24, waitMsMax: 0 };
     const { batches } = await this.stage.broker.fetch(wanted);
@@ -163,7 +169,10 @@ export class Member {
     );
   }
 
-  /** Acknowledges jobs of a single partition. Returns the error name, if any. */
+  /**
+   * Acknowledges the given records, which must all be from the same partition. Returns the name of
+   * the error, if there is one.
+   */
   async tell(
     type: AcknowledgeType,
     jobs: readonly (TopicPartition & { readonly offset: number })[],

@@ -9,8 +9,8 @@ import { GATEWAY_PORT, openGateway } from './resuming-reader.ts';
 import type { World } from './sim-broker.ts';
 
 /**
- * Call after each start of the broker. Pass `broker` to intercept the requests between the gateway
- * and the broker.
+ * Starts the client gateway of the simulated broker `id`. Call this each time that broker starts.
+ * To intercept the gateway's calls to the broker, pass a wrapper as `broker`.
  */
 export async function openGatewayOf(
   { simulation, cluster }: World,

@@ -20,14 +20,20 @@ import { pause, type World } from './sim-broker.ts';
 const TABLE = 'table';
 export const TABLE_DIRECTORY = `/data/${TABLE}-0`;
 export const DELETED = 'deleted';
-/** Writes bypass the journal, and only the test triggers compaction. */
+/**
+ * The options for the simulated cluster. The shared write-ahead journal is disabled, so writes go
+ * straight to the segment files. Compaction runs only when a test triggers it.
+ */
 export const TABLE_WORLD = {
   brokers: 3,
   settings: { 'journal.bytes': 0, 'log.cleaner.backoff.ms': 1e9 },
   limits: { host: { cleanEndsMs: 200 }, swapIntervalMs: 50 },
 };
 const TIMEOUT_MS = 5000;
-/** Long enough for several rounds of clean-end polling. */
+/**
+ * How long to wait after a compaction, so that the replicas learn how far all of them have
+ * compacted. This allows for several rounds of polling.
+ */
 const AGREED_MS = 1000;
 
 export class Table {
@@ -61,7 +67,7 @@ export class Table {
     return this.world.cluster.replica(id, partitionKey(this.id));
   }
 
-  /** One record in a batch of its own. */
+  /** Produces a batch that contains a single record. */
   async write(key: string, value: string | null): Promise<void> {
     const encoder = new TextEncoder();
     const builder = new BatchBuilder();
@@ -132,8 +138,8 @@ export class Table {
   }
 
   /**
-   * The value that a reader of this replica ends up with for the deleted key, or undefined if no
-   * record has that key.
+   * Returns the latest value of the deleted key in this replica's log. The result is null if the
+   * latest record is a tombstone, and undefined if no record has that key.
    */
   async valueOn(id: number): Promise<string | null | undefined> {
     const replica = this.replica(id);

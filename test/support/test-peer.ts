@@ -1,4 +1,7 @@
-/** The network of a broker with certificates of a test authority. */
+/**
+ * Creates the TLS network layer that a broker uses for inter-broker connections, with a certificate
+ * from a test CA.
+ */
 import { resolveBrokerConfig } from '../../src/config/broker-config.ts';
 import type { CertificateRequest } from '../../src/cli/cert/create-ca-and-certificates.ts';
 import type { Network } from '../../src/platform/network.ts';
@@ -18,7 +21,7 @@ export interface TestPeer {
 export interface TestPeerOptions {
   readonly mode?: 'off' | 'accept' | 'required';
   readonly certificate?: Partial<CertificateRequest>;
-  /** `peer.ssl.names` */
+  /** The host names that are accepted in other brokers' certificates (`peer.ssl.names`). */
   readonly names?: readonly string[];
 }
 

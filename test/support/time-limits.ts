@@ -3,5 +3,8 @@
  * any test needs on a busy machine.
  */
 export const TEST_MS_MAX = 300_000;
-/** The limit for one wait within a test. It is shorter, so that the failure names the wait. */
+/**
+ * The time limit for a single wait within a test. It is shorter than the test's own limit, so that
+ * the error message can say what the test was waiting for.
+ */
 export const WAIT_MS_MAX = 120_000;

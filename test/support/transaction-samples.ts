@@ -1,4 +1,6 @@
-/** Batches and states of transactions, for tests of tables and formats. */
+/**
+ * Sample transactional batches, transaction markers, coordinator states and responses for tests.
+ */
 import { uuid } from '../../src/model/branded-id-and-offset-types.ts';
 import type { TransactionOutcome } from '../../src/model/transaction-types.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';

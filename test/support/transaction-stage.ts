@@ -1,4 +1,8 @@
-/** Simulated brokers with a topic and both coordinators, each led by the broker that a test expects. */
+/**
+ * Sets up a simulated cluster with one topic, a group coordinator and a transaction coordinator.
+ * The partition leaders and coordinators are placed on fixed brokers, so that tests know where they
+ * are.
+ */
 import { expect } from 'vitest';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import {
@@ -35,8 +39,9 @@ const SETTINGS = {
 const UNTIL_MS_MAX = 30_000;
 
 /**
- * Broker 1 coordinates transactions. If there are more brokers, 2 leads A, and 3 leads B and
- * coordinates groups.
+ * Starts a simulated cluster and runs `script` against it. Broker 1 is the transaction coordinator.
+ * In a cluster with several brokers, broker 2 leads partition `A`, and broker 3 leads partition `B`
+ * and is the group coordinator.
  */
 export function onStage(
   { brokers = 3, settings, configs = {}, ...options }: StageOptions,
@@ -96,7 +101,10 @@ export class Stage implements World {
     return this.insist(() => ScriptedProducer.start(this.broker, transactionalId, options));
   }
 
-  /** Produces outside any transaction. A value `key=text` sets the key. */
+  /**
+   * Produces one non-transactional record. Its key is the part of `value` before the first `=`, or
+   * all of `value` if there is no `=`.
+   */
   async plain(tp: TopicPartition, value: string): Promise<void> {
     const records = keyedBatchOf([value.split('=')[0]!, value]);
     await this.broker.produce({ ...tp, acks: -1, timeoutMs: 5000, records });

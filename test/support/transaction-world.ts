@@ -49,7 +49,10 @@ export class ScriptedProducer {
     return { ...this.identity, transactionalId: this.transactionalId };
   }
 
-  /** The next write, for a test that delays or repeats it. A value `key=text` has that key. */
+  /**
+   * Builds the next produce request without sending it, so that a test can delay or duplicate it. A
+   * value such as `k=text` produces a record with the key `k`.
+   */
   write(tp: TopicPartition, ...values: readonly string[]): ProduceRequest {
     const baseSequence = this.sequences.get(showTopicPartition(tp)) ?? 0;
     this.sequences.set(showTopicPartition(tp), baseSequence + values.length);
@@ -136,8 +139,9 @@ export async function valuesIn(
 }
 
 /**
- * Leaves a transaction in a partition that no coordinator knows, as after a restore of some directories from older backups. No
- * request can do that, so this writes to the leader's replica itself.
+ * Creates a hanging transaction, which is open in the partition but unknown to every coordinator.
+ * That can happen after some data directories are restored from older backups. No client request
+ * can create one, so this function appends directly to the leader's replica.
  */
 export async function leaveHanging(
   leader: Replica,

@@ -48,12 +48,16 @@ function fault({ from, to }: Import, { layers, side, independent }: Layers): str
   const sourceLayer = layers[source];
   if (sourceLayer === undefined) return 'comes from a folder that is not in the table';
   if (targetLayer !== undefined) return targetLayer < sourceLayer ? undefined : 'does not go down';
-  // Side folders are built on the layers; only the top, which composes everything, builds on them.
+  // Folders such as `client` and `sim` are outside the numbered layers (`side` in layers.json).
+  // Among the layers, only the top ones, `server.ts` and `cli`, are allowed to import them.
   if (side[target] !== undefined && sourceLayer >= 9) return undefined;
   return 'goes to a folder that it may not know';
 }
 
-/** The files that import each other in a loop, each loop sorted: Tarjan's strongly connected components. */
+/**
+ * Finds import cycles with Tarjan's algorithm for strongly connected components. Returns a sorted
+ * list of files for each cycle.
+ */
 function circles(all: readonly Import[]): string[][] {
   const targets = new Map<string, string[]>();
   for (const { from, to } of all) targets.set(from, [...(targets.get(from) ?? []), to]);

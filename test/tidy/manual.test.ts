@@ -8,7 +8,11 @@ const WORDS_MAX = 28_000;
 
 const pages = [...textFiles('docs', ['.md']), ...textFiles('.', ['.md'], { recursive: false })];
 
-/** An interactive zsh passes `#` and the words after it to the command as arguments. */
+/**
+ * Returns the lines of the page's shell code blocks that contain a comment. These lines cannot be
+ * pasted into an interactive zsh, which passes `#` and the following words to the command as
+ * arguments.
+ */
 function shellComments(page: string): string[] {
   return codeBlocks(page)
     .filter(isShell)
@@ -25,7 +29,7 @@ describe('the manual', () => {
     expect(found).toEqual([]);
   });
 
-  it('may use # inside quotes or a here-document without it counting as a shell comment', () => {
+  it('is checked for shell comments by a parser that ignores # inside quotes and here-documents', () => {
     const lines = ['# one', 'ls # two', "echo 'a # b' c#d", 'cat << END', '# text', 'END'];
     const page = ['```sh', ...lines, '```', '```yaml', '# three', '```'].join('\n');
     expect(shellComments(page)).toEqual(['# one', 'ls # two']);

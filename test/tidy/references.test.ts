@@ -21,18 +21,27 @@ const FOLDERS = new Set(
       .map(({ name }) => name),
   ),
 );
-/** Where `*` may lie: a page names sources from src/ on, and tests from test/ on, without their ending. */
+/**
+ * The patterns for resolving a path that a documentation page mentions, where `*` stands for that
+ * path. A page is allowed to omit the leading `src/` or `test/`, and the file extension.
+ */
 const PLACES = ['*', 'src/*', 'test/*'].flatMap((place) => [
   place,
   `${place}.ts`,
   `${place}.test.ts`,
 ]);
-/** What commands write there. */
+/**
+ * Directories that contain generated files. A reference to one of them is valid even if the
+ * directory does not exist yet.
+ */
 const WRITTEN = ['bench/results', 'dist/console', 'node_modules/.cache'];
 const paths = new Set([...pages, ...code].map(({ path }) => path));
 const names = new Set([...paths].flatMap(endingsOf));
 
-/** `a/b/c.ts` may be called `c.ts`, `b/c.ts` or `a/b/c.ts`. */
+/**
+ * Returns every suffix by which a file can be referenced. For `a/b/c.ts`, these are `a/b/c.ts`,
+ * `b/c.ts` and `c.ts`.
+ */
 function endingsOf(path: string): string[] {
   const parts = path.split('/');
   return parts.map((_, from) => parts.slice(from).join('/'));
@@ -42,7 +51,7 @@ function withoutCodeBlocks(text: string): string {
   return text.replaceAll(/^(?:```[\s\S]*?^```|(?: {4}|\t).*)$/gm, '');
 }
 
-/** As GitHub makes them of headings. */
+/** Returns the link anchors that GitHub generates for the headings in a Markdown text. */
 function anchorsOf(text: string): Set<string> {
   const anchors = new Set<string>();
   for (const [, title] of withoutCodeBlocks(text).matchAll(/^#{1,6}\s+(.+?)\s*#*$/gm)) {
@@ -58,7 +67,7 @@ function anchorsOf(text: string): Set<string> {
   return anchors;
 }
 
-/** Targets of links and pictures that stay in this repository. */
+/** Returns the targets of the links and images in a Markdown text, excluding external URLs. */
 function linksOf(text: string): string[] {
   return [...withoutCodeBlocks(text).matchAll(/\]\(([^)\s]+)\)|\bsrc(?:set)?="([^"]+\.png)"/g)]
     .map(([, link, picture]) => (link ?? picture)!)
@@ -76,7 +85,10 @@ function deadLinks({ path, text }: SourceFile, all: readonly SourceFile[]): stri
   });
 }
 
-/** Documents by name, such as `docs/internals/raft.md` or `RAFT.md`, and whatever is said to lie in docs/. */
+/**
+ * Returns the documents that this file mentions but that do not exist. It checks every Markdown
+ * file name, such as `RAFT.md`, and every path under docs/.
+ */
 function deadCitations({ path, text }: SourceFile): string[] {
   const cited = text.matchAll(/(?<![\w/.-])(?:[\w-]+\/)*[\w-]+\.md\b|\bdocs\/[\w./-]*\w/g);
   return [...cited]
@@ -87,7 +99,10 @@ function deadCitations({ path, text }: SourceFile): string[] {
     .map((name) => `${path}: ${name}`);
 }
 
-/** `raft/raft-node.ts`, `test/sim/cluster`, `sim/cluster`, `src/storage/`: paths that a page names between back-ticks. */
+/**
+ * Returns the paths that a documentation page mentions in backticks but that do not exist. A path
+ * can name a file (`raft/raft-node.ts`) or a directory (`src/storage/`).
+ */
 function deadPaths({ path, text }: SourceFile): string[] {
   return [...withoutCodeBlocks(text).matchAll(/`([\w.-]+(?:\/[\w.-]+)+)\/?`/g)]
     .map(([, name]) => name!)
@@ -96,7 +111,7 @@ function deadPaths({ path, text }: SourceFile): string[] {
     .map((name) => `${path}: ${name}`);
 }
 
-/** Sources that a comment names. */
+/** Returns the source file paths that are mentioned in the file's comments but do not exist. */
 function deadSources({ path, text }: SourceFile): string[] {
   return [...text.matchAll(/\/\*[\s\S]*?\*\/|(?:^|\s)\/\/.*$/gm)]
     .flatMap(([comment]) => [
@@ -108,7 +123,7 @@ function deadSources({ path, text }: SourceFile): string[] {
 }
 
 describe('references', () => {
-  it('are checked in more than 10 documentation pages and more than 500 source files', () => {
+  it('are searched for in more than 10 documentation pages and more than 500 source files', () => {
     expect(pages.length).toBeGreaterThan(10);
     expect(pages.flatMap(({ text }) => linksOf(text)).length).toBeGreaterThan(50);
     expect(code.length).toBeGreaterThan(500);
@@ -135,7 +150,7 @@ describe('references', () => {
     expect(loaded.filter((path) => !paths.has(path))).toEqual([]);
   });
 
-  it('in the docs to scale test scenarios all point to existing scenarios', () => {
+  it('from the testing guide name only existing scenarios of the scale suite', () => {
     const { text: manual } = pages.find(({ path }) => path === 'docs/internals/testing.md')!;
     const { text: main } = code.find(({ path }) => path === 'test/scale/main.ts')!;
     const paragraph = manual

@@ -3,7 +3,10 @@
 import { describe, expect, it } from 'vitest';
 import { readJson, sourceFiles, topFolder, withoutComments } from './sources.ts';
 
-/** Compiled without Node's types (config/tooling/tsconfig.pure.json): a folder joins the list when it compiles so. */
+/**
+ * The folders that compile without Node's types. This list must match
+ * config/tooling/tsconfig.pure.json.
+ */
 const PURE = [
   'api',
   'archive',
@@ -26,11 +29,15 @@ const PURE = [
   'share',
 ];
 /**
- * The gateway sessions and the core of the client, including everything that they import. The rest
- * of their folders is not pure.
+ * Other paths that must compile without Node's types, along with everything that they import: the
+ * core of the client and the gateway sessions. The rest of `client` and `gateway` is allowed to use
+ * Node.
  */
 const PURE_FILES = ['client/kafka.ts', 'gateway/kafka', 'gateway/ws/session.ts'];
-/** What of a pure folder is a program: it reads files and starts processes. */
+/**
+ * The simulator's command-line programs. They are exempt from the ban on Node APIs in `PURE`
+ * folders, because they have to read files and start processes.
+ */
 const PROGRAMS = /^src\/sim\/(?:main\.ts|seed-runner\/)/;
 
 const source = sourceFiles('src');
@@ -82,11 +89,12 @@ describe('the sources', () => {
   });
 
   it('use `sleep` from platform/sleep-timeout-backoff.ts instead of defining their own', () => {
-    // A promise whose executor only passes `resolve` to a timer.
+    // Matches a hand-written sleep, such as `new Promise((resolve) => setTimeout(resolve, ms))`.
     const privateSleep =
       /new Promise(?:<void>)?\(\s*\((\w+)\) =>[\s{]*(?:void )?(?:[\w.]+\.setTimer\([^;]*, \1\)|setTimeout\(\1,)/;
     const found = source.filter(({ text }) => privateSleep.test(withoutComments(text)));
-    // The console's bundle has no room for a clock in the page that reads messages.
+    // The console is exempt. The shared `sleep` needs a Clock, which would make the bundle of the
+    // console's message browser too large.
     const paths = found.map(({ path }) => path);
     expect(paths.filter((path) => topFolder(path) !== 'console')).toEqual([]);
   });
@@ -116,7 +124,8 @@ describe('the folders that must run without Node or browser APIs', () => {
       ({ path }) => PURE.includes(topFolder(path)) && !PROGRAMS.test(path),
     );
     expect(pure.length).toBeGreaterThan(20);
-    // `process.roles` is the name of a Kafka setting.
+    // The pattern allows `process.roles`, which is a Kafka setting and not a use of Node's
+    // `process`.
     const world =
       /\bBuffer\b|\bDate\.now\b|\bnew Date\(\)|\bMath\.random\b|\bprocess\.(?!roles\b)|\bset(?:Timeout|Interval|Immediate)\b|['"]node:/;
     expect(hits(pure, world)).toEqual([]);

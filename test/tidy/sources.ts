@@ -5,7 +5,7 @@ import { relative } from 'node:path';
 export const ROOT = new URL('../..', import.meta.url).pathname;
 
 export interface SourceFile {
-  /** From the root of the project, such as `src/base/branded-type.ts`. */
+  /** The path relative to the project root, such as `src/base/branded-type.ts`. */
   readonly path: string;
   readonly text: string;
 }
@@ -15,7 +15,10 @@ export function sourceFiles(folder: string): SourceFile[] {
   return textFiles(folder, ['.ts', '.tsx']);
 }
 
-/** Every file under a folder of the project with one of these endings, generated code aside. */
+/**
+ * Returns the files under `folder` whose names end with one of `endings`. Generated code is
+ * skipped.
+ */
 export function textFiles(
   folder: string,
   endings: readonly string[],
@@ -29,7 +32,10 @@ export function textFiles(
     .map((path) => ({ path, text: readFileSync(`${ROOT}${path}`, 'utf8') }));
 }
 
-/** Without comments, so that a comment may name what code may not use. */
+/**
+ * Removes the comments from source text, so that a check for forbidden names applies only to the
+ * code.
+ */
 export function withoutComments(text: string): string {
   return text.replaceAll(/\/\*[\s\S]*?\*\//g, '').replaceAll(/(^|\s)\/\/.*$/gm, '$1');
 }
@@ -38,7 +44,10 @@ export function readJson(path: string): unknown {
   return readJsonSync(`${ROOT}${path}`);
 }
 
-/** `src/raft/raft-node.ts` is in `raft`, `src/server.ts` in `server.ts`. */
+/**
+ * Returns the second component of a path: `raft` for `src/raft/raft-node.ts`, and `server.ts` for
+ * `src/server.ts`.
+ */
 export function topFolder(path: string): string {
   return path.split('/')[1]!;
 }

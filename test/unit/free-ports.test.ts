@@ -1,6 +1,8 @@
 /**
- * Goal: concurrent tests never get the same port. Method: two callers claim so many ports that
- * random choice would repeat one.
+ * Goal: concurrent tests never get the same port.
+ *
+ * Method: each caller claims many ports, so that a purely random allocator would almost certainly
+ * hand out some port twice.
  */
 import { execFile } from 'node:child_process';
 import { createServer, type AddressInfo } from 'node:net';
@@ -8,7 +10,7 @@ import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { claim, freePorts, freePortStep, HOST } from '../support/free-ports.ts';
 
-/** Two random choices of this size have about six ports in common. */
+/** If two callers each picked this many ports at random, about six ports would collide. */
 const COUNT = 200;
 
 async function portsOfAnotherProcess(): Promise<number[]> {

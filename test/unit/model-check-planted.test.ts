@@ -6,7 +6,8 @@ import { search } from '../model-check/search.ts';
 import { WORLDS } from '../model-check/worlds.ts';
 
 describe('the model checker finds a deliberately injected bug', () => {
-  // The others take longer: npm run suite -- model-check --planted
+  // Only the bugs that are found quickly are listed here. To check all of them, run `npm run suite
+  // -- model-check --planted`.
   it.each([
     'vote-not-durable',
     'double-vote',
@@ -18,7 +19,7 @@ describe('the model checker finds a deliberately injected bug', () => {
     'snapshot-resets-always',
     'configuration-from-commit',
     'removed-leader-counts-itself',
-  ])('named %s, and reports the property that it violates', async (name) => {
+  ])('and reports the property that the bug violates (bug: %s)', async (name) => {
     const bug = PLANTED_BUGS[name]!;
     const { bounds } = WORLDS[bug.world]!;
     const found = await withPlanted(bug, (core) => search(bounds, { core, statesMax: 100_000 }));

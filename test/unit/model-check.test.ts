@@ -1,7 +1,10 @@
-// Goal: in small worlds, no order of events violates a Raft property, and the search is exhaustive.
-// Method: test/model-check on the production core, with and without its reductions.
-// model-check-planted.test.ts shows that it can find bugs, and `npm run suite -- model-check` searches the
-// larger worlds.
+// Goal: in a small Raft model, no order of events violates a Raft property, and the search visits
+// every state.
+// Method: runs the model checker (test/model-check) on the production Raft core, with and without
+// state space reduction.
+//
+// model-check-planted.test.ts shows that the checker can find bugs. `npm run suite -- model-check`
+// checks larger models.
 import { describe, expect, it } from 'vitest';
 import { search } from '../model-check/search.ts';
 import { WORLDS } from '../model-check/worlds.ts';

@@ -1,6 +1,8 @@
-// Goal: every known bug can be planted in the current sources, and has been found. Method: every
-// edit is applied to the source text. mutants-found.test.ts runs the quickest finders, and `npm run suite --
-// mutants` runs all of them.
+// Goal: every mutant (a deliberate bug) still applies to the current source code, and has a stored
+// result showing that a test detects it.
+// Method: each mutant's edits are applied to the source text, but the mutated code is not run here.
+// mutants-found.test.ts runs the fastest mutation tests, and `npm run suite -- mutants` runs all of
+// them.
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { MUTANTS } from '../mutants/mutants.ts';
@@ -11,7 +13,8 @@ import { KNOWN_FAULTS } from '../support/known-faults.ts';
 
 /** Searches the test file, and the shared cases that it imports, for a title that matches the pattern. */
 function hasTitle(file: string, pattern = ''): boolean {
-  // These titles are not in the source: they are the names of golden files, or contain a seed.
+  // Skip titles that are generated at run time from a golden file's name or from a seed, because a
+  // search of the source cannot find them.
   if (file.startsWith('golden/') || /seed \d/.test(pattern)) return true;
   const url = new URL(`../${file}`, import.meta.url);
   const source = readFileSync(url, 'utf8');

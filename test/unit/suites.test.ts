@@ -20,7 +20,7 @@ it('the lists of smoke tests and slow tests name only existing files', () => {
   expect(LISTED_FILES.filter((path) => !files.includes(path))).toEqual([]);
 });
 
-it('package.json has at most 12 scripts, because long-running tests are run as named suites instead of getting their own scripts', () => {
+it('package.json has at most 12 scripts', () => {
   const { scripts } = readJson('package.json') as { scripts: object };
   expect(Object.keys(scripts).length).toBeLessThanOrEqual(12);
 });

@@ -59,7 +59,9 @@ export function stepsOf(wine: Wine): Record<string, () => Promise<void>> {
     'a compacted topic': async () => {
       const configs = ['cleanup.policy=compact', 'segment.ms=1000', 'max.compaction.lag.ms=1000'];
       await flotilla(`topic create prices --partitions 1 --config ${configs.join(' --config ')}`);
-      // Reading the first round leaves its segment open when the second round replaces it.
+      // Run two rounds, to test that compaction can replace a segment file that is open. The
+      // consumer in the first round makes the broker open the file, and the second round replaces
+      // it.
       for (const key of ['tea', 'cake']) {
         await wine.run(`${shellOf('win32').count(100)} | ${FLOTILLA} produce prices -k ${key}`);
         const keys = key === 'tea' ? 1 : 2;

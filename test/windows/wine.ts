@@ -1,4 +1,7 @@
-/** A copy of the built project on drive C: of a new Wine prefix, and Node for Windows to run it. */
+/**
+ * Runs Flotilla under Wine with the Windows build of Node. It creates a new Wine prefix (a
+ * simulated Windows installation) and copies the built project to its C: drive.
+ */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, cpSync, openSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -9,7 +12,10 @@ import { builtCommand, ROOT } from '../support/built-command.ts';
 
 export const NODE_DIRECTORY = join(homedir(), '.cache/flotilla-windows/node');
 export const NODE_EXE = join(NODE_DIRECTORY, 'node.exe');
-/** How the hints name the command when it was started this way. Wine cannot create npx's links. */
+/**
+ * The command that runs the CLI under Wine. It replaces `npx flotilla`, because Wine cannot create
+ * the links that npx needs.
+ */
 export const FLOTILLA = 'node ./dist/command/main.js';
 
 const TIMEOUT_MS = 180_000;

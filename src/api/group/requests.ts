@@ -92,7 +92,10 @@ export interface SyncGroupRequest extends MemberIdentity {
    */
   readonly protocolType?: string;
   readonly protocolName?: string;
-  /** The assignments that the leader made; empty from other members. */
+  /**
+   * The assignment for each member. Only the group leader fills this in. Other members send an
+   * empty list.
+   */
   readonly assignments: readonly { readonly memberId: string; readonly assignment: Uint8Array }[];
 }
 
@@ -184,9 +187,9 @@ export interface ConsumerHeartbeatRequest {
   /**
    * The partitions that the member still reads or commits offsets for.
    *
-   * A member that missed a response sends an outdated epoch. The coordinator accepts that epoch
-   * only if all these partitions still belong to the member. If this field is omitted, the member
-   * is fenced.
+   * If a member misses a response, its next heartbeat has an outdated epoch. The coordinator
+   * accepts that heartbeat only if this field is present and all the listed partitions still belong
+   * to the member. Otherwise, the member is fenced.
    */
   readonly owned?: readonly PartitionsOfTopic[];
   /**

@@ -31,8 +31,9 @@ export interface HistoryEvent {
   readonly clientHost?: string;
   readonly generationId?: number;
   /**
-   * The number of members in a new generation. The next two fields are also counts: the partitions
-   * that are new to the group, and the offsets that have expired or will expire soon.
+   * `members` is the number of members in a new generation. `partitions` is the number of
+   * partitions that are new to the group. `offsets` is the number of committed offsets that have
+   * expired or will expire soon.
    */
   readonly members?: number;
   readonly partitions?: number;

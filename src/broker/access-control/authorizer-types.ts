@@ -1,6 +1,6 @@
 /**
- * The types for authorization. `acl/` makes the decisions, and authorize.ts checks every broker
- * operation.
+ * The types for authorization. authorize.ts requests a permission check for every broker operation,
+ * and the code in `acl/` decides whether the operation is allowed.
  */
 import type { AclOperation } from '../../model/acl.ts';
 import { BrokerError } from '../../model/errors.ts';

@@ -40,8 +40,8 @@ export function allowedPart(access: Access, topic: string, result: FetchResult):
 }
 
 /**
- * The limit on decompressed bytes per response, because filtering blocks the broker. The reader
- * gets the rest with its next fetch.
+ * The most decompressed bytes to filter for one fetch response. Filtering blocks the event loop, so
+ * any remaining batches are left for the client's next fetch.
  */
 const PLAIN_BYTES_MAX = 16 * 1024 * 1024;
 

@@ -1,6 +1,6 @@
 /**
- * Operations on group configs (metadata/group-configs.ts). The settings of the responding broker
- * define the allowed ranges.
+ * Admin operations that read and change group configs (metadata/group-configs.ts). The broker that
+ * handles a change checks the new values against the limits in its own settings.
  */
 import { checkGroupId } from '../../group/validate-requests.ts';
 import {

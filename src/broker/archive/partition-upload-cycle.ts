@@ -82,9 +82,10 @@ async function applyRetention(
   modules: RoundModules,
 ): Promise<void> {
   const { replica } = modules;
-  // If the topic is not tiered, the archive is only a backup, so drop whatever the local log has
-  // already deleted. `isTiered` is read from the archive, because this broker's metadata might be
-  // outdated.
+  // Without tiered storage, the archive is only a backup of the local log. So remove from the
+  // archive the records that the local log has already deleted.
+  //
+  // `isTiered` comes from the archive itself, because this broker's metadata might be outdated.
   if (!base.isTiered) return update.advanceStart(replica.log.logStartOffset);
   await update.advanceStart(replica.producers?.deletedBefore ?? 0);
   await dropExpired(update, modules);

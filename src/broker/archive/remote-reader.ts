@@ -126,9 +126,9 @@ export class RemoteReader implements RemoteLog {
     for (let attempt = 1; ; attempt += 1) {
       try {
         const base = await head.load();
-        // Always advance the start offset in the archive's manifest (`head`), even if consumers
-        // cannot read this partition from the archive yet. An upload that is already in progress
-        // could make the archive readable at any moment. With the old start offset, consumers would
+        // Record the new start offset in the archive's manifest (`head`), even if consumers do not
+        // read this partition from the archive yet. They could start to at any moment, when an
+        // upload in progress completes. If the manifest still had the old start offset, they would
         // then see the deleted records again.
         if (base.head.start >= before) return;
         const update = head.update(base);

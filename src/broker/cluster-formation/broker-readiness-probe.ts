@@ -30,9 +30,9 @@ const RESPONSE_TIMEOUT_MS = 2000;
  */
 const LEADERLESS_TIMEOUT_MS = 15_000;
 /**
- * How long the probe keeps comparing a replica with the same high watermark from its leader. If the
- * replica has not reached that offset by then, the probe fetches the leader's current high
- * watermark.
+ * A replica counts as caught up once it reaches a high watermark that the probe fetched from the
+ * leader. If the replica is still behind after this long, the probe fetches the high watermark
+ * again.
  */
 const TARGET_TIMEOUT_MS = 3000;
 const CONCURRENT_REQUESTS_MAX = 64;

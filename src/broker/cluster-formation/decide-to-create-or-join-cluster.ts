@@ -31,7 +31,9 @@ export interface SeedStatus<Response = FormationResponse> {
 
 export interface EmptyBroker {
   readonly directoryId: Uuid;
-  /** If set, the broker becomes a member of this cluster only. */
+  /**
+   * The expected cluster id. If it is set, the broker does not join a cluster with any other id.
+   */
   readonly clusterId: Uuid | undefined;
   /** The maximum number of founding voters (the `metadata.voters` setting). */
   readonly foundersMax: number;

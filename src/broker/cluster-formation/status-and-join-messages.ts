@@ -1,7 +1,9 @@
 /**
- * The requests that a broker without a formatted data directory sends to the peer ports of the
- * seeds. Each connection carries one request and one response. Decoders ignore trailing bytes, so
- * that later versions can append fields.
+ * The requests that a new broker sends to the seed brokers in order to create or join a cluster. A
+ * broker is new if its data directory is not formatted yet.
+ *
+ * The requests go to the inter-broker port, and each connection carries one request and one
+ * response. Decoders ignore trailing bytes, so that later versions can append fields.
  */
 import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';
@@ -156,7 +158,10 @@ export function decodeResponse(frame: Uint8Array): FormationResponse {
   return { kind, level, clusterId, brokers, nodeId: nodeIdFromWire(reader.uint32()) };
 }
 
-/** The reason is truncated, because it may quote the request. */
+/**
+ * Builds a rejection response from an error. The error message is truncated, because it might
+ * contain arbitrarily long text from the request.
+ */
 export function rejection(cause: unknown): Rejection {
   const text = cause instanceof Error ? cause.message : String(cause);
   return { kind: 'rejected', reason: text.slice(0, REASON_LENGTH_MAX).replace(/\.$/, '') };

@@ -15,7 +15,8 @@ export function partitionForKey(key: string, partitionCount: number): number {
   for (let at = 0; at < key.length; at += 1) {
     hash = (Math.imul(31, hash) + key.charCodeAt(at)) | 0;
   }
-  // In Java, abs of the smallest integer is that integer again; Kafka uses 0 instead.
+  // Match Kafka, which treats the hash -2^31 as 0 because its absolute value does not fit in a Java
+  // int.
   return hash === -0x8000_0000 ? 0 : Math.abs(hash) % partitionCount;
 }
 
@@ -104,8 +105,8 @@ export class StateTopic {
 
   /**
    * Returns the configured replication factor, capped at the expected size of the cluster. Throws
-   * if fewer brokers than that result have registered. Otherwise a topic that is created while the
-   * cluster is forming would be left with too few replicas.
+   * if too few brokers have registered to hold that many replicas. This keeps the topic from being
+   * created with too few replicas while the cluster is still forming.
    */
   private replicationFactor(): number {
     const { name, replicationFactor, brokersExpected } = this.options;

@@ -78,9 +78,9 @@ export async function sendWrite(
   }
   const requestId = command.change.id;
   const { resets } = table;
-  // True if this request is a retry of a create or delete, whose earlier attempt the leader might
-  // still execute. Appends are excluded, because an append is retried only after its earlier
-  // attempt has definitely failed.
+  // True if this is a retry of a create or delete. In that case, the leader might still execute the
+  // earlier attempt. An append does not have this problem, because it is retried only after the
+  // earlier attempt has definitely failed.
   const isRepeated =
     requestId !== undefined &&
     command.change.op !== 'append' &&
@@ -133,12 +133,12 @@ async function awaitOutcome(
   const { table, modules } = partition;
   const isRepeatable = change.op !== 'append';
   const backoff = new Backoff(RETRY_BACKOFF);
-  // Counts the `catchUp` responses that have a newer leader epoch. Retrying an append is safe only
-  // after catching up with a newer leader, and it takes two such responses to be sure of that.
+  // Counts the `catchUp` responses that have a newer leader epoch. An append is safe to retry only
+  // after this broker has caught up with a newer leader.
   //
-  // Suppose that the old leader confirms its log end offset and then steps down before it responds.
-  // The first response then has the newer epoch, although it comes from the old leader. The second
-  // response always comes from a newer leader.
+  // One such response does not prove that. Suppose that the old leader reads its log end offset,
+  // steps down, and then responds. Its response already has the newer epoch. The second response
+  // always comes from a newer leader, so wait for two.
   let laterEpochs = 0;
   while (!partition.isStopped && modules.clock.monotonic() < deadlineMs) {
     const epoch = await partition.catchUp().catch(() => undefined);

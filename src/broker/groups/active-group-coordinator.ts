@@ -90,11 +90,12 @@ const MEMBER_ID_BYTES = 16;
 /**
  * The requests that are exempt from the commit timeout:
  *
- * - JoinGroup and SyncGroup wait for other members. Also, some clients accept only a few error
- * codes in these responses.
- * - A classic heartbeat normally gets its response at once. A rejection is held until the record
- * that caused it is committed.
- * - A KIP-848 heartbeat can be held until there is an update for the member.
+ * - JoinGroup and SyncGroup, because they wait for other members. Also, some clients accept only a
+ * few error codes in these responses.
+ * - A classic Heartbeat, because it normally gets its response at once. Only a rejection waits for
+ * a commit.
+ * - ConsumerGroupHeartbeat (KIP-848), because the coordinator can hold it until there is an update
+ * for the member.
  */
 const UNTIMED_REQUESTS: ReadonlySet<string> = new Set([
   'join',

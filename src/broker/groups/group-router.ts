@@ -50,8 +50,9 @@ export interface GroupRouterModules extends HandlerModules, CoordinatorRuntimeMo
 }
 
 /**
- * The time allowed for the round trip of a forwarded request, on top of the commit timeout.
- * JoinGroup and SyncGroup requests use `membersWaitMsMax` as their timeout instead.
+ * Extra time for the network round trip, which is added to the timeout of a request that is
+ * forwarded to the coordinator. It is not added for JoinGroup and SyncGroup, whose timeout is
+ * `membersWaitMsMax`.
  */
 const ROUND_TRIP_MS = 5000;
 
@@ -100,7 +101,10 @@ export class GroupRouter {
     }
   }
 
-  /** Returns undefined during an election, and before the first group exists. */
+  /**
+   * Returns the broker that coordinates the group. Returns undefined while the coordinator is being
+   * elected, or if `__consumer_offsets` has not been created yet.
+   */
   knownCoordinator(groupId: string): NodeId | undefined {
     const partition = this.knownPartitionOf(groupId);
     return partition && this.modules.lookup.known(partition);

@@ -141,8 +141,9 @@ async function waitForStableOffsets(
  * Asks the transaction coordinator to confirm that the offset commit belongs to an open
  * transaction.
  *
- * The transaction could end before the confirmation arrives. So before the group coordinator writes
- * the offsets, it checks that it has not received the transaction's commit or abort marker.
+ * The transaction could end while that confirmation is in transit. The group coordinator handles
+ * that case later: it writes the offsets only if the transaction's commit or abort marker has not
+ * arrived yet.
  */
 async function verifyTransaction(
   { id }: GroupShard,
@@ -176,10 +177,10 @@ async function list(
   const groups = listed.map((group) => {
     const { groupId } = group;
     const measured = { ...group, members: members.get(groupId) ?? 0, ...lags.get(groupId) };
-    // Report the lag trend as `unread` if a group without members is not being consumed. A share
-    // group cannot be consumed without members. A consumer group can, because consumers can commit
-    // offsets without joining. A trend of `draining` or `keeping-up` shows that such consumers
-    // exist.
+    // Report the lag trend as `unread` if nobody is consuming for this group. That is always true
+    // of an empty share group. But an empty consumer group can still have consumers that commit
+    // offsets without joining, so it counts as unread only if it is neither draining nor keeping
+    // up.
     const isRead = measured.trend === 'draining' || measured.trend === 'keeping-up';
     const isUnread = group.state === 'Empty' && (group.type === 'share' || !isRead);
     return isUnread ? { ...measured, trend: 'unread' as const } : measured;
@@ -252,7 +253,10 @@ async function commitKnownPartitions(
   return { kind: 'commit-offsets', partitions };
 }
 
-/** Describes each group separately, because the coordinator handles one group per request. */
+/**
+ * Sends the coordinator a separate describe request for each group, because a coordinator request
+ * can name only one group.
+ */
 async function describe(
   activeCoordinator: ActiveGroupCoordinator,
   { groupIds }: GroupRequestOf<'describe'>,

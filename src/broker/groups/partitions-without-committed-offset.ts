@@ -12,12 +12,13 @@ interface Sources {
 }
 
 /**
- * Yields the partitions for which the group has no committed offset. All records in these
- * partitions count as lag. Otherwise, a consumer that fails on its first record would appear to be
+ * Yields the partitions for which the group has no committed offset, so that all of their records
+ * can be counted as lag. Without this, a consumer that fails on its first record would appear to be
  * caught up.
  *
- * Unassigned partitions of the group's topics are included too. An empty group has no current
- * assignment, and a new coordinator does not know its previous one.
+ * This covers every partition of the group's topics, and not only the assigned ones. The reason is
+ * that an empty group has no assignment, and after a failover the new coordinator does not know
+ * what the group's last assignment was.
  */
 export function* uncommittedPartitions(
   groupId: string,

@@ -1,4 +1,4 @@
-/** Whether a partition can do without one of its replicas. */
+/** Decides whether a partition keeps a caught-up majority if it loses one replica. */
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import { isAtOrBefore, position } from '../../model/log-position.ts';
 import type { FollowerProgress, PartitionDescription } from '../../api/broker-api.ts';

@@ -28,8 +28,9 @@ export interface LeaderBalanceModules {
   readonly replicas: () => Iterable<BalancedReplica>;
   readonly isConnected: (broker: NodeId) => boolean;
   /**
-   * Asks a broker whether it can lead partitions. A broker whose metadata replica has failed would
-   * immediately give up leadership again.
+   * Asks a broker whether it can lead partitions. It cannot if its replica of the metadata
+   * partition has failed. Transferring leadership to such a broker is pointless, because it would
+   * immediately give the leadership up.
    */
   readonly canLead: (broker: NodeId) => Promise<boolean>;
   /**

@@ -39,12 +39,11 @@ export interface AppendResponse {
   readonly isWritten: boolean;
   /**
    * The offset at which the next request should start searching the log for a duplicate batch. It
-   * is meaningful only if `isWritten` is false.
+   * is meaningful only if `isWritten` is false, which happens in two cases:
    *
-   * If the request had no batch, this is the high watermark.
-   *
-   * Otherwise the leader had to search for a duplicate, but retention or compaction had removed
-   * part of the range to search. This is then the offset from which the log is still complete.
+   * - The request had no batch. The offset is then the high watermark.
+   * - Retention or compaction had removed part of the range to search. The offset is then the start
+   * of the part of the log that is still complete.
    */
   readonly fromOffset: number;
 }
@@ -102,9 +101,9 @@ async function append(broker: OperationContext, request: AppendRequest): Promise
   // The search for a duplicate below needs the high watermark. A new leader does not know its high
   // watermark until it is ready to serve reads, so reject the request until then.
   if (!replica.isServing) throw new BrokerError('LEADER_NOT_AVAILABLE');
-  // The producer state normally detects a duplicate. If this producer's state might have expired,
-  // search the log for the batch. The search stops at the high watermark, because the state of
-  // uncommitted batches never expires.
+  // If this producer's state might have expired, search the log for a duplicate of the batch. The
+  // search can stop at the high watermark, because producer state never expires while a batch is
+  // uncommitted.
   //
   // Do not add an `await` between the last duplicate check and the append. Another copy of the
   // batch could be written during that wait.

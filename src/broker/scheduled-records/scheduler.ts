@@ -137,8 +137,9 @@ export class Scheduler {
     const { state } = this;
     const keys = new Map(messages.map(({ id }) => [id, pendingKey(topicId, id)]));
     await this.withForeignIds(keys, allowedKeys, (foreign) => {
-      // A retried request skips the batches that its first attempt already wrote, because those
-      // records may have been delivered by now.
+      // If this request is a retry, skip the batches that an earlier attempt already wrote. Their
+      // records might have been delivered since then, so scheduling them again would create
+      // duplicates.
       const batches = inBatches(messages)
         .map((batch, at) => ({ batch, token: requestId === '' ? '' : `${requestId}/${at}` }))
         .filter(({ token }) => !state.hasToken(token));
@@ -201,9 +202,8 @@ export class Scheduler {
   }
 
   /**
-   * Determines which of the requested scheduled records the client is not allowed to modify,
-   * because their record keys are not in `allowedKeys`. Then calls `change` with the ids of those
-   * records.
+   * Calls `change` with the ids of the scheduled records that the client is not allowed to modify.
+   * These are the requested records whose record key is not in `allowedKeys`.
    *
    * `change` is called synchronously after the last check, so the ids are up to date.
    */

@@ -125,8 +125,8 @@ async function compressedIfLarge(batch: Uint8Array): Promise<Uint8Array> {
     const { bytes, compression } = await compressAgainInBackground(GZIP, records);
     return compression === 0 ? batch : replaceRecords(batch, bytes, compression);
   } catch (error) {
-    // Codecs are missing only in tests. Such a test cannot produce compressed records either, so
-    // decompression cannot have made this batch larger. Write it uncompressed.
+    // The codec is missing only in tests that use no compression. There, the original records were
+    // uncompressed too, so write the batch as it is.
     if (error instanceof CodecMissing) return batch;
     throw error;
   }

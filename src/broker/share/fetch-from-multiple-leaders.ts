@@ -34,7 +34,7 @@ export interface WorkerModules {
   ) => ReadonlyMap<NodeId, readonly SharedPartition[]>;
 }
 
-/** The interval at which the worker refreshes its topics, partitions and leaders. */
+/** How often a fetch rechecks the member's topics, their partitions and the partition leaders. */
 const RECHECK_MS = 1000;
 /**
  * The timeout of a long poll at a partition leader. Each new poll makes the leader do work for
@@ -168,9 +168,9 @@ export class Worker {
     );
     if (!isOver) return;
     this.last = undefined;
-    // The member has acknowledged a record that was on its last delivery attempt. A member can hold
-    // only one such record at a time, so its long polls have been ignoring all the others. Restart
-    // the polls so that they can find the next one.
+    // A member can hold only one record at a time that is on its final delivery attempt. While it
+    // held this one, its long polls skipped all other such records. The member has just
+    // acknowledged the record, so restart the polls to let them find the next one.
     this.awaited.clear();
     this.changed.notifyAll();
   }
@@ -213,11 +213,11 @@ export class Worker {
     try {
       const { response, isLast } = await leaderAt(leader).acquire(fetch);
       const held = isLast && response.partitions.find(({ acquired }) => acquired.length > 0);
-      // A worker may hold only one record at a time that is on its last delivery attempt. Remember
-      // this record, so that later fetches skip other such records.
+      // If the acquired record is on its last delivery attempt, remember it. The member is allowed
+      // to hold only one such record at a time, so its later fetches must skip any others.
       //
-      // The limit does not apply to Kafka clients, because they renew their locks and fetch from
-      // each leader separately. Their requests have no `lockMs`.
+      // Kafka clients are exempt, because they renew their locks and fetch from each leader
+      // separately. Their requests are the ones without `lockMs`.
       if (held && request.lockMs !== undefined) {
         const { topic, partition, acquired } = held;
         const untilMs = clock.monotonic() + response.lockMs;

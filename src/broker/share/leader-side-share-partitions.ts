@@ -140,8 +140,10 @@ export class LeaderPartitions implements ShareLeader {
       if (collected.leavesLargeBatch) this.rotation.stay(groupId, tp);
     }
     // Wait until the record locks are persisted. Otherwise, after a failover, the new leader could
-    // redeliver records that the member is still processing. Skip the wait if the member prefetches
-    // (`aheadMax`), because such a member processes its records in less time than a failover takes.
+    // redeliver records that the member is still processing.
+    //
+    // Skip the wait if the member prefetches (`aheadMax`). Only fast members prefetch, and they
+    // finish their records before a failover could complete.
     if (request.keepsLocks && !request.aheadMax) partitions = await onceStored(partitions, sources);
     const isDelivered = holder.running.delete(serial);
     for (const { batches } of partitions) this.modules.fetched(batches);
@@ -166,9 +168,9 @@ export class LeaderPartitions implements ShareLeader {
     if (partitions.some((partition) => partition.hasRecordsFor(fetcher))) return sleep(clock, 1);
     const changed = new Condition(clock);
     const woken = changed.wait({ timeoutMs: waitMsMax });
-    // The queue of waiting workers (`Readers`) wakes only a few workers at a time. If a woken
-    // worker stayed in the queue, it would be picked again instead of another one. So `wake` calls
-    // `stop` synchronously, which removes this worker from the queue.
+    // A worker must leave the wait queue (`Readers`) as soon as it is woken, so `wake` calls `stop`
+    // synchronously. The queue wakes only a few workers at a time. If this worker stayed in the
+    // queue, it would be woken again in place of a worker that is still waiting.
     const stop = (): void => {
       for (const unwatch of watches) unwatch();
       holder.waiters.delete(wake);

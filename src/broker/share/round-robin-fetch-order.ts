@@ -2,9 +2,10 @@
  * Chooses the partition at which a share fetch starts. The starting partition rotates, so that a
  * busy partition cannot starve the others.
  *
- * The rotation pauses briefly at a partition that has a large batch in memory. The large batches of
- * many partitions do not fit into memory together, so without the pause, every small fetch would
- * have to read and decompress a batch again.
+ * The rotation pauses briefly at a partition whose large batch has been only partly delivered, so
+ * that the next fetches can take the rest from memory. If the rotation moved on, the batches of
+ * other partitions could evict that batch, and every small fetch would have to read and decompress
+ * it again.
  */
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -36,8 +37,9 @@ export class FetchRotation {
   }
 
   /**
-   * Pauses the rotation, so that the group's fetches start at this partition for STICKY_MS. Does
-   * nothing if the group's rotation is already paused.
+   * Makes all of the group's fetches start at this partition for the next STICKY_MS, instead of
+   * rotating through the partitions. Does nothing if an earlier call for this group is still in
+   * effect.
    */
   stay(groupId: string, tp: TopicPartition): void {
     if (this.stickyPartitions.has(groupId)) return;

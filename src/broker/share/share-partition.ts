@@ -73,12 +73,12 @@ export interface SharePartitionModules {
 /** The properties of a fetch that determine which records it can receive. */
 export interface Fetcher {
   /**
-   * The logical time (from `nextStamp`) of the member's first request on its current connection.
-   * The member gets no records until the coordinator has validated this broker's delivery state at
-   * a later time.
+   * When the member sent its first request on its current connection, as a logical time from
+   * `nextStamp`. The member gets records only after the coordinator has confirmed, later than this
+   * time, that this broker's delivery state is up to date.
    *
    * Suppose that an operator resets the group's offsets and then starts a consumer. Without this
-   * check, the consumer could be served from the state before the reset.
+   * check, the consumer could get records based on the offsets from before the reset.
    */
   readonly stamp: number;
   readonly takesLast: boolean;
@@ -377,9 +377,9 @@ export class SharePartition implements Writer {
       this.letters = this.lettersOf(delivery);
       if (begun.isNew) delivery.version += 1;
       if (delivery.version === 0) this.confirmedStamp = stamp;
-      // Check with the coordinator that the loaded delivery state is still current. A member might
-      // have sent its first fetch while the partition was opening, and that member gets no records
-      // until this check succeeds.
+      // A member might have sent its first fetch while the partition was opening. That member gets
+      // no records until the coordinator confirms that the loaded delivery state is still current,
+      // so request the confirmation here.
       this.confirm();
       this.changed();
     } catch (error) {

@@ -1,8 +1,9 @@
 /**
  * `flotilla bench e2e` measures the time from when a record is due to be sent until a consumer
- * receives it. Producer and consumer use two connections in one process, so they share a clock.
- * Each batch has one record, whose value carries a sequence number. That matches each latency to
- * the right record, even if the partition contains other records.
+ * receives it. The producer and the consumer run in one process, so they share a clock.
+ *
+ * Each batch has one record, whose value carries a sequence number. The consumer uses that number
+ * to look up the record's send time, even if the partition also contains unrelated records.
  */
 import type { Histogram } from 'hdr-histogram-js';
 import { SeededRandom } from '../../base/seeded-random.ts';

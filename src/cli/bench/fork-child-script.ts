@@ -4,8 +4,8 @@ import { extname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 /**
- * Forks a script located next to the caller, either in `dist/` or in the sources. To run from the
- * sources the child needs tsx, which it inherits if the parent runs under tsx.
+ * Forks a script whose path is relative to the calling module. If the caller is a TypeScript source
+ * file rather than compiled output, the child runs under tsx.
  */
 export function forkScript(callerUrl: string, name: string, directory = '.'): ChildProcess {
   const extension = extname(callerUrl);

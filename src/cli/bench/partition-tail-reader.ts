@@ -18,8 +18,8 @@ export interface TailHandlers {
 
 const FETCH_BYTES_MAX = 1024 * 1024;
 /**
- * The wait time of a long poll. It is short because stopping the reader waits for the poll in
- * flight.
+ * The maximum wait time of each fetch. It is short because `stop()` has to wait for the current
+ * fetch to return.
  */
 const FETCH_WAIT_MS = 250;
 const RETRY_MS = 20;

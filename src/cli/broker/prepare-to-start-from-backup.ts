@@ -1,8 +1,8 @@
 import type { MetaProperties } from '../../storage/meta-properties.ts';
 
 /**
- * Accepts a data directory that was restored from a backup (see host/files/restore-from-backup.ts). Holds
- * the directory lock while it runs.
+ * Prepares a data directory that was restored from a backup, so that a broker can start on it (see
+ * host/files/restore-from-backup.ts). The directory is locked during the preparation.
  */
 export async function fromBackup(directory: string): Promise<MetaProperties> {
   const [{ acceptBackup }, { readMetaProperties }, { NodeDisk }, { lockData }] = await Promise.all([

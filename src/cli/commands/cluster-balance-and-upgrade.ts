@@ -61,9 +61,8 @@ export function registerClusterMoves(cluster: Command): void {
       await retrying(finalize, { giveUpAfterMs: REGISTERED_MS_MAX, mayRepeat: isOldVersion });
     }
     const { sentence, older } = await readFromCluster(options, readUpgradeState);
-    // A successful finalize request does not prove that every broker is upgraded. If the metadata
-    // leader still runs the older version, it finds nothing to finalize and reports no error. So
-    // the CLI checks for older brokers itself.
+    // Check for brokers on the older version even if the finalize request succeeded. A metadata
+    // leader that itself runs the older version finds nothing to finalize, so it reports success.
     if (options.finalize === true && older.length > 0)
       throw new CliError(
         sentence,

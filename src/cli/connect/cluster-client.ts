@@ -211,8 +211,8 @@ export function mayWriteAgain(error: unknown): boolean {
 }
 
 /**
- * Compares the error's name instead of using instanceof, because the broker's classes are loaded
- * lazily.
+ * Checks the error's name, because `instanceof` would require importing `BrokerError` here, and the
+ * CLI loads the broker's modules only on demand.
  */
 export function isBrokerError(error: unknown): error is BrokerError {
   return error instanceof Error && error.name === 'BrokerError';

@@ -16,7 +16,10 @@ const TRANSACTION_CHECK_MS = OVERDUE_MS / 3;
 export interface NoticeContext {
   readonly clock: Clock;
   readonly printNotice: (line: string) => void;
-  /** The watchers run until this is aborted, and then reject with its reason. */
+  /**
+   * Aborting this signal stops `watchOutages` and `watchTransactions`, which then reject with the
+   * abort reason.
+   */
   readonly signal: AbortSignal;
 }
 

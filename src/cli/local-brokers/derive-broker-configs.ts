@@ -87,9 +87,8 @@ function configAt(first: BrokerConfig, { portStep, rack }: Layout, at: number): 
 }
 
 /**
- * Throws if two brokers would use the same port. Listeners of the same broker are not compared,
- * because they are allowed to share a port on different addresses. They were already checked when
- * the configuration was loaded.
+ * Throws if two brokers would use the same port. Two listeners of one broker can share a port on
+ * different addresses, so conflicts within a broker are left to the config loader.
  */
 function rejectSharedPorts(configs: readonly BrokerConfig[]): void {
   const addresses = boundAddresses(configs);

@@ -69,6 +69,6 @@ export function printNotice(line: string): void {
   try {
     process.stderr.write(`${withCommandName(line)}\n`);
   } catch {
-    // stderr is closed. Losing a notice must not interrupt the data.
+    // Ignore the error if stderr is closed. The command must keep writing its data to stdout.
   }
 }

@@ -1,6 +1,7 @@
 /**
- * Tracks lines that were read together and go to the same partition, until every batch that
- * contains them has completed.
+ * Tracks a group of input lines until the produce requests for all of them have completed. The
+ * lines of a group were read together and go to the same partition, but can be spread over several
+ * batches.
  */
 import type { BatchSlice, SliceOwner } from '../../client/producer/batch-result-callback-types.ts';
 import type { NewRecord } from '../../record/batch-builder.ts';

@@ -1,4 +1,7 @@
-/** Serves a recording and the console's player for it, on loopback only. */
+/**
+ * An HTTP server for viewing a recorded Raft trace in a browser. It serves the trace and the page
+ * that plays it back, and listens only on loopback.
+ */
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { consoleFiles, type ConsoleFiles } from '../../gateway/http/console-static-asset-cache.ts';

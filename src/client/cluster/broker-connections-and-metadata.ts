@@ -181,7 +181,7 @@ export class Cluster {
       const attempt = (retryCount: number) => this.firstOpen(lifetime.signal, retryCount);
       const connection = await retry(platform, options, attempt, lifetime.signal);
       // Close the new connection if the application called `disconnect` in the meantime. Do not use
-      // `this.life` for this check, because it might already belong to a later `connect` call.
+      // `this.lifetime` for this check, because it might already belong to a later `connect` call.
       if (lifetime.signal.aborted) void connection.close();
       throwIfAborted(lifetime.signal);
       this.adopt(connection);

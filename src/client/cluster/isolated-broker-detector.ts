@@ -41,7 +41,10 @@ const FROM_MEMORY: readonly ApiName[] = ['Metadata'];
 const ALL = '';
 
 export class BrokerHealth {
-  /** When requests started failing, for each partition or for the key `ALL`. */
+  /**
+   * The time at which requests started failing, by partition. Requests that are not for a specific
+   * partition use the key `ALL`.
+   */
   private readonly outSinceMs = new Map<string, number>();
   private graceMs = UNHEALTHY_MS;
   /**

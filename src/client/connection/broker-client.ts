@@ -78,7 +78,10 @@ export interface BrokerClientOptions {
  * waiting for anything.
  */
 const HELLO_MS_MAX = 5000;
-/** How long a silent broker has to respond to the probe. Capped by the request timeout. */
+/**
+ * When a connection has been silent for too long, the client sends a request to check that the
+ * broker is alive. This is the timeout for that request, unless `requestTimeoutMs` is shorter.
+ */
 const PROBE_MS_MAX = 10_000;
 const LARGE_BYTES_MIN = 128 * 1024;
 const NO_BYTES = new Uint8Array();

@@ -28,15 +28,17 @@ export function createRecordWorkers(
   options: RecordHandlerOptions,
 ): (worker: WorkerOptions, partition: PartitionStart) => RecordWorker {
   const handler = recordHandler(options);
-  // With `retryLater`, a record whose handler fails is written to a retry topic. So the worker sees
-  // a failure only if that write fails too. In that case it retries forever, because the record
-  // must not be lost.
+  // With `retryLater`, a record that the handler fails to process is written to a retry topic. The
+  // worker sees an error only if that write fails too. The record must not be lost, so the worker
+  // then retries it without a limit.
   const rules = options.retries === undefined ? {} : { retriesMax: Infinity };
   const last = new PartitionMap<RecordWorker>();
   return (basics, { start, note }) => {
-    // Pass in the partition's previous worker, so that the new worker knows which handlers are
-    // still running. After a seek this is not needed, because the records must be handled again
-    // anyway. A seek is recognized by an undefined `note` (the metadata of the committed offset).
+    // Give the new worker the partition's previous worker, so that it knows which handlers are
+    // still running.
+    //
+    // Skip this after a seek, because the records must then be handled again anyway. `note` holds
+    // the metadata of the committed offset, and is undefined after a seek.
     const before = note === undefined ? undefined : last.get(basics.tp);
     const begin = { start, before, ...(note !== undefined && { note }) };
     const worker = new RecordWorker({ ...basics, ...rules }, handler, begin);

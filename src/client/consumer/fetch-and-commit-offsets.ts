@@ -22,8 +22,8 @@ import type { Positions } from './processed-and-committed-offsets.ts';
  */
 const COMMIT_INTERVAL_MS = 1000;
 /**
- * How long a stopping or rejoining consumer waits for its final commit. Orchestrators kill a
- * process after 30 s.
+ * How long a stopping or rejoining consumer waits for its final commit. This is well below the 30 s
+ * that orchestrators such as Kubernetes give a process to shut down.
  */
 const LAST_COMMIT_MS_MAX = 10_000;
 /**

@@ -1,10 +1,10 @@
 /**
- * The base class for group membership under both the classic protocol and the new consumer protocol
- * (KIP-848). It commits offsets and stops the member. It also tracks zombie handlers: message
- * handlers that are still running for a partition that the member has lost.
+ * The base class for a consumer's group membership. One subclass implements the classic protocol,
+ * and another the new consumer protocol (KIP-848). Each runs its own state machine, and starts a
+ * session whenever it joins the group.
  *
- * Each subclass runs its own membership state machine, and starts a session each time it joins the
- * group.
+ * This class commits offsets and stops the member. It also tracks zombie handlers, which are
+ * message handlers that are still running for a partition that the member has lost.
  */
 import type { OffsetToCommit } from '../../api/group/requests.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
@@ -128,15 +128,18 @@ export abstract class GroupOwnership<Session extends ActiveSession>
   ): Promise<void>;
 
   /**
-   * Tells the client's open transactions about this group session. A transaction might process
-   * records that were consumed during the session. It then needs the session to detect whether a
-   * rebalance has revoked their partition.
+   * Registers this group session with the client's open transactions. If a transaction processes
+   * records from this session, it uses the session to check whether a rebalance has since revoked
+   * their partition.
    */
   protected addToTransactions(session: MemberSession): void {
     for (const history of this.context.client.members.histories) history.set(session, this);
   }
 
-  /** Stops consuming and commits. Without `waitMsMax`, the handlers may take as long as they need. */
+  /**
+   * Stops consuming, waits for the running handlers, and then commits offsets. `waitMsMax` limits
+   * the wait, which is unlimited by default.
+   */
   protected async endSession(waitMsMax?: number): Promise<void> {
     const { session } = this;
     if (session === undefined) return;

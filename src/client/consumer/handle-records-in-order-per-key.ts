@@ -241,8 +241,9 @@ export class RecordWorker implements Worker {
   }
 
   /**
-   * The time until the next record is due to be handled. Infinity if there is no next record, or if
-   * its due time is not known yet.
+   * How long the next record must wait before it is handled. Only a record from a retry topic has
+   * to wait. Returns Infinity if there is no next record, or if the record's original partition is
+   * paused.
    */
   private delayMs(): number {
     const { next } = this.order;

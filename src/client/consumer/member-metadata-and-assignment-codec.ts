@@ -27,7 +27,10 @@ export function encodeMemberMetadata(fields: Metadata): Uint8Array {
   return writeUserData(writer, fields.userData);
 }
 
-/** Throws MalformedBytes. Fields that later versions append are ignored. */
+/**
+ * Decodes a member's subscription, and ignores any fields that were added after version 0. Throws
+ * MalformedBytes if the input is invalid.
+ */
 export function decodeMemberMetadata(bytes: Uint8Array): Required<Metadata> {
   const reader = new ByteReader(bytes);
   const version = reader.int16();

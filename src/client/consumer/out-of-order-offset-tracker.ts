@@ -32,11 +32,10 @@ export class FinishedRecords {
   /** All offsets below this one have been read. */
   private end: number;
   /**
-   * The highest leader epoch seen so far. If the committed offset's metadata lists finished
-   * records, the initial value is the epoch from that metadata.
+   * The highest leader epoch seen so far, either in a batch or in the commit metadata.
    *
-   * Those finished records are kept in `ahead`, and are valid only up to that epoch. So `enter`
-   * clears `ahead` when it sees a batch with a higher epoch.
+   * The list of finished records from that metadata (`ahead`) is valid only up to the metadata's
+   * epoch. So a batch with a higher epoch clears the list.
    */
   private epoch = -1;
   /**

@@ -121,7 +121,10 @@ export class Consumption {
     }
   }
 
-  /** False for a worker of an earlier assignment, even if it is still running. */
+  /**
+   * True if `worker` is the current worker for its partition. A worker from an earlier assignment
+   * does not count, even if it is still running.
+   */
   has(worker: Worker): boolean {
     return this.workers.get(worker.tp) === worker;
   }
@@ -190,8 +193,8 @@ export class Consumption {
   }
 
   /**
-   * Call this after `release`. Handlers that are still running on these partitions no longer count
-   * toward the concurrency limit.
+   * Removes the partitions from this consumer. Call `release` for them first. If a handler is still
+   * running on a removed partition, it stops counting toward the concurrency limit.
    */
   remove(partitions: readonly TopicPartition[]): void {
     for (const handler of this.handlersOf(partitions)) this.handling.delete(handler);

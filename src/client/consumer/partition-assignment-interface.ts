@@ -53,7 +53,10 @@ export interface Ownership {
   awaits?(tp: TopicPartition): boolean;
   topicsChanged(change: TopicsChange): void;
   commitIfDue(): Promise<void>;
-  /** Returns undefined if no commit is due. */
+  /**
+   * Starts an automatic offset commit if one is due. Otherwise it returns undefined, so that the
+   * caller does not have to await anything.
+   */
   autoCommitIfDue(): Promise<void> | undefined;
   commit(offsets: readonly OffsetToCommit[]): Promise<void>;
   /** Commits all resolved offsets. */

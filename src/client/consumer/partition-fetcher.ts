@@ -273,11 +273,11 @@ export class PartitionFeed {
     this.retries = 0;
     this.topicId = start.topicId;
     this.highWatermark = start.highWatermark;
-    // If the subscription asked for 'earliest' or 'latest', pass that value to the listener as
-    // `end`. The listener then moves the consumer's position to the offset that the broker chose.
+    // A subscription to 'earliest' or 'latest' learns its actual offset only now. Setting `end` to
+    // that keyword tells the listener to move the consumer's position to that offset.
     //
-    // Do not pass it while the application is still processing records from an earlier
-    // subscription, because the position would jump away from those records.
+    // Leave `end` undefined while the application is still processing records from an earlier
+    // subscription. Otherwise the position would jump away from those records.
     const end = typeof this.next === 'string' && this.usedRecords === 0 ? this.next : undefined;
     const lastEpoch = typeof this.next === 'string' ? undefined : this.next.lastEpoch;
     this.next =

@@ -25,14 +25,16 @@ interface Entry {
    */
   records: FinishedRecords | undefined;
   /**
-   * `note` is the metadata string of the last offset commit. It lists the records that finished out
-   * of order. `noted` is the total number of finished records (`records.count`) as of that commit.
+   * `note` is the metadata string of the last offset commit, which lists the records that had
+   * finished out of order.
+   *
+   * `noted` is how many records had finished in total (`records.count`) at the time of that commit.
    */
   note: string;
   noted: number;
   /**
-   * The number of finished records (`records.count`) when the latest offset commit was prepared.
-   * When that commit succeeds, this number is copied to `noted`.
+   * The number of records that had finished processing when the latest offset commit was prepared.
+   * If that commit succeeds, this value is copied to `noted`.
    */
   noting: number;
   /**
@@ -97,8 +99,8 @@ export class Positions {
   }
 
   /**
-   * Takes the partition's offset to commit from `records` from now on. That object tracks which
-   * records have been processed when they finish out of order.
+   * Attaches `records` to the partition. It tracks which records the application has finished when
+   * they can finish out of order. From then on, it determines the offset to commit.
    */
   follow(tp: TopicPartition, records: FinishedRecords): void {
     const entry = this.entries.get(tp);

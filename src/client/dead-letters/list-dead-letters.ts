@@ -20,8 +20,8 @@ import {
 } from './scan-partition-records.ts';
 
 /**
- * The header of a receipt, the record that marks dead letters as resolved. Its value is their
- * comma-separated offsets.
+ * This header identifies a receipt, which is a record that marks dead letters as resolved. The
+ * header's value is a comma-separated list of the offsets of those dead letters.
  */
 export const SETTLED_HEADER = '__dlq.settled.offsets';
 /**

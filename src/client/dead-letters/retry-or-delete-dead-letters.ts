@@ -146,8 +146,8 @@ async function writeReceipt(
       key: encoder.encode(`${SETTLED_HEADER} ${offset}`),
       value: new Uint8Array(),
       headers: [{ key: SETTLED_HEADER, value: encoder.encode(offsets.join(',')) }],
-      // Make this record at least as new as the dead letters that it marks as settled, even if the
-      // local clock is behind. Otherwise retention could delete this record before them.
+      // Make the receipt at least as new as the dead letters that it resolves, even if the local
+      // clock is behind. Otherwise, retention could delete the receipt before those dead letters.
       timestampMs: letters.reduce((latest, { atMs }) => Math.max(latest, atMs), nowMs),
     },
   );

@@ -1,4 +1,7 @@
-/** Reads the current contents of a partition for operator tools, over any connection. */
+/**
+ * Reads the records that a partition currently contains, for use in operator tools. It works with
+ * any `BrokerApi` implementation.
+ */
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';

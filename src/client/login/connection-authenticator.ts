@@ -90,9 +90,10 @@ export class Login {
 }
 
 /**
- * Chooses the SASL mechanism and gets a token from the application if one is needed. Always rejects
- * with a BrokerError. If the application's token callback throws or times out, the error is
- * retriable, because the failure might be temporary.
+ * Chooses the SASL mechanism, and gets a token from the application if one is needed.
+ *
+ * Any failure is reported as a BrokerError. If the application's token callback throws or times
+ * out, the error is retriable, because the failure might be temporary.
  */
 async function mechanismOf(settings: LoginSettings): Promise<Mechanism> {
   const { clock } = settings;

@@ -23,7 +23,10 @@ const gzipCodec: CompressionCodec = {
     gunzip(bytes, Number.isFinite(bytesMax) ? { maxOutputLength: Math.max(bytesMax, 1) } : {}),
 };
 
-/** A `catch` handler on a dynamic import tells bundlers that the package is optional. */
+/**
+ * A `catch` handler that only rethrows. It exists because bundlers treat a package as optional if
+ * its dynamic import has a `catch` handler.
+ */
 const rethrow = (error: unknown): never => {
   throw error;
 };

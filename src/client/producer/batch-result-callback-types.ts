@@ -16,11 +16,11 @@ export type Outcome =
  */
 export interface SliceOwner {
   /**
-   * Called before the caller's records for `partition` are added to batches. Returns the object in
-   * which the caller collects the result for that partition.
+   * Called before the owner's records for `partition` are added to batches. Returns the object that
+   * will hold the result for that partition.
    *
-   * The object is later passed to `settle` as the `metadata` of the first slice. Any further slices
-   * have no `metadata`.
+   * This object becomes the `metadata` of the first slice. If the records span several batches, the
+   * later slices have no `metadata`.
    */
   addPartition(partition: number): RecordMetadata | undefined;
   /**

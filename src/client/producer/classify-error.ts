@@ -1,4 +1,7 @@
-/** Classifies produce errors by what they imply about the batch. */
+/**
+ * Classifies produce errors. For example, it determines whether an error is transient, and whether
+ * the batch might have been written despite the error.
+ */
 import type { Acks } from '../../api/broker-api.ts';
 import { errorNameOf, ERRORS } from '../../model/errors.ts';
 import { KafkaJSConnectionError, KafkaJSProtocolError } from '../errors.ts';

@@ -88,7 +88,10 @@ function timestampOf(given: unknown): number | undefined {
   return wholeNumber('timestamp', given, -1);
 }
 
-/** Converts a message to the form that custom partitioners receive. */
+/**
+ * Prepares a message for a custom partitioner. Binary keys, values and headers are converted with
+ * `toBytes`, and the timestamp is converted to a string.
+ */
 export function bytesInside(
   message: Message,
   toBytes: (bytes: Uint8Array) => Bytes,

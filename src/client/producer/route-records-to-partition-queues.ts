@@ -79,9 +79,11 @@ export class RecordSender {
   }
 
   /**
-   * Creates a sender for one transaction. It shares this sender's buffer, but its sequence numbers
-   * start at 0. It calls `writes` before its first batch to each partition, to tell the caller that
-   * the transaction has started writing.
+   * Creates a sender for one transaction. The new sender shares this sender's buffer, but starts
+   * its sequence numbers at 0.
+   *
+   * `writes` is a callback that tells the caller that the transaction has started writing. It is
+   * called before the first batch is sent to each partition.
    */
   inEpoch(identity: ProducerIdentity, writes: () => void): RecordSender {
     const { cluster, settings, partitioner, buffer } = this;

@@ -1,4 +1,7 @@
-/** The unsent batches of a partition queue. Only the last one accepts records. */
+/**
+ * The producer's queue of unsent batches for one partition. New records are added only to the last
+ * batch.
+ */
 import type { Clock } from '../../platform/clock.ts';
 import { type NewRecord, recordBytesMax } from '../../record/batch-builder.ts';
 import { BATCH_HEADER_BYTES } from '../../record/batch-header.ts';
@@ -85,9 +88,9 @@ export class BatchQueue {
   shift(): OutboxBatch | undefined {
     const batch = this.batches.shift();
     const { sizeBytes = 0, bytesMax = 0 } = batch ?? {};
-    // The next batch's buffer is sized from `lastBytes`, so store this batch's size there. The
-    // exception is a batch that was small only because it had a reduced size limit (see `open`).
-    // Its size would make the next buffer too small.
+    // Store this batch's size in `lastBytes`, which is used to size the next batch's buffer.
+    // However, the first batches of a burst have a reduced size limit (see `open`). If such a batch
+    // is more than half full, it must not lower `lastBytes`, or the next buffer would be too small.
     const wasCutShort = bytesMax < this.batchBytesMax && sizeBytes * 2 > bytesMax;
     if (!wasCutShort || sizeBytes > this.lastBytes) this.lastBytes = sizeBytes;
     if (this.batches.length === 0) this.isFlushing = false;

@@ -57,7 +57,10 @@ interface Held {
    * renewal of such a record as the start of its last delivery attempt.
    */
   isRenewable: boolean;
-  /** When the pending renewal was first sent. */
+  /**
+   * When the worker started trying to renew this record's lock. Undefined if no renewal is in
+   * progress.
+   */
   renewingSinceMs: number | undefined;
 }
 

@@ -116,8 +116,9 @@ export class Delivery {
     const where = { topic, partition, offset, attempt, stack };
     this.context.logger.error(`The handler failed: ${reasonOf(thrown)}`, where);
     if (this.isOver) return;
-    // During shutdown, the handler may find the application's producer disconnected. That does not
-    // count as a failure of the job.
+    // During shutdown, a handler can fail just because a client that it uses, such as the
+    // application's producer, is already disconnected. So release the record without counting a
+    // failed attempt.
     if (thrown instanceof KafkaJSError && this.host.isStopping()) return this.putBack();
     const reason = textOf(thrown);
     const disposition = isFinal(thrown) ? ({ type: 'reject', reason } as const) : undefined;

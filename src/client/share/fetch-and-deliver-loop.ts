@@ -27,9 +27,9 @@ import type { Receiver } from './deliver-records-to-application.ts';
  */
 const UNCONFIRMED_PER_SLOT = 8;
 /**
- * Prefetching raises the limit on pending acknowledgements. If the worker prefetches 100 records at
- * a time, the limit grows by 200. That covers the 100 records being handled, and the previous 100,
- * whose acknowledgements are still being stored.
+ * Each prefetched record raises the limit on pending acknowledgements by this number. For example,
+ * prefetching 100 records raises the limit by 200: 100 for the records being handled, and 100 for
+ * the previous records, whose acknowledgements are still being stored.
  */
 const UNCONFIRMED_AHEAD = 2;
 /**
@@ -247,9 +247,11 @@ export class ShareRun {
     if (delivery.isOver) this.suspect = undefined;
     if (delivery.isOver || suspect.isStarting) return;
     suspect.isStarting = true;
-    // Renew the lock just before the job starts, because the renewal makes the leader count the
-    // job's last delivery attempt. If the lock were renewed earlier and a different job then
-    // crashed this worker, this job would lose its last attempt without having run.
+    // This job has one delivery attempt left, and the leader counts that attempt when the lock is
+    // renewed. So renew the lock only when the job is about to start.
+    //
+    // Suppose that the lock were renewed earlier, and another job then crashed this worker. This
+    // job would lose its last attempt without having run.
     void delivery.renew().then(() => {
       this.assignSlots([delivery]);
       this.wake();

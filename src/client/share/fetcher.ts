@@ -18,8 +18,8 @@ export interface Wanted {
 
 export class Fetcher {
   /**
-   * True from the time the worker starts a fetch until it has taken over the fetched records. The
-   * worker sets and clears this flag.
+   * True from the start of a fetch until the consumer's main loop has handled the result. That loop
+   * (fetch-and-deliver-loop.ts) sets and clears this flag.
    */
   isBusy = false;
   private readonly context: MemberContext;

@@ -77,11 +77,11 @@ export class TopicReader {
   }
 
   /**
-   * Yields the topic's batches, in order within each partition. Requesting the next batch releases
-   * the previous one.
+   * Yields the topic's batches, in order within each partition. A batch counts against the
+   * flow-control limit until the caller requests the next one.
    *
-   * If the `marksNow` option is set, it also yields the string 'current' when it has delivered all
-   * records that existed when the read began.
+   * If the `marksNow` option is set, this method also yields the string 'current' once it has
+   * delivered all records that existed when the read began.
    *
    * Throws kafkajs errors, or the signal's abort reason.
    */

@@ -270,8 +270,9 @@ export interface Admin {
     withRecords?: boolean;
   }): Promise<{ topic: string; partitions: SharePartitionOffsets[] }[]>;
   /**
-   * Sets the start offsets and clears all delivery attempt counts in these partitions. Like the
-   * next two methods, it requires that the group has no members.
+   * Sets the start offsets of these partitions and clears their delivery attempt counts. The group
+   * must have no members. `resetShareGroupOffsets` and `deleteShareGroupOffsets` have the same
+   * requirement.
    */
   setShareGroupOffsets(options: {
     groupId: string;

@@ -8,7 +8,10 @@ export function Empty({ children }: { readonly children: ComponentChildren }) {
   return <div class="state">{children}</div>;
 }
 
-/** Appears after a short delay, to avoid flicker. */
+/**
+ * A loading indicator. A CSS animation delays its appearance, so that it does not flicker when the
+ * data arrives quickly.
+ */
 export function Loading() {
   return (
     <div class="state loading" role="status">

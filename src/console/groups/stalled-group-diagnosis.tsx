@@ -16,8 +16,7 @@ export function Findings({ findings, notAsked }: Pick<ExplanationView, 'findings
   return (
     <ul class="group-findings">
       {findings.map((finding) => (
-        // Key the item by what the finding is about, because the finding's text changes every
-        // second.
+        // The list key does not include the finding's text, because that text changes every second.
         <li key={keyOf(finding)} class={finding.level}>
           <FindingText finding={finding} />
         </li>

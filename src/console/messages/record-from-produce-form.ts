@@ -90,7 +90,10 @@ function headerFrom(line: string, index: number): { key: string; value: Uint8Arr
   return { key: line.slice(0, at).trim(), value: encoder.encode(line.slice(at + 1).trim()) };
 }
 
-/** Chooses a partition as Kafka's clients do, so that a key stays with its other records. Without a key, any partition will do. */
+/**
+ * Chooses a partition by hashing the key as Kafka's clients do, so that records with the same key
+ * go to the same partition. A record without a key goes to a random partition.
+ */
 export function partitionFor(key: RecordToSend['key'], partitionCount: number): number {
   if (key === null || key === undefined) return Math.floor(Math.random() * partitionCount);
   const bytes = typeof key === 'string' ? encoder.encode(key) : key;

@@ -27,7 +27,8 @@ export function Health({
   const { isHealthy, reasons, commands } = health;
   const { brokersConnected, brokersKnown, partitionsWithoutLeader } = health;
   const { partitions, partitionsUnderReplicated } = health;
-  // While disconnected, a stale green status would be misleading.
+  // Show the health as unknown while the console is disconnected from the broker, because the last
+  // status might be out of date.
   const isDisconnected = link.value.state === 'lost';
   const rows = reasons.map((reason, at) => (
     <Reason key={reason} reason={reason} command={commands?.[at]} />

@@ -33,7 +33,9 @@ export function Overview() {
   );
 }
 
-/** A placeholder row until `/v1/brokers` has responded. */
+/**
+ * Builds a broker's table row with empty statistics. It is shown until `/v1/brokers` has responded.
+ */
 function withoutLoad(broker: ClusterView['brokers'][number]): BrokersView['brokers'][number] {
   return { ...broker, state: null, replicas: null, leads: null, traffic: null, problem: null };
 }

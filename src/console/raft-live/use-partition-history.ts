@@ -1,6 +1,6 @@
 /**
- * Loads a partition's history. Brokers read it from disk, so it is refreshed infrequently, but
- * immediately after a leader change.
+ * Loads a partition's history. It is refreshed only every 10 seconds, because the brokers have to
+ * read it from disk. A leader change triggers an immediate refresh.
  */
 import { useMemo, useRef } from 'preact/hooks';
 import type { PartitionHistory } from '../../api/views/partition-and-group-history.ts';

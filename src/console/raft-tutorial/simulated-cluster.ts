@@ -58,10 +58,8 @@ export class World {
   private hasMoved = false;
   private sent = 0;
   /**
-   * The number of records created so far. It determines the label of the next record.
-   *
-   * The next field holds the labels of the records that the logs start with, keyed by index and
-   * term.
+   * `records` counts the records created so far, and determines the label of the next one.
+   * `firstRecords` holds the labels of the records in the initial logs, keyed by index and term.
    */
   private records = 0;
   private readonly firstRecords = new Map<string, string>();

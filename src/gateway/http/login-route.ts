@@ -1,10 +1,10 @@
 /**
- * `/v1/login` lets a page keep its token out of reach of its scripts. POST takes the token from an
- * `Authorization` header and sets it as a cookie, which the browser then sends with every request
- * and WebSocket of the page. DELETE removes the cookie.
+ * `/v1/login` stores a web page's token in an HttpOnly cookie, which scripts cannot read. POST
+ * takes the token from the `Authorization` header and sets the cookie. The browser then sends the
+ * cookie with every request, including WebSocket handshakes. DELETE removes the cookie.
  *
- * Cross-origin pages need a preflight to send that header, so only origins listed in
- * `allowed.origins` can log in.
+ * A cross-origin page needs a CORS preflight to send the `Authorization` header. So it can log in
+ * only if its origin is listed in `allowed.origins`.
  */
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { BrokerError } from '../../model/errors.ts';
@@ -21,7 +21,10 @@ import { httpError, httpFailure, json, type HttpResponse } from './response-buil
 export const LOGIN_PATH = '/v1/login';
 
 const METHODS = 'POST, DELETE';
-/** Browsers silently drop a cookie larger than 4096 bytes. */
+/**
+ * The maximum size of a login token. The token is stored in a cookie, and browsers silently drop a
+ * cookie larger than 4096 bytes.
+ */
 const TOKEN_BYTES_MAX = 3800;
 const SECONDS = 1000;
 

@@ -7,7 +7,7 @@ import type { HttpResponse } from './response-builders.ts';
 
 export interface RouteModules {
   readonly broker: BrokerApi;
-  /** The client's permissions, for routes that do not call the broker. */
+  /** The client's permissions, for routes that check or report permissions themselves. */
   readonly access: Access;
   /**
    * Returns the reasons why the broker is not ready, each as one sentence. The list is empty if the

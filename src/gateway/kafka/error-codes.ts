@@ -53,7 +53,10 @@ const GROUP_ERRORS_BY_REQUEST = {
   OffsetFetch: { COORDINATOR_NOT_AVAILABLE: 'COORDINATOR_LOAD_IN_PROGRESS' },
 } satisfies Readonly<Record<string, ErrorOverrides>>;
 
-/** For metadata changes. While the metadata partition has no leader, there is no controller. */
+/**
+ * The error mapping for requests that change the metadata. If the metadata partition has no leader,
+ * there is no controller, so clients get NOT_CONTROLLER.
+ */
 const ADMIN_ERRORS: ErrorOverrides = {
   LEADER_NOT_AVAILABLE: 'NOT_CONTROLLER',
   NOT_LEADER_OR_FOLLOWER: 'NOT_CONTROLLER',

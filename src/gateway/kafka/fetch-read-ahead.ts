@@ -363,14 +363,11 @@ function isFull({ bytes, bytesMax }: Cursor): boolean {
 }
 
 /**
- * Returns the time until which the fetch should wait for polls that are expected to return soon, or
- * 0 if there are none. Each poll gets at most `SLOW_PARTITION_MS`.
+ * Returns the deadline until which the Fetch waits for slow partitions, or 0 if it has none to wait
+ * for. It waits at most `SLOW_PARTITION_MS` for a partition's leader, and only in these cases:
  *
- * A poll is expected to return soon in two cases:
- *
- * - It is the first poll of its partition.
- * - Its partition is known to have more records. This case counts only while the fetch has no
- * records to return.
+ * - The leader has not yet responded to the first poll for the partition.
+ * - The partition is known to have more records, and the Fetch has no records to return so far.
  */
 function dueMs(cursors: readonly Cursor[], startMs: number): number {
   const hasRecords = cursors.some(({ bytes }) => bytes > 0);

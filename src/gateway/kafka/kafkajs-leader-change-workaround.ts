@@ -48,7 +48,10 @@ export async function isForwarded(clientId: string | null, at: CallContext): Pro
   return oneLeaderFor(clientId, { cluster, nodes }, broker) === cluster.nodeId;
 }
 
-/** Rendezvous hashing: when a broker leaves or joins, only its own clients are reassigned. */
+/**
+ * Scores a broker for a client. The client uses the broker with the highest score (rendezvous
+ * hashing). So when a broker joins or leaves, clients move only to or from that broker.
+ */
 function weightOf(clientId: string, nodeId: NodeId): number {
   return murmur2(new TextEncoder().encode(`${nodeId} ${clientId}`)) >>> 0;
 }

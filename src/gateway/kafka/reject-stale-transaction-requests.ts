@@ -120,9 +120,9 @@ export class ConnectionTransactions {
    * is a workaround for clients that never retry an EndTxn.
    *
    * Suppose that the coordinator moves to another broker during transaction 5, and moves back
-   * during transaction 6. This connection last saw transaction 5, so a valid EndTxn for transaction
-   * 6 would be rejected as stale. A new connection has no such outdated state. Closing the old one
-   * also discards any requests that are still in flight.
+   * during transaction 6. This connection still remembers transaction 5, so a valid EndTxn for
+   * transaction 6 would be rejected as stale. Closing the connection makes the client open a new
+   * one, which remembers no transaction. It also discards any requests that are still in flight.
    */
   closeIfCoordinatorMoves(isCoordinator: () => Promise<boolean>): void {
     const { clock, drain } = this.modules;
@@ -143,8 +143,8 @@ export class ConnectionTransactions {
 
   /**
    * Stops tracking the producer's transaction after it has ended on this connection. Call this only
-   * for clients that never retry an EndTxn. With other clients, a duplicate EndTxn could still
-   * arrive.
+   * for clients that never retry an EndTxn. For clients that do retry, the tracking is still needed
+   * to detect a late duplicate of the EndTxn.
    */
   forget(producer: ProducerIdentity): void {
     this.numbers.delete(keyOf(producer));

@@ -135,7 +135,10 @@ function translated({ firstOffset, lastOffset, acknowledgeTypes }: Batch): Ackno
   };
 }
 
-/** Both fields are -1 when there is no hint, because 0 is a valid broker id. */
+/**
+ * The leader hint to send when there is no leader to report. It uses -1, because 0 is a valid
+ * broker id.
+ */
 export const NO_LEADER: LeaderHint = { leaderId: -1, leaderEpoch: -1 };
 
 /** The error code and message for a partition, with a leader hint if the error calls for one. */

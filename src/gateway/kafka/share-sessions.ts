@@ -59,8 +59,8 @@ export class ShareSessions {
   }
 
   /**
-   * As in Kafka, a member that reopens its session on the same connection keeps its records and may
-   * still acknowledge them.
+   * Opens a share session. If the member already has a session on the same connection, it keeps its
+   * acquired records and can still acknowledge them, as in Kafka.
    */
   open(member: ShareMember, gone: AbortSignal): ShareSession {
     const before = this.entries.get(memberKey(member));

@@ -67,9 +67,9 @@ interface Turn {
 }
 
 /**
- * The subscriptions of a connection read one at a time. This is the initial limit on how long one
- * read can hold up the others. A read that takes longer is probably waiting for a leader or a disk,
- * so it continues in the background and the next subscription starts reading.
+ * How long one subscription's read can block the other subscriptions of the connection, which take
+ * turns to read. A slower read is probably waiting for a leader or a disk, so it continues in the
+ * background while the next subscription reads. This is the initial value of `turnMs`.
  */
 const TURN_MS_MIN = 100;
 /**
@@ -118,12 +118,12 @@ export class Subscription implements FetchReceiver {
    */
   readonly started: Promise<Start & ReadState>;
   /**
-   * How long one read may keep space reserved in the connection's send buffer. Other subscriptions
-   * might be waiting for that space.
+   * How long space in the connection's send buffer stays reserved for one read. The time is limited
+   * because other subscriptions might be waiting for that space.
    *
-   * If a read takes longer and then finds the buffer full, its records are dropped, and this limit
-   * doubles. Without the doubling, every read could be dropped for a subscriber that has a slow
-   * connection and a distant leader.
+   * Suppose that a read outlasts its reservation, and the buffer fills up in the meantime. The
+   * records of that read are then dropped, and this limit is doubled. Without the doubling, a
+   * subscriber whose reads are always slow might never receive any records.
    */
   turnMs = TURN_MS_MIN;
   private readonly from: SubscriptionFrom;

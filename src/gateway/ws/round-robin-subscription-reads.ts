@@ -85,7 +85,10 @@ export class Subscriptions implements SubscriptionOutput {
     return this.active.has(id);
   }
 
-  /** Rejects with a BrokerError, in which case no subscription is created. */
+  /**
+   * Creates a subscription and returns the encoded response. On failure, the promise rejects with a
+   * BrokerError and no subscription is created.
+   */
   async subscribe(id: number, wire: flotilla.v1.SubscribeRequest.$Properties): Promise<Answer> {
     const { partition, keyPrefix, ...wanted } = subscribeRequest.fromWire(wire);
     const { access, allowance, broker, clock, fanOut, limits } = this.modules;

@@ -1,7 +1,7 @@
 /**
- * Tracks a subscriber's position in a partition, and recovers when the log no longer has that
- * offset: it skips a gap left by retention, or moves back to where the log was truncated. Each such
- * jump is kept in `continuity` until it has been reported to the client.
+ * Tracks a subscriber's position in a partition, and corrects it when the log no longer has that
+ * offset. The position jumps forward if retention has deleted the records, and back if the log was
+ * truncated. The `continuity` field remembers each jump until the client has been notified.
  */
 import { invariant } from '../../base/invariant.ts';
 import type {
@@ -28,9 +28,11 @@ import type { SubscriptionReads } from './subscription-fetch-with-acl-check.ts';
 
 export type RecoveryAction =
   /**
-   * Retry the fetch immediately. This is returned after the read position has been corrected. It is
-   * also returned after the leader has confirmed that it is still the leader, because its next
-   * response can then be trusted.
+   * Retry the fetch immediately. This action is returned in two cases:
+   *
+   * - The subscriber's position has just been corrected.
+   * - The fetch got OFFSET_OUT_OF_RANGE, which a deposed leader can return wrongly. Leadership has
+   * since been confirmed, so the next response can be trusted.
    */
   | { readonly kind: 'again' }
   | { readonly kind: 'later' }
@@ -200,9 +202,12 @@ export class ReadPosition {
   }
 
   /**
-   * Handles UNKNOWN_LEADER_EPOCH, which means that the subscriber has seen a later epoch than the
-   * leader's. If that leader is out of date, the read is retried later. Otherwise the subscriber
-   * was reading a different log, so it starts over.
+   * Handles UNKNOWN_LEADER_EPOCH, which means that the subscriber's epoch is higher than that of
+   * the broker that served the read.
+   *
+   * This method asks the current leader for its epoch. If that epoch is at least the subscriber's,
+   * the error came from a stale broker, so the read is retried later. If it is lower, the
+   * subscriber was reading a different log, so it starts over.
    */
   private async refreshEpoch(): Promise<RecoveryAction> {
     const { leaderEpoch } = await this.list('latest');

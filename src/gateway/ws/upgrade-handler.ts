@@ -72,8 +72,9 @@ interface ClientSession {
 /** Accepts clients of the `kafka` subprotocol. */
 export interface KafkaOverWebSocket {
   /**
-   * `broker` is the target broker, or undefined if the client accepts any broker. `login` is
-   * undefined if the listener does not require a login.
+   * Starts a Kafka session on the connection. `broker` is the id of the broker that the client
+   * asked for, or undefined if any broker will do. `login` is set only if the listener requires
+   * authentication.
    */
   accept(
     connection: WsConnection,

@@ -1,7 +1,6 @@
 /**
- * Adapts a `ws` socket to a platform Connection, with one frame per binary message. Both the
- * gateway and the Node client use it. Unlike the sessions, it depends on Node, because it holds a
- * real socket.
+ * Implements the `Connection` interface on top of a WebSocket from the `ws` package. Each binary
+ * WebSocket message carries one frame. Both the gateway and the Node client use this class.
  */
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';

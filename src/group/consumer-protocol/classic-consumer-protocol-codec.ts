@@ -1,4 +1,7 @@
-/** Kafka's ConsumerProtocolSubscription and ConsumerProtocolAssignment, for classic members and for tools that read them. */
+/**
+ * Encodes and decodes Kafka's ConsumerProtocolSubscription and ConsumerProtocolAssignment. Classic
+ * group members exchange these structures, and admin tools read them.
+ */
 import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';
 import { TOPIC_NAME_LENGTH_MAX, type PartitionKey } from '../../model/topic-partition.ts';

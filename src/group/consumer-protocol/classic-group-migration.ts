@@ -198,9 +198,10 @@ export function afterLoss(step: CoordinatorStep, group: ConsumerGroup, reason: s
 }
 
 /**
- * Converts a group back to the classic protocol once it has only classic members. The group's
- * latest epoch becomes the generation id. So the conversion waits until all members have reached
- * that epoch, because a member with a different epoch could no longer commit offsets.
+ * Converts a group back to the classic protocol once it has only classic members.
+ *
+ * The conversion waits until every member has reached the group's latest epoch. That epoch becomes
+ * the classic generation id, so a member on an older epoch would be unable to commit offsets.
  */
 export function downgradeIfDue(step: CoordinatorStep, group: ConsumerGroup): boolean {
   const { cluster } = group;

@@ -23,9 +23,9 @@ export function wakeConsumers(step: CoordinatorStep, group: ConsumerGroup): void
   if (group.members.size < sizeBefore) afterLoss(step, group, 'a member did not answer in time');
   if (step.offsetsGroupOf(group).consumers !== group) return;
   for (const task of [resolveSome, assignIfDue, releaseDue]) {
-    // All tasks write their records into one batch, and each task can fill up to half of it. So if
-    // the batch is already half full, skip the task, and schedule an immediate wake-up to run it
-    // then.
+    // All tasks write their records into the same batch, and one task can fill up to half of it. If
+    // the batch is already half full, the task might not fit. Postpone it to the next wake-up, and
+    // schedule that wake-up immediately.
     if (step.isHalfFull) group.wakeBy(step.nowMs);
     else task(step, group);
   }

@@ -58,8 +58,8 @@ export function consumerHeartbeat(
       ? join(step, request)
       : heartbeatOfExistingMember(step, request, owned);
   release(step, group, member);
-  // If `member.connection` is set, the member is returning after a disconnect. While it was gone,
-  // its subscription regex might have been resolved using only the other members' permissions. So
+  // A member with `connection` set is returning after a disconnect. While it was away, the
+  // coordinator might have matched its subscription regex without checking its permissions. So
   // remove any matched topics that this member is not allowed to describe.
   if (member.connection !== undefined) hideForbidden(step, group, member);
   group.markAlive(member, step.nowMs);

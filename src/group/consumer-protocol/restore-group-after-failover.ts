@@ -46,9 +46,9 @@ export function restoreConsumers(
 }
 
 /**
- * Recomputes the group's last assignment (`past`) after this broker has caught up with the
- * metadata. Building it requires looking up topic names by id, and some names might have been
- * unknown when the group was first restored.
+ * Rebuilds the group's most recent assignment (`past`) once this broker has caught up with the
+ * metadata. The assignment needs topic names, and some of those might have been unknown when the
+ * group was first restored.
  */
 export function restoreTargets(offsetsGroup: Group): void {
   const { consumers: group } = offsetsGroup;

@@ -23,8 +23,8 @@ const BATCH_BYTES_PER_PARTITION = 128;
  */
 const BATCH_PART = 1 / 16;
 /**
- * Existing members get 1.5 times the limits of new members, because a rejection would be a fatal
- * error for a running consumer.
+ * Size limits are multiplied by this factor for members that are already in the group. They get the
+ * extra room because rejecting a running consumer would be a fatal error for it.
  */
 const GROWTH = 3 / 2;
 

@@ -58,8 +58,9 @@ export function assignorOf({ members }: ConsumerGroup): string {
 }
 
 /**
- * True if an earlier coordinator assigned partitions that this broker's metadata does not have yet.
- * They must not be treated as deleted.
+ * True if the group is assigned partitions that are missing from this broker's metadata, and that
+ * metadata has not caught up yet. The previous coordinator might have had newer metadata, so the
+ * missing partitions must not be treated as deleted.
  */
 export function isMetadataBehind(step: CoordinatorStep, group: ConsumerGroup): boolean {
   if (step.state.isMetadataCurrent) return false;

@@ -215,8 +215,7 @@ function isSame(a: StoredMember, b: StoredMember): boolean {
  * Adds newly created topics to the group's stored state. This is needed because a member can
  * subscribe to a topic before it exists.
  *
- * If the list `among` is given, at least one topic in it must be newly created. Otherwise nothing
- * is added.
+ * If `among` is given, the function returns early unless that list names a newly created topic.
  */
 export function findAwaitedTopics(share: ShareStep, among?: readonly string[]): void {
   const isNew = (name: string): boolean => {

@@ -29,7 +29,7 @@ import {
 import { ShareStep, type ShareGroupContext } from './coordinator-request-context.ts';
 
 const NO_BYTES = new Uint8Array();
-/** The default context, for a coordinator that never has share groups. */
+/** A stub context, which is used if the coordinator is created without share group options. */
 const NOWHERE: ShareGroupContext = {
   topic: () => undefined,
   timesOf: () => ({ sessionTimeoutMs: 0, heartbeatIntervalMs: 0 }),

@@ -1,7 +1,7 @@
 /**
- * The coordinator stores a share group's position (its delivery progress) in each partition. This
- * file handles requests from partition leaders to store a position, and requests from operators to
- * change one.
+ * Handles the requests that change a share group's position (its delivery progress) in a partition.
+ * The group coordinator stores these positions. Partition leaders send updates as records are
+ * consumed, and operators can alter a position.
  */
 import { BrokerError } from '../../model/errors.ts';
 import { uuid } from '../../model/branded-id-and-offset-types.ts';

@@ -57,8 +57,8 @@ export interface SeenStart extends StartMark {
 
 export interface StartsFile {
   /**
-   * This broker's own history: the latest mark from each time that it was started, oldest first. No
-   * start is skipped, so the `start` numbers are consecutive.
+   * The latest version of the data directory from each run of this broker, oldest first. No run is
+   * skipped, so the `start` numbers are consecutive.
    */
   readonly own: readonly StartMark[];
   /** The newest mark that this broker has received from each of the other brokers. */
@@ -124,8 +124,9 @@ export class StartHistory {
   }
 
   /**
-   * Increments the counter in this broker's current mark, so that earlier copies of the data
-   * directory can be recognized as outdated. Resolves with the new mark once it is on disk.
+   * Creates a new version of the data directory by incrementing the counter `mark`, so that earlier
+   * copies of the directory can be recognized as outdated. Resolves with the new version once it is
+   * on disk.
    */
   async markTime(): Promise<StartMark> {
     const { start, startId, mark } = await this.now();
@@ -133,9 +134,9 @@ export class StartHistory {
   }
 
   /**
-   * Checks a position in this broker's history that another broker remembers. Returns true if this
-   * data directory has reached that position: it has recorded the same broker start, with a counter
-   * of at least `mark`. Also returns true if the start is too old to still be in the file.
+   * Checks a directory version that another broker remembers. Returns false if this data directory
+   * never had that version, which means that the directory is an old copy. If the version is too
+   * old to still be listed in the `starts` file, returns true.
    */
   knows({ start, startId, mark }: StartMark): boolean {
     const oldest = this.own[0]?.start ?? 1;

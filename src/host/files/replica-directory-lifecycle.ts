@@ -147,12 +147,10 @@ export class ReplicaFiles {
       metadataPartition !== undefined && partitionKey(metadataPartition) === key;
     const disk = isMetadataPartition ? reserve.priorityDisk : this.modules.disk;
     const generation = this.generationOf(spec);
-    // Restore the partition's marker file if it was lost (removed-replica-marker-files.ts). That
-    // file records the replica's generation, a number that increases each time the replica is
-    // recreated on this broker.
-    //
-    // The broker always writes a marker file before it recreates a replica. So if the partition
-    // directory has a generation above 0, the file should exist.
+    // Each time a replica is recreated on this broker, it gets a higher generation number. The
+    // broker first records that number in a marker file (removed-replica-marker-files.ts). So if
+    // the partition directory has a generation above 0 but there is no marker file, the file was
+    // lost. In that case, write it again.
     const mayLackMark = !marks.has(key) && hardState.read(key) !== undefined;
     if (mayLackMark && generation > 0) {
       const lies = await this.directories.generationOf(spec.topic, spec.id);
@@ -268,9 +266,9 @@ export class ReplicaFiles {
   }
 
   /**
-   * Handles partitions that were first moved off this broker and later deleted. The move left a
-   * marker on this broker. This method replaces that marker with a tombstone, so that the partition
-   * is never opened again.
+   * Handles partitions that were moved off this broker and later deleted. The move left a file on
+   * this broker that records the replica's removal. This method replaces that file with a
+   * tombstone, so that the partition is never opened again.
    */
   async tombstoneRemoved(
     isDeleted: (id: PartitionId) => boolean,

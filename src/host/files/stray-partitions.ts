@@ -107,15 +107,15 @@ export class Leftovers {
   }
 
   /**
-   * Finds the directories of partitions that `isKnown` reports as not assigned to this broker. The
-   * metadata must be up to date.
+   * Finds the directories of partitions that are not assigned to this broker, according to
+   * `isKnown`. The metadata must be up to date.
    *
-   * `namesInUse` holds the directory names of the assigned partitions. These directories are
-   * normally skipped, but the first check (see the top of this file) examines them too. Suppose
-   * that `orders-0` still holds the log of a different topic that was also named `orders`. The
-   * first check must list that log in the file `unclaimed`, so that it is kept. Otherwise the
-   * broker would move the log aside when it opens the assigned partition, and delete it at the next
-   * startup.
+   * `namesInUse` holds the directory names of the assigned partitions. Those directories are
+   * skipped, except in the first scan, which creates the `unclaimed` file.
+   *
+   * Suppose that `orders-0` still holds the log of another topic that was also named `orders`. The
+   * first scan must list that log in `unclaimed`, so that it is kept. Otherwise the broker would
+   * move the log aside when it opens the assigned partition, and delete it at the next startup.
    */
   async find(
     isKnown: (id: PartitionId) => boolean,

@@ -28,7 +28,8 @@ export interface Hello extends PeerIdentity {
    * regular connection between brokers.
    */
   readonly client?: PassedClient;
-  // The current version of the sender's data directory (broker-start-history.ts).
+  // Identifies the sender's current startup and how recent its data directory is
+  // (broker-start-history.ts).
   //
   // Brokers that run Flotilla's first release do not know this field or the ones below.
   readonly start?: StartMark;
@@ -49,10 +50,12 @@ export interface Hello extends PeerIdentity {
 }
 
 /**
- * Why a handshake was rejected. `outdated`: the rejecting broker is itself running on an old copy
- * of its data directory. `runs-already`: another process is running under the rejected broker's
- * identity. `removed`: the rejected broker was removed from the cluster. A rejection without a
- * cause means that the rejected broker is not accepted as a member of the cluster.
+ * Why broker A rejected a handshake from broker B:
+ * - `outdated`: A itself is running on an old copy of its data directory.
+ * - `runs-already`: another process is already running with B's identity.
+ * - `removed`: B was removed from the cluster.
+ *
+ * A rejection without a cause means that A does not accept B as a member of the cluster.
  */
 export type RefusalCause = 'outdated' | 'runs-already' | 'removed';
 
@@ -74,8 +77,9 @@ const KIND_REFUSAL = 2;
 const KIND_WELCOME = 3;
 const KIND_TUNNEL_HELLO = 4;
 /**
- * The handshake for a tunneled client that must log in. It has its own kind, so that brokers
- * without login support reject the tunnel instead of giving the client full access.
+ * Opens a tunnel (a client connection that one broker relays to another) for a client that must log
+ * in. This is a separate frame kind, so that a broker without login support rejects the tunnel
+ * instead of giving the client full access.
  */
 const KIND_LOGIN_TUNNEL_HELLO = 5;
 /**

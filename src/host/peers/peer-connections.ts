@@ -497,10 +497,11 @@ export class Peers {
     const link = this.links.get(hello.nodeId);
     const known = link?.openTo;
     if (link === undefined || known === undefined) return undefined;
-    // Accept a reconnect from the process that is already connected, which has the same `startId`.
+    // If the handshake has the same `startId` as the existing connection, the same process is
+    // reconnecting, so accept it.
     //
-    // A broker that is starting up sends an identity check before it has a `startId`. Such a
-    // handshake always comes from a new process, so it counts as a possible duplicate.
+    // A broker that is still starting up has no `startId` when it sends its identity check. That is
+    // always a new process, so it must be checked for being a duplicate.
     const isNew = hello.isIdentityCheck === true && hello.start === undefined;
     if (!isNew && known.start?.startId === hello.start?.startId) return undefined;
     const { connectionNumber } = link;

@@ -39,7 +39,10 @@ type WireCleanEndResponse = flotilla.peer.v1.CleanEndResponse;
 
 const PORT_MAX = 65_535;
 
-/** After the header come the payloads of messages, then of requests, then of responses. */
+/**
+ * Encodes the items as one frame. The header comes first, followed by the payloads of Raft
+ * messages, requests and responses, in that order.
+ */
 export function encodePeerFrame(items: readonly PeerItem[]): readonly Uint8Array[] {
   const messages: WrittenMessage[] = [];
   const payloads: Uint8Array[] = [];

@@ -72,9 +72,10 @@ export class CompactionPass {
    */
   private readonly aborted = new Set<number>();
   /**
-   * The log start offset, rounded down to the start of a batch. Clients can no longer read the
-   * batches below it. So the pass treats any transactional batch there as aborted, without checking
-   * how its transaction ended.
+   * The log start offset, rounded down to the start of a batch.
+   *
+   * The pass treats every transactional batch below this offset as aborted, without looking up how
+   * its transaction ended. That is safe because clients can no longer read those batches.
    */
   private deletedBefore = 0;
 
@@ -110,12 +111,12 @@ export class CompactionPass {
     const newest = new NewestOffsets(Math.min(keysMax, keysWanted), this.modules.hash);
     const before = await this.findNewest(newest, from, end);
     if (before === undefined) return false;
-    // Read both values before the `await`, so that they are consistent with each other. Together
-    // they decide which transaction markers can be removed.
+    // These two values decide which transaction markers can be removed. Every replica is compacted
+    // up to the offset in `cleanEverywhere`, so markers below it can normally be removed. But a
+    // marker must stay if some replica's producer state snapshot still lists its transaction as
+    // open. `openInBases` identifies those transactions.
     //
-    // All replicas are compacted up to `cleanEverywhere`, so markers below that offset can normally
-    // be removed. The exceptions are the transactions in `openInBases`, which some replica's
-    // producer state snapshot still lists as open.
+    // Read both values before the `await`, so that they are consistent with each other.
     const { cleanEverywhere, openInBases } = this.replica.compaction;
     const isMarkerNeeded = await this.replica.producers!.neededMarkers(
       this.replica.commitIndex,

@@ -98,8 +98,8 @@ export function needOf(
 }
 
 /**
- * Whether the active segment may be closed for compaction because it is idle or old. Kafka closes a
- * segment only on the next write, so an idle topic would never be compacted.
+ * True if the active segment is idle or old enough to be rolled, so that it can be compacted. Kafka
+ * rolls a segment only on the next write. With that rule, an idle topic would never be compacted.
  */
 function isLeft(
   open: SegmentView,

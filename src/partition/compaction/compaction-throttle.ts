@@ -24,8 +24,8 @@ const PAUSE_MS_MIN = 1;
  */
 const PAUSE_MS_MAX = 100;
 /**
- * If a pause lasts too long, for example because its timer fires 3 ms late, later pauses are
- * shortened by those 3 ms. This is the most time that can be saved up in that way.
+ * The maximum credit that compaction can earn by pausing longer than necessary. For example, if a
+ * timer fires 3 ms late, compaction earns 3 ms of credit, which shortens its next pause.
  */
 const CREDIT_MS_MAX = 20;
 /**

@@ -50,8 +50,9 @@ export interface UnknownRequest {
 }
 
 /**
- * The client id is not compact even in flexible headers, because a broker must be able to read a
- * header whose version it does not know.
+ * The client id is always a regular nullable string, even in flexible versions, where other strings
+ * use the compact encoding. That lets a broker read the header of a request whose version it does
+ * not know.
  */
 const CLIENT_ID = scalarCodec('string', { flexible: false, nullable: true });
 const TAGGED_FIELDS = compileStruct({}, 0, true);

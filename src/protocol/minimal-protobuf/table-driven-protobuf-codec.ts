@@ -166,8 +166,8 @@ class Message implements CompactMessage {
   }
 
   /**
-   * A repeated occurrence of a message field is merged into the earlier one. In a oneof, the last
-   * field wins.
+   * Reads a singular field. If an embedded message appears twice in the input, the two values are
+   * merged. If the field belongs to a oneof, the other fields of that oneof are cleared.
    */
   private readOne(reader: Reader, { name, type, oneof }: Field, message: Values): void {
     const before = Object.hasOwn(message, name) ? message[name] : null;

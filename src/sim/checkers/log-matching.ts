@@ -88,9 +88,11 @@ function keyOf({ nextOffset, ordinal }: Position): number {
 }
 
 /**
- * True if every record in `batch` is also in `whole`, which means that `batch` can be a compacted
- * copy of `whole`. `whole` is always the original batch, because the checker sees the leader's
- * append before any compacted copy.
+ * True if the first entry's batch could be a compacted copy of the second entry's batch (`whole`),
+ * that is, if all of its records are also in `whole`.
+ *
+ * The reverse check is not needed, because the checker always sees the original batch before any
+ * compacted copy.
  */
 function isPartOf({ batch }: NamedEntry, { batch: whole }: NamedEntry): boolean {
   if (batch === undefined || whole === undefined) return false;

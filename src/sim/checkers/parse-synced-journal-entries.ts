@@ -1,6 +1,7 @@
 /**
- * The journal of one disk, as parsed from its synced bytes. Each frame is parsed once, on first use
- * after its sync. All frames are parsed again if a file is deleted or rewritten.
+ * Parses the synced part of a simulated disk's journal (the write-ahead log that a broker's
+ * partitions share). Parsed entries are cached. If a journal file is deleted or rewritten, the
+ * whole journal is parsed again.
  */
 import { isSamePosition } from '../../model/log-position.ts';
 import { partitionKey } from '../../model/topic-partition.ts';

@@ -15,9 +15,9 @@ export interface RaftWatchOptions {
   readonly checkers: RaftCheckers;
   /**
    * Returns true if the topic might be deleted during the run. The logs of its replicas are then
-   * not compared, because they can legitimately differ. The replicas are deleted at different
-   * times, and a broker that replays old metadata briefly recreates a deleted replica, which has
-   * forgotten its vote.
+   * not compared, because they can legitimately differ. Brokers delete their replicas at different
+   * times. Also, a broker that replays old metadata can briefly recreate a deleted replica without
+   * its stored vote.
    */
   readonly isDeletable: (topic: string) => boolean;
   readonly broken: (error: unknown) => void;

@@ -44,8 +44,9 @@ export class PartitionHistory {
   }
 
   /**
-   * Records an acks=all acknowledgment. `endWhenSent` is the value that `acknowledgedEnd` had when
-   * the records were sent.
+   * Records an acks=all acknowledgment. `endWhenSent` is one past the highest offset that had
+   * already been acknowledged when these records were sent. `baseOffset` must not be lower than
+   * that.
    */
   acknowledged(baseOffset: number, values: readonly string[], endWhenSent: number): void {
     this.checkers.ackedNeverLost.acknowledged(baseOffset, values, endWhenSent);

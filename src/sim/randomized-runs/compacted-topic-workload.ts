@@ -25,9 +25,9 @@ const VALUE_BYTES_MAX = 150;
 const LARGE_SEGMENT_BYTES = [10_000, 24_000] as const;
 const LARGE_VALUE_BYTES_MAX = 1600;
 /**
- * Multiplies this producer's pauses in the bad-blocks scenario, which corrupts disk blocks in
- * closed segments. The producer must keep filling segments there, so it uses this factor instead of
- * `world.pace`, which slows down the other clients.
+ * The factor by which this producer's pauses are multiplied in the `bad-blocks` scenario. Other
+ * clients are slowed down by `world.pace`. This producer has its own factor because it must keep
+ * filling segments, so that the scenario has closed segments to corrupt.
  */
 const BAD_BLOCKS_PACE = 2;
 

@@ -201,9 +201,9 @@ export function drawPlan(seed: number, random: SimRandom, kinds: readonly string
   if (seed >= FIRST_WITH_GROUPS) return withGroups(shortened(plan, random));
   if (seed >= FIRST_WITH_TRANSACTIONS) return lightened(shortened(plan, random), random);
   if (seed >= FIRST_SHORT) return shortened(plan, random);
-  // Runs with the remaining seeds add and remove brokers. Turn off the options below, because they
-  // do not work if the membership changes. For example, `healsMajorityFirst` needs a fixed
-  // majority, and a membership change would replace the damaged replicas of `damagedBroker`.
+  // For all remaining seeds, the run adds and removes brokers. The options below are incompatible
+  // with such membership changes, so turn them off. For example, `healsMajorityFirst` needs a fixed
+  // majority.
   const others = {
     healsMajorityFirst: false,
     hasNewAddresses: false,
@@ -227,8 +227,8 @@ function shortened(plan: SwarmPlan, random: SimRandom): SwarmPlan {
     hasCommitters: false,
     healsMajorityFirst: false,
     damagedBroker: undefined,
-    // Seeds from `FIRST_WITH_TABLE` up include a compacted topic. In those runs, keep brokers down
-    // for a long time, so that a returning replica has to catch up on a compacted log.
+    // Runs with a seed of at least `FIRST_WITH_TABLE` have a compacted topic. They keep brokers
+    // down for a long time, so that a restarted replica has to catch up on a compacted log.
     hasLongAbsences: plan.seed >= FIRST_WITH_TABLE,
     partitions: random.integer(1, 2),
     rounds: random.integer(4, 9),
@@ -240,9 +240,9 @@ function shortened(plan: SwarmPlan, random: SimRandom): SwarmPlan {
 }
 
 /**
- * Turns a plan into a low-load run. The seed decides whether the run uses compaction (bit 2) and
- * transactions (bit 3). Bits 0 and 1 choose the journal size, so 16 consecutive seeds cover every
- * combination.
+ * Turns a plan into a low-load run. Bit 2 of the seed turns on compaction, and bit 3 turns on
+ * transactions. Bits 0 and 1 select the size of the journal (the shared write-ahead log), so 16
+ * consecutive seeds cover every combination.
  */
 function lightened(plan: SwarmPlan, random: SimRandom): SwarmPlan {
   const hasCompaction = (plan.seed & 4) !== 0;

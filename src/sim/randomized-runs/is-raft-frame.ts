@@ -1,6 +1,6 @@
 /**
- * Decides which frames between brokers may be lost, duplicated or delayed: those that contain only
- * Raft messages.
+ * Identifies the inter-broker frames that contain only Raft messages. The simulator is allowed to
+ * drop, duplicate or delay only these frames.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { splitFrame } from '../../protocol/peer-frame.ts';

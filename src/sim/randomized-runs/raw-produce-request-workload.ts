@@ -19,8 +19,8 @@ import { hasOwnLoad, TOPIC, type SwarmPlan } from './derive-plan-from-seed.ts';
 const PRODUCE_TIMEOUT_MS = 2000;
 const ANSWER_MS_MAX = 9000;
 /**
- * The probabilities that a batch is written with acks=1 and with acks=0. Such a batch is allowed to
- * be lost, but only if no consumer has read it yet.
+ * The probabilities that a batch is sent with acks=1 and with acks=0. The cluster is allowed to
+ * lose such a batch, unless a consumer has already read it.
  */
 const ACKS_1_CHANCE = 0.1;
 const ACKS_0_CHANCE = 0.03;

@@ -15,7 +15,7 @@ import { noteBroken, pause, within, type SwarmWorld } from './shared-simulation-
 import { TOPIC } from './derive-plan-from-seed.ts';
 
 const GROUP = 'crowd';
-/** How many unanswered sends a producer may have. */
+/** The maximum number of sends that a producer has in flight. */
 const UNANSWERED_MAX = 10;
 const DELIVERY_MS = [2000, 60_000] as const;
 /**

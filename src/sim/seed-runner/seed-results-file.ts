@@ -51,7 +51,10 @@ export class Journal {
   }
 }
 
-/** Skips a line that was truncated by a kill, so that its seed runs again. */
+/**
+ * Reads the results file. If the process was killed while writing a line, that incomplete line is
+ * skipped, so its seed runs again.
+ */
 export function readJournal(path: string): readonly JournalLine[] {
   if (!existsSync(path)) return [];
   return readFileSync(path, 'utf8')

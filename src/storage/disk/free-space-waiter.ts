@@ -99,9 +99,9 @@ export class SpaceWaiter {
   }
 
   /**
-   * True if an ordinary write of this size is allowed to use the disk space that is reserved for
-   * priority operations. On a full disk, it is allowed only if at least half of that space would
-   * remain free.
+   * True if a non-priority write of this size is allowed to proceed. When the disk is nearly full,
+   * the remaining space is reserved for priority operations. The write is then allowed only if it
+   * leaves at least half of the reserved space free.
    */
   async canBorrow(bytes: number): Promise<boolean> {
     return this.reserve === undefined || this.reserve.canBorrow(bytes);

@@ -86,7 +86,7 @@ async function listIfDirectory(
 
 /**
  * Dumps one file, and returns the number of problems found. An unrecognized file counts as a
- * problem only if the user passed its own path rather than its directory.
+ * problem if the user asked for that file, but not if it was found while listing a directory.
  */
 async function dumpFile(
   disk: Disk,

@@ -29,9 +29,11 @@ const KEPT_BYTES_MAX = 2 * 1024 * 1024;
 export interface RunAuthor {
   readonly identity: Uint8Array;
   /**
-   * Identifies the replica that writes the entries, and is stored in their header (`Seal` in
-   * segment-block-header.ts). If the partition's replica is deleted and later re-created on this
-   * broker, the number keeps the new replica from inheriting the old one's journal entries.
+   * A tag for the replica that writes the entries. It is stored in their header (`Seal` in
+   * segment-block-header.ts).
+   *
+   * Suppose that the replica is deleted and later re-created on this broker. The new replica has a
+   * different tag, so it ignores the old replica's journal entries.
    */
   readonly replica: number;
 }

@@ -46,13 +46,14 @@ export interface JournalFilesOptions {
 export const SPARE = 'spare';
 
 /**
- * A write that extends the file costs an extra file system write, which doubles its latency. So the
- * file is extended in advance, by this many zeros at a time.
+ * The file is extended in advance by writing this block of zeros. Otherwise every journal write
+ * would change the file size, which costs an extra file system write and doubles the latency.
  */
 const ZEROS = new Uint8Array(256 * 1024);
 /**
- * A journal file is extended by at most this fraction of its configured size at a time. This
- * matters only for files under 1 MiB, where the fraction is smaller than `ZEROS`.
+ * Limits the zeros that are appended in one step to this fraction of the configured file size. For
+ * example, a 400 KiB journal file is extended by 100 KiB at a time, rather than by the full 256 KiB
+ * of `ZEROS`.
  */
 const ZEROS_SHARE = 0.25;
 const NO_ZEROS = new Uint8Array(0);
@@ -90,8 +91,8 @@ export class JournalFiles {
   private bounds: BoundsFile | undefined;
   private readonly needed = new NeededWrites();
   /**
-   * The sequence number of the oldest write that crash recovery still needs, as recorded by the
-   * latest journal write. Every write records this number.
+   * Each journal write stores the sequence number of the oldest write that crash recovery still
+   * needs. This is the number that the latest write stored.
    */
   private lastNeeded = 0;
   private retry: Timer | undefined;
@@ -140,8 +141,9 @@ export class JournalFiles {
   }
 
   /**
-   * True if the journal's entries are no longer needed, but the journal on disk does not say so
-   * yet. An entry is no longer needed once it has been written to its partition's own files.
+   * True if all entries have reached their partitions' own files, but the journal's last frame
+   * still marks some of them as needed for recovery. The caller then writes an empty frame to
+   * record that none are needed.
    */
   get isIdleAndUnrecorded(): boolean {
     const isAtRest = this.open !== undefined && this.needed.oldest === undefined;
@@ -265,8 +267,9 @@ export class JournalFiles {
     this.next ??= { first: this.nextSequence, salt: drawSalt() };
     const path = this.pathOf(journalFileName(this.next));
     const size = this.spareBytes;
-    // If an old journal file was kept as a spare, reuse it. Clear `spareBytes` only after the
-    // rename. While it is 0, another old file can be renamed to the spare's path.
+    // If an old journal file was kept as a spare, reuse it. Set `spareBytes` to 0 only after the
+    // rename has finished. Otherwise, `releaseFile` could conclude that there is no spare, and
+    // overwrite the spare before it has been renamed.
     if (size > 0) await disk.rename(this.pathOf(SPARE), path).finally(() => (this.spareBytes = 0));
     const file = await disk.open(path, 'write-through');
     this.files.push({ ...this.next });

@@ -190,7 +190,10 @@ class Reading {
     this.nextSequence = Math.min(first ?? this.needed, this.needed);
   }
 
-  /** Returns the end of the file's last valid frame. */
+  /**
+   * Reads the frames of one journal file. Returns the byte position at which its last valid frame
+   * ends.
+   */
   read(path: string, bytes: Uint8Array, file: FrameRange): number {
     this.skipTo(file.first, `writes before ${path} are missing`);
     let at = 0;

@@ -14,7 +14,9 @@ import { BoundsFile } from './detect-missing-journal-files.ts';
 import { crcOfItems, encodeCut, encodeFrameHeader } from './journal-format.ts';
 import { readJournal, type FoundJournal, type JournaledPart } from './journal-reader.ts';
 
-/** The end of a partition's own files, and the term at that position. */
+/**
+ * The log position at which a partition's segment files end, and the Raft term at that position.
+ */
 export interface FilesEnd {
   readonly end: Position;
   readonly term: Term;

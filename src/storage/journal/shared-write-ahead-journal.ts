@@ -79,9 +79,9 @@ const SETTLE_EVERY_MS = 1000;
 const SETTLE_SHARE = 0.1;
 const SETTLE_LOGS_MIN = 8;
 /**
- * Once a partition has this many bytes in the journal, it writes them to its own segment files
- * without waiting for SETTLE_MS. With small journal files, the threshold is lowered to
- * SETTLE_FILE_SHARE of the file size.
+ * When a partition has this many bytes in the journal, they are moved to its segment files right
+ * away, regardless of their age. The threshold is capped at a quarter of the journal file size
+ * (`SETTLE_FILE_SHARE`).
  */
 const SETTLE_BYTES_MAX = 1024 * 1024;
 const SETTLE_FILE_SHARE = 0.25;
@@ -163,7 +163,8 @@ export class Journal implements JournalLink {
 
   /**
    * Returns the journal's state for one partition, and creates it if needed. `generation`
-   * identifies the replica whose log is being opened.
+   * distinguishes the current replica from earlier replicas of that partition on this broker.
+   * Journal entries of an earlier replica are discarded.
    */
   member(identity: Uint8Array, generation = 0): JournalMember {
     const key = keyOf(identity);

@@ -1,8 +1,10 @@
 /**
- * The newest entries of a log, kept in memory: all entries that are not on disk yet, and as many
- * older ones as the cache budget allows. Followers and readers near the end of the log therefore
- * need no disk reads. Unlike in the sparse index on disk, the position of every entry is known.
- * `MemoryLog` uses an instance that never evicts.
+ * Keeps the newest entries of a log in memory, so that followers and consumers near the log end
+ * need no disk reads. It holds every entry that is not on disk yet, and as many older entries as
+ * the cache's memory limit allows.
+ *
+ * The cache can look up any entry directly, whereas the index on disk is sparse. `MemoryLog` uses
+ * an instance that never evicts entries.
  */
 import { invariant } from '../../base/invariant.ts';
 import type { Offset } from '../../model/branded-id-and-offset-types.ts';
@@ -12,9 +14,9 @@ import type { LogEntry } from '../../model/log-entry.ts';
 import { isAtOrBefore, isBefore, isSamePosition, type Position } from '../../model/log-position.ts';
 
 /**
- * Decides when a log is assumed to have no readers, as a multiple of the cache size. For example,
- * with a 1 MiB cache, that happens after 16 MiB have been appended without any read. Even a slow
- * follower reads more often than that.
+ * A log is assumed to have no readers once this many times the cache size has been appended since
+ * the last read. For example, with a 1 MiB cache, the threshold is 16 MiB. Even a slow follower
+ * reads more often than that.
  */
 const MISSED_CACHES_MAX = 16;
 
@@ -144,8 +146,10 @@ export class RecentEntries {
   }
 
   /**
-   * Implements `LogIndex.boundaryAfter` for the entries in memory. `from` must be in `[start,
-   * end)`.
+   * Returns the end and the size of the longest range of whole entries that starts at `from` and
+   * fits in `bytesMax`. The range always has at least one entry.
+   *
+   * `from` must be in `[start, end)`.
    */
   boundaryAfter(
     from: Position,

@@ -116,12 +116,12 @@ export async function recoverDirectory(options: RecoveryOptions): Promise<Recove
 }
 
 /**
- * Returns a position up to which the segment files are known to be durable, based on the saved
- * compaction progress.
+ * Returns the position that compaction had reached. The segment files are known to be durable up to
+ * that position.
  *
- * Progress that is not past the log start proves nothing, so the result is then position 0. A
- * compaction pass that finds no records still saves the log start as its progress, although the
- * entries before it might be durable only in the shared write-ahead journal.
+ * Returns position 0 if compaction had not gone past the log start. A pass that finds no records
+ * still saves the log start as its progress. That proves nothing about the segment files, because
+ * the entries before the log start might be durable only in the shared write-ahead journal.
  */
 function passedWithin({ passedTo }: Compacted, { logStartOffset }: LogStart): Position {
   return position(passedTo > logStartOffset ? passedTo : 0, 0);

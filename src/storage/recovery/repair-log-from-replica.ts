@@ -239,9 +239,9 @@ export class LogRepairer implements Repairer {
   private encode(entries: readonly LogEntry[], place: LocatedRange): Uint8Array | undefined {
     const sizes = entries.map((entry) => entryBytes(entry).length);
     const runs = (place.bytes - sizes.reduce((sum, size) => sum + size, 0)) / SEAL_BYTES;
-    // `runs` is the number of group headers needed to fill the space that the entries leave in the
-    // damaged range. It might not be a whole number, because each replica compacts independently,
-    // so the fetched entries can differ in size from the local ones.
+    // The space that the entries leave over must be filled with exactly `runs` group headers. That
+    // is impossible if `runs` is a fraction. This can happen because replicas compact
+    // independently, so the fetched entries can differ in size from the damaged ones.
     if (!Number.isInteger(runs)) return undefined;
     const bytes = new Uint8Array(place.bytes);
     let at = 0;

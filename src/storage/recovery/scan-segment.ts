@@ -39,9 +39,9 @@ export interface SegmentScan {
    */
   readonly mark: Position;
   /**
-   * The file position up to which the data is known to be synced. Any valid data after it might not
-   * be durable, so recovery writes that data again. If there is no such data, this is the end of
-   * the valid data.
+   * The file position up to which the data is known to be synced. Valid data after this position
+   * might not be durable, so recovery rewrites it. If all valid data is known to be synced, this
+   * position is the end of the valid data.
    */
   readonly unmarkedFrom: number;
   readonly fault: { readonly filePosition: number; readonly reason: string } | undefined;

@@ -83,11 +83,11 @@ export interface Leftover {
 export class SegmentChain {
   readonly segments: Segment[] = [];
   /**
-   * The segments that recovery must delete. They are left behind by a crash, either while retention
-   * was deleting old segments or during the first write to a new log.
+   * The segments that recovery must delete. A crash can leave such segments behind in two cases:
+   * while retention is deleting old segments, or during the first write to a new log.
    *
-   * Retention may have deleted only some of the segments before the log start, so a missing segment
-   * in that range does not count as damage.
+   * In the first case, there can be gaps between the segments that remain before the log start.
+   * Such gaps do not count as damage.
    */
   readonly leftovers: Leftover[] = [];
   outline: LogOutline;
@@ -226,14 +226,13 @@ export class SegmentChain {
   }
 
   /**
-   * Throws if the last segment has lost data that was already synced. Two checks detect such a
-   * loss:
+   * Throws if the last segment has lost data that was already synced. There are two checks.
    *
-   * A segment that is named in the `newest-*` marker file had a durable write. So it must not be
-   * empty or end before the log start, unless the journal (the broker's shared write-ahead log) can
-   * restore it.
+   * First, the `newest-*` marker file names a segment that is known to have had a synced write. If
+   * that segment is empty or ends before the log start, data was lost. This is an error unless the
+   * journal (the broker's shared write-ahead log) can restore the data.
    *
-   * If the journal has later entries, they must begin exactly where the segment ends.
+   * Second, if the journal has later entries, they must begin exactly where the segment ends.
    */
   private requireWhole(name: string, { summary, fault }: SegmentScan): void {
     const { base } = this.start;

@@ -44,16 +44,15 @@ export interface RunContext {
    * The position up to which the log is already durable in the journal (the broker's shared
    * write-ahead log).
    *
-   * A segment stores entries in groups. Each group's header records how much of the log before that
-   * group is durable, which includes entries in the journal. If this field is set, the last entry
-   * is written as a separate group, so that its header can mark the earlier entries of this write
-   * as durable.
+   * If this is set, the last entry of the write gets its own header. A header can mark only the
+   * entries before it as durable. So without this extra header, the segment could not record that
+   * the other entries of the write are already durable.
    */
   readonly journaledTo?: Position | undefined;
   readonly writtenMs: number;
   /**
-   * Identifies the replica that wrote the entries. Used only in the journal (see `replica` in
-   * segment-block-header.ts).
+   * Identifies the replica that wrote the entries. It is set only for writes to the journal, the
+   * broker's shared write-ahead log (see `replica` in segment-block-header.ts).
    */
   readonly replica?: number;
 }

@@ -108,8 +108,10 @@ export function isSameIdentity(a: Uint8Array, b: Uint8Array): boolean {
 }
 
 /**
- * Encodes a seal, the header of a group of entries, into the `SEAL_BYTES` bytes starting at `at`.
- * It avoids allocating a view, because each journal write needs one seal per partition.
+ * Encodes a seal (the header of a group of entries) into `target`, starting at index `at`.
+ *
+ * Passing an index saves the caller from allocating a subarray. That matters because every write to
+ * the shared journal encodes one seal per partition.
  */
 export function encodeSeal(target: Uint8Array, identity: Uint8Array, seal: Seal, at = 0): void {
   const mark = seal.isMarkOfJournal === true ? MARK_OF_JOURNAL : 0;

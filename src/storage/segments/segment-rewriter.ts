@@ -38,8 +38,8 @@ type Step = () => Promise<void>;
 export interface RewritingModules extends SegmentCopyModules {
   readonly reader: LogReader;
   /**
-   * True if the log belongs to a state machine. Such a log uses snapshots instead of compaction, so
-   * it has no offset gaps.
+   * True if the log is replayed into a state machine, as the metadata log is. Such a log is never
+   * compacted, because snapshots replace its old entries. It therefore has no offset gaps.
    */
   readonly hasStateMachine?: boolean;
   readonly settings: () => LogSettings;
@@ -320,9 +320,9 @@ export class SegmentRewriter implements Rewriter {
     const holdsAppends = files.concernsAppends(copy.sources);
     let isSwapped = false;
     await (holdsAppends ? runExclusive : runOutsideQueue)(async () => {
-      // Check again whether the swap could conflict with an append. While the swap was waiting to
-      // run, a truncation might have made a source segment the active segment. If appends were not
-      // blocked for this swap (`holdsAppends` is false), it is then unsafe and must be skipped.
+      // Suppose that no source segment was the active segment, so this swap did not block appends.
+      // While the swap was waiting to run, a truncation could have made one of them the active
+      // segment. The swap would then race with appends, so check again and skip it in that case.
       if (this.isStopped || (!holdsAppends && files.concernsAppends(copy.sources))) return;
       isSwapped = await files.swap(copy);
       if (isSwapped) swapped(copy.segment.end);

@@ -31,9 +31,10 @@ export class SparseIndex {
   }
 
   /**
-   * Adds an index entry for a run (consecutive log entries that share a header), unless the run is
-   * too close to the last indexed one or does not start at ordinal 0. `maxTimestampMs` is the
-   * highest timestamp in the segment before this run.
+   * Adds an index entry for the run of log entries that starts at `prev`. The run is skipped if its
+   * ordinal is not 0, or if it is within `intervalBytes` of the last indexed run.
+   *
+   * `maxTimestampMs` is the highest timestamp in the segment before this run.
    */
   add(prev: Position, filePosition: number, maxTimestampMs: number): void {
     if (prev.ordinal !== 0) return;

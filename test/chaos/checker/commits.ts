@@ -8,10 +8,10 @@ import type { Violation } from './violation.ts';
 
 export function findCommitFaults(history: readonly Event[]): Violation[] {
   const violations: Violation[] = [];
-  /** By group and log. */
+  /** The highest offset that is known to be committed, for each group and partition. */
   const known = new Map<string, number>();
   const polledEnd = new Map<string, number>();
-  /** By process: the known offsets when its request started. */
+  /** For each client process, a copy of `known` from the moment that it sent its offset fetch. */
   const whenAsked = new Map<string, ReadonlyMap<string, number>>();
   for (const event of history) {
     if (event.kind === 'commits-asked') whenAsked.set(event.process, new Map(known));

@@ -1,7 +1,9 @@
 /**
- * Checks that acknowledged or observed records stay in the log. A record is "lost" if a later one
- * was polled but it never was, or if a reader that covered its offset did not find it. It is
- * "unseen" if the final reads reached the log end before its offset.
+ * Checks that a record stays in the log once it has been acknowledged or read.
+ *
+ * A record is reported as "lost" if consumers skipped it: they read past its offset without
+ * receiving it. It is reported as "unseen" if the log ended before its offset when the final reads
+ * ran.
  */
 import type { Event } from '../history.ts';
 import type { RecordOffsets } from './record-offsets.ts';

@@ -1,13 +1,17 @@
 /**
- * Checks that a record sent after an acknowledgement gets a higher offset, across all producers,
- * and that each producer's records are in call order.
+ * Checks two ordering rules within each partition. If record B is sent after record A was
+ * acknowledged, B must get a higher offset, even if it comes from another producer. And each
+ * producer's records must be in the order in which it sent them.
  */
 import type { Event } from '../history.ts';
 import type { Violation } from './violation.ts';
 
 interface Sent {
   readonly log: string;
-  /** Higher than every offset acknowledged before the call. */
+  /**
+   * The lowest offset that this record is allowed to get. It is one more than the highest offset
+   * that had been acknowledged when the record was sent.
+   */
   readonly floor: number;
 }
 

@@ -9,7 +9,10 @@ import { removeSharedMemory } from '../reaper.ts';
 import { faketimeLibrary } from '../tools.ts';
 import { anyOf, type Fault } from './fault.ts';
 
-/** Stay within the one hour that topics allow timestamps to be ahead. */
+/**
+ * The clock offsets to choose from. Forward offsets stay below one hour, because topics reject
+ * timestamps that are further in the future.
+ */
 const OFFSETS = ['+50m', '-50m', '+30s', '-30s', '+5m', '-2d', '+0'] as const;
 const JUMPS = { least: 2, most: 4 };
 

@@ -16,8 +16,8 @@ const FROZEN_MS_MAX = 6000;
 const CANARY = 'a file';
 
 /**
- * Once the disk is healthy again, lets the broker recover by itself, or else intervenes as an
- * operator would. Returns what was needed.
+ * Call this once the disk is healthy again. It gives the cluster time to recover by itself. If the
+ * cluster stays unhealthy, it restarts the broker, as an operator would.
  */
 async function recover(world: World, victim: number): Promise<void> {
   const { fleet } = world;
@@ -130,10 +130,13 @@ async function powerCutOf(world: World, victims: readonly number[]) {
 }
 
 /**
- * Cuts the power of all `victims` at once. They are suspended before the first disk is copied, so
- * no broker can acknowledge data that only a later copy contains. A later copy may contain pages
- * that the kernel wrote back in the meantime, which a real power failure allows too. Returns how
- * many disks lost the unsynced file.
+ * Simulates a power failure on all `victims` at once, by replacing each broker's disk with a copy
+ * that lacks the unflushed page cache. Returns how many disks lost the canary, a file that is
+ * written without a sync just before the copy.
+ *
+ * The disks are copied one at a time, so all victims are suspended first. Otherwise, a broker could
+ * acknowledge a write after another broker's disk had already been copied. The kernel might still
+ * flush some pages between two copies, but that can also happen before a real power failure.
  */
 async function cutPower(world: World, victims: readonly number[]): Promise<number> {
   const { fleet, disks } = world;

@@ -22,15 +22,15 @@ export interface Turn {
   readonly world: World;
   /** Each fault has its own generator, so that its draws do not affect other faults. */
   readonly random: SimRandom;
-  /** How long it should last. */
+  /** How long the fault should last. */
   readonly holdMs: number;
 }
 
 /** A fault in progress. */
 export interface Begun {
-  /** What was done, with the ids of the brokers. */
+  /** A description of the injected fault, including the ids of the affected brokers. */
   readonly text: string;
-  /** Heals the fault, no sooner than after `holdMs`. */
+  /** Removes the fault. The test runner calls this after the fault has lasted for `holdMs`. */
   readonly end: () => Promise<void> | void;
 }
 

@@ -130,7 +130,8 @@ export const namespaceDown: Fault = {
 function dropping({ world, random }: Turn, ways: readonly Direction[]) {
   const { fleet, cluster, namespaces } = world;
   const two = shuffled(random, fleet.nodeIds).slice(0, 2);
-  // The one with the lower id dials.
+  // The broker with the lower id (`a`) opens the connection, so drop the traffic between `a` and
+  // the peer port of `b`.
   const [a, b] = two.sort((one, other) => one - other);
   namespaces!.drop(a!, cluster.place(b!).peerPort, ways);
   return {

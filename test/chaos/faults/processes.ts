@@ -35,7 +35,10 @@ export const pause: Fault = {
   },
 };
 
-/** When A resumes, it still believes that B is up, and may have missed what B acknowledged. */
+/**
+ * Pauses broker A, kills broker B, and then resumes A. At that point A still believes that B is up,
+ * and A might be missing records that B acknowledged.
+ */
 export const pauseThenKill: Fault = {
   needs: [],
   begin: async ({ world: { fleet, topics }, random, holdMs }) => {

@@ -22,7 +22,10 @@ interface Membership {
   readonly topic: string;
 }
 
-/** Records the events of both kinds of consumers in the history. */
+/**
+ * Returns callbacks that record a consumer's group joins and offset commits in the test's history.
+ * They work for both Flotilla's consumer and the kafkajs consumer.
+ */
 function recordGroup({ history }: WorkloadContext, { name, group }: Membership) {
   return {
     joined: () => history.record({ kind: 'positioned', process: name }),
@@ -93,8 +96,11 @@ export class OurMember implements Client {
 }
 
 /**
- * After rejoining, kafkajs may deliver batches that it fetched earlier, so each batch may start at
- * any offset. A consumer that crashes without restarting itself is replaced by a new member.
+ * A group member that uses kafkajs. If the consumer crashes and does not restart itself, a new
+ * consumer replaces it.
+ *
+ * After rejoining the group, kafkajs can deliver batches that it fetched earlier. So the checker
+ * allows each of its batches to start at any offset.
  */
 export class KafkaJSMember implements Client {
   private readonly around: WorkloadContext;

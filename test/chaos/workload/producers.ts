@@ -1,7 +1,7 @@
 /**
- * Idempotent producers over both protocols, writing to one log per call. A failed call is
- * interpreted as the client documents it: it counts as rejected only if nothing can have been
- * written, and otherwise as unknown.
+ * Idempotent producers that use the Flotilla client or kafkajs. Each send writes to one partition.
+ * A failed send is recorded as rejected only if the client's documentation guarantees that nothing
+ * was written. Otherwise its outcome is recorded as unknown.
  */
 import { Kafka as KafkaJS, logLevel as kafkaLogLevel, Partitioners } from 'kafkajs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -14,7 +14,10 @@ const RECORDS_MAX = 8;
 const IN_FLIGHT_MAX = 5;
 const PAUSE_MS = 40;
 const DELIVERY_MS_MAX = 20_000;
-/** docs/reference/client.md, "When a send fails". */
+/**
+ * The errors which guarantee that nothing was written. See "When a send fails" in
+ * docs/reference/client.md.
+ */
 const REFUSED: ReadonlySet<string> = new Set(['FlotillaBufferFull', 'KafkaJSNonRetriableError']);
 
 /** Sends one producer's records to one log, and records the outcomes. */
@@ -157,7 +160,8 @@ export class KafkaJSProducer implements Client {
         isFine = await writer.send(async (first, count) => {
           const messages = messagesOf(first, count, partition);
           const receipts = await producer.send({ topic, messages, timeout: 5000 });
-          // When a partition moves meanwhile, kafkajs can forget its batch and report success without naming it.
+          // If the partition moves during a send, kafkajs can drop the batch and still resolve,
+          // with an empty result. Treat that as a failed send.
           if (receipts.length === 0) throw new Error('kafkajs names no partition');
           return receipts[0]?.baseOffset;
         }, false);

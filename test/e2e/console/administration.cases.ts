@@ -1,6 +1,6 @@
-// Goal: an administrator can do everyday tasks in the console and is warned before losing data, and
-// other users see what they may not do. Method: real clusters with `console.writes`. A client reads
-// back what the page changed.
+// Goal: an administrator can do everyday tasks in the console, and is warned before an action
+// deletes data. Other users are shown which permission they lack. Method: real clusters with
+// `console.writes` enabled. A client verifies the changes that were made in the console.
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import {
@@ -197,7 +197,7 @@ export const cases: ConsoleCases = (rig) => {
       topics: { orders: 1 },
       config: { 'console.writes': true, 'anonymous.access': 'acl' },
     });
-    // Asked directly, the broker does everything.
+    // Call the broker object directly, which bypasses the permission checks.
     const broker = (strict.brokers[0] as BrokerSlot).node!.broker;
     await broker.ask(createAcls, [
       {

@@ -21,7 +21,8 @@ export const cases: ConsoleCases = (rig) => {
     await cluster.createTopic('orders', 1);
     const page = await rig().open('/brokers/1', { url: cluster.place(1).url });
     await page.getByText('backup up to date').waitFor();
-    // The partition's first upload may include the first record, but the next upload is an hour later.
+    // Keep producing until the backup falls behind. One record might not be enough, because the
+    // partition's first upload could include it. The second upload is not due for an hour.
     const client = await cluster.client(1);
     await cluster.until('the page shows a lag', async () => {
       await produceText(client, 'orders', ['tea']);

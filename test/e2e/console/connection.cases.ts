@@ -121,8 +121,9 @@ export const cases: ConsoleCases = (rig) => {
     const first = looks;
     await expect.poll(() => looks, { timeout: 300_000 }).toBeGreaterThan(first + 300);
     await page.getByText(/Reason 0 of look \d{3}/).waitFor();
-    // The updates total 36 MB. The heap may still grow by a few MB when an internal browser table
-    // doubles.
+    // A leak would grow the heap by 36 MB, the total size of the updates. The limit is 12 MB
+    // because, even without a leak, the heap can grow by a few MB when the browser resizes an
+    // internal table.
     expect((await heapBytes(page)) - before).toBeLessThan(12e6);
   }, 600_000);
 };

@@ -6,7 +6,10 @@ import { afterAll, afterEach, beforeAll, describe } from 'vitest';
 import { chromiumPath } from '../../support/chromium.ts';
 import { ConsoleRig } from '../../support/console-rig.ts';
 
-/** `rig` can be used from the first test on. */
+/**
+ * Registers the tests for one console page. `rig` returns the shared cluster and browser, which are
+ * not available until the first test starts.
+ */
 export type ConsoleCases = (rig: () => ConsoleRig) => void;
 
 const pages = readdirSync(import.meta.dirname).flatMap((name) =>
@@ -26,7 +29,8 @@ describe.skipIf(chromiumPath === undefined)('the console', async () => {
   afterAll(() => rig?.stop());
 
   for (const page of pages) {
-    // Otherwise vite lists the existing files and caches that list.
+    // Keep the path in a variable. If the template were inside `import()`, Vite would resolve it
+    // against a cached list of files, which could miss a new file.
     const file = `./${page}.cases.ts`;
     const { cases } = (await import(/* @vite-ignore */ file)) as { readonly cases: ConsoleCases };
     describe(page, () => cases(() => rig!));

@@ -1,10 +1,14 @@
-// Goal: every page in the page table opens. Method: creates a topic and a group for the pages that
-// need a name.
+// Goal: every page listed in page-routes.ts opens without an error.
+// Method: the test visits each URL. It first creates a topic and a group, because some URLs contain
+// a topic name or a group id.
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import type { ConsoleCases } from './console.test.ts';
 
-/** Extracted from the source text, because the page modules run only in a browser. */
+/**
+ * The paths of all console pages. They are extracted from the source text of page-routes.ts,
+ * because the page modules can be imported only in a browser.
+ */
 const PATHS = [
   ...readFileSync('src/console/page-routes.ts', 'utf8').matchAll(/^ *(?:page\()?'(\/[^']*)',/gm),
 ].map(([, path]) => path!);

@@ -4,7 +4,10 @@ import { serveRecording } from '../../../src/cli/sim/raft-trace-playback-server.
 import type { RecordedState } from '../../../src/raft/raft-trace-event-types.ts';
 import type { ConsoleCases } from './console.test.ts';
 
-/** The page writes the current moment into its URL shortly after the playback stops. */
+/**
+ * Reads the playback time from the page's URL. It waits first, because the page updates the URL
+ * shortly after playback stops.
+ */
 async function momentOf(page: Page): Promise<number> {
   await page.waitForTimeout(400);
   return Number(new URL(page.url().replace('#', '')).searchParams.get('at') ?? 0);

@@ -9,7 +9,8 @@ import type { ConsoleCases } from './console.test.ts';
 export const cases: ConsoleCases = (rig) => {
   it('the partition page shows the new leader, its term and the reason for the election after the leader is killed', async () => {
     await using cluster = await startCluster({ topics: { orders: 1 } });
-    // This takes under a second on an idle machine, but a test cannot require that.
+    // The time is logged but not checked, because it depends on the machine's load. On an idle
+    // machine, it is under a second.
     const ms = await killWhileWatched(rig(), cluster);
     console.info(`The page showed the next leader ${Math.round(ms)} ms after the kill.`);
   });

@@ -1,4 +1,5 @@
-// Goal: messages with a schema are readable like any other, and parked messages can be put back.
+// Goal: the console decodes messages that have a schema. It can also retry parked messages, which a
+// consumer set aside after failing to process them.
 // Method: a small in-process schema registry, and a real consumer that fails at first.
 import { readFile } from 'node:fs/promises';
 import { createServer, type Server } from 'node:http';
@@ -8,7 +9,10 @@ import { startCluster, type TestCluster } from '../../../src/testing/index.ts';
 import type { ConsoleCases } from './console.test.ts';
 
 const ORDER = { type: 'record', name: 'Order', fields: [{ name: 'what', type: 'string' }] };
-/** Schema 7, and the text `tea`. */
+/**
+ * A record value in the Schema Registry wire format: a zero byte, schema id 7, and the Avro
+ * encoding of `{ what: 'tea' }`.
+ */
 const TEA = Buffer.from('000000000706746561', 'hex');
 
 export const cases: ConsoleCases = (rig) => {
@@ -94,7 +98,7 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByRole('button', { name: 'Retry' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Retry' }).click();
     await expect.poll(() => handled).toEqual(['tea']);
-    // In another tab, or a minute later.
+    // Retry the same record again, as a user might do from a second tab that is out of date.
     await page.getByRole('button', { name: 'Retry' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Retry' }).click();
     await page.getByText('This record is no longer parked').waitFor();

@@ -1,4 +1,8 @@
-/** What a broker or a restore reads from a bucket. Checksums are added here, so that the parsers are reached. */
+/**
+ * Fuzzes the parsers for the archive files that a broker or a restore reads from a bucket. Each
+ * fuzzed input is given a valid checksum, so that it gets past the checksum check and reaches the
+ * parser.
+ */
 import {
   decodeCatalog,
   encodeCatalog,

@@ -29,7 +29,10 @@ import { accepted, type Target } from '../target.ts';
 const DECOMPRESSED_BYTES_MAX = 256 * 1024;
 const LIMITS = { bytesMax: 1_048_588, nowMs: 1_700_000_000_000 };
 
-/** Base offset, length, epoch, magic, CRC, attributes, last offset delta, ... and the first record. */
+/**
+ * The byte positions of the numeric fields that the fuzzer mutates: every field of the batch header
+ * except the CRC, followed by the start of the first record.
+ */
 const MARKS: readonly Mark[] = [
   { at: 0, width: 8 },
   { at: 8, width: 4 },
@@ -65,7 +68,8 @@ export const batch: Target = {
       throw new Finding('differential', `${header.recordsCount} records became ${records.length}`);
     }
     if (compression === 0) requireProportion(records, input);
-    // A timestamp above 2^53 is rounded when read, and is never written.
+    // Skip the round-trip check if a timestamp is above 2^53. Such a timestamp is rounded when it
+    // is decoded, and BatchBuilder cannot encode it.
     if (records.every(({ timestampMs }) => Number.isSafeInteger(timestampMs))) {
       requireSame(records, rebuilt(records), 'the records built again');
     }
@@ -77,7 +81,10 @@ export const batch: Target = {
   repair,
 };
 
-/** `validateIncomingBatch` guarantees that every consumer can read an accepted batch. */
+/**
+ * Decodes a batch that `validateIncomingBatch` has accepted. If the batch turns out to be
+ * malformed, the validation has a bug, and the fuzzer reports it.
+ */
 function readTaken(input: Uint8Array): RecordView[] {
   try {
     return [...iterateRecords(input, DECOMPRESSED_BYTES_MAX)];

@@ -28,7 +28,9 @@ const RULE: Acl = {
 };
 const ADA = { user: 'ada', mechanism: 'SCRAM-SHA-256' } as const;
 
-/** The seeds are encoded by the production client. */
+/**
+ * Returns valid requests for the fuzzer to mutate. They are encoded by the production client code.
+ */
 async function requests(): Promise<readonly Seed[]> {
   const asked: Uint8Array[] = [];
   const ask = async <Request>(operation: Operation<Request>, request: Request): Promise<void> => {
@@ -36,7 +38,7 @@ async function requests(): Promise<readonly Seed[]> {
       asked.push(bytes);
       return new Uint8Array(0);
     }, request);
-    // No response is sent.
+    // Only the encoded request is needed, so ignore any error that the empty stub response causes.
     await isAsked.catch(() => undefined);
   };
   await ask(operations.listBrokers, {});

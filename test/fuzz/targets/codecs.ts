@@ -1,7 +1,9 @@
 /**
- * Fuzzes gzip, snappy, lz4 and zstd decompression, as done by consumers and by the broker. The
- * output must be bounded, and both must agree. The broker may reject more, because the libraries
- * accept frames with a wrong declared size.
+ * Fuzzes gzip, snappy, lz4 and zstd decompression in both the consumer and the broker. The output
+ * must stay within the size limit, and both must produce the same bytes.
+ *
+ * The broker is allowed to reject input that the consumer accepts, because the consumer's libraries
+ * accept frames that declare a wrong size.
  */
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import { decompressBatch } from '../../../src/client/codecs/batch-compression.ts';
@@ -29,7 +31,7 @@ async function seedsOf(type: Type): Promise<Seed[]> {
   installRecordCodecs();
   const codec = CompressionCodecs[type]!();
   const seeds: Seed[] = [];
-  // The last seed decompresses to just under the size limit.
+  // The last sample decompresses to half of the size limit.
   for (const plain of [
     PLAIN.subarray(BATCH_HEADER_BYTES),
     Buffer.alloc(100_000, 'flotilla'),

@@ -55,7 +55,11 @@ export function repairFrame(frame: Uint8Array): void {
   view.setUint32(frame.length - 4, crc32c(frame.subarray(0, frame.length - 4)));
 }
 
-/** After the frame header and the group identity, any position may hold a number. */
+/**
+ * Builds a seed input for the fuzzer from `prefix` and a file. The file's first 32 bytes hold the
+ * frame header and the partition's identity. Every later position is marked as the possible start
+ * of a 4-byte integer that the fuzzer can mutate.
+ */
 function framedSeed(prefix: readonly number[], file: Uint8Array): Seed {
   const marks = Array.from({ length: Math.max(0, file.length - 32) }, (_, i): Mark => {
     return { at: prefix.length + 32 + i, width: 4 };
@@ -74,7 +78,10 @@ const JOINT = { ...configuration, oldVoters: configuration.voters };
 interface FileKind {
   readonly name: string;
   readonly samples: readonly Uint8Array[];
-  /** Decoded, encoded and decoded again. */
+  /**
+   * Decodes the bytes. Returns the decoded value, and the result of encoding and decoding that
+   * value again.
+   */
   read(bytes: Uint8Array): readonly [unknown, unknown];
 }
 
@@ -202,8 +209,8 @@ const HARD_STATE_BYTES = 64 * 1024;
 const [HEADER_BYTES, SYNC_MARK_AT, SYNC_MARK_BYTES, BLOCKS_AT] = [16, 4096, 12, 8192];
 
 /**
- * The input is the header, sync mark and blocks, without the padding. Otherwise most mutations
- * would hit the 64 KiB of zeros.
+ * Fuzzes the decoder of the Raft hard state file. The fuzz input leaves out the file's zero
+ * padding, because most mutations would otherwise land in those 64 KiB of zeros.
  */
 export const hardState: Target = {
   name: 'hard-state',

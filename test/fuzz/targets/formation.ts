@@ -1,4 +1,7 @@
-/** The messages between empty brokers and their seeds, which anyone can send to the peer port. */
+/**
+ * Fuzzes the messages that a new broker exchanges with the seed brokers to create or join a
+ * cluster. Anyone who can reach the peer port can send these messages.
+ */
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import {
   decodeRequest,

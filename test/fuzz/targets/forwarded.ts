@@ -74,7 +74,10 @@ export const forwardRequest: Target = {
   },
 };
 
-/** Each caller decodes its own kind of response, and rejects the other kinds. */
+/**
+ * The calls that receive the fuzzed response. Each call decodes one type of response and rejects
+ * the other types.
+ */
 const QUESTIONS: readonly ((remote: RemoteBroker) => Promise<unknown>)[] = [
   (remote) => remote.produce({ ...TP, acks: -1, records: simpleBatch(1), timeoutMs: 1 }),
   (remote) => remote.fetch({ ...TP, offset: offset(0), bytesMin: 0, bytesMax: 9, waitMsMax: 0 }),

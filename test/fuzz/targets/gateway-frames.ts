@@ -64,8 +64,9 @@ export const serverFrame: Target = {
 };
 
 /**
- * The runtimes may differ on unknown fields that no client sends: groups, field number 0, and
- * unterminated varints, which protobufjs skips.
+ * The decoding errors that only the browser's protobuf runtime is expected to throw. It rejects
+ * three kinds of unknown fields that protobufjs skips: groups, field number 0, and unterminated
+ * varints. No client sends such fields, so this difference is harmless.
  */
 const STRICTER =
   /there is no wire type [34]|a field has the number 0|a varint is longer than 10 bytes/;
@@ -107,7 +108,7 @@ export function withBothRuntimes<T extends object>(
   return ours;
 }
 
-/** A frame may come in pieces, cut anywhere. */
+/** Checks that the frame decodes to the same value when its bytes arrive in two chunks. */
 function comparePieces(input: Uint8Array, frame: ClientFrame): void {
   const cut = input.length - Math.min(input.length, frame.produce?.records?.length ?? 7);
   const message = messageInPieces([input.subarray(0, cut), input.subarray(cut)]);

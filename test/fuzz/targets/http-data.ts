@@ -79,7 +79,10 @@ export const httpReadQuery: Target = {
   },
 };
 
-/** The lines are the stream name, the query string, and then the headers. */
+/**
+ * The first line of the fuzz input is the stream name, the second is the query string, and the rest
+ * are headers.
+ */
 export const streamRequest: Target = {
   name: 'stream-request',
   what: 'the name, query and headers of a Durable Streams request',

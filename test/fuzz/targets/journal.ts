@@ -58,7 +58,8 @@ export const journalFile: Target = {
   repair: (input) => {
     if (input.length < FRAME_HEADER_BYTES) return;
     const view = new DataView(input.buffer, input.byteOffset);
-    // Disable this check, or no mutated input would be read.
+    // Set the checksum of the frame's items to 0, which makes the reader skip that check.
+    // Otherwise, it would reject every mutated frame. Then recompute the header checksum.
     view.setUint32(24, 0);
     view.setUint32(28, crc32c(input.subarray(0, 28)));
   },

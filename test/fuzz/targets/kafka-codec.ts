@@ -28,7 +28,10 @@ import { accepted, refused, type Target, type Verdict } from '../target.ts';
 
 const FORMS = ['full', 'sparse', 'untagged'] as const;
 const SIZE_BYTES = 4;
-/** The size of a prefix with the API key and version, which a response does not contain. */
+/**
+ * A Kafka response does not contain its API key or version, so the fuzzer puts them in front of
+ * each response. This is the size of that prefix.
+ */
 const CALL_BYTES = 4;
 
 export const kafkaRequest: Target = {

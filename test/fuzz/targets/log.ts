@@ -25,7 +25,10 @@ import { joined, seedOf, type Seed } from '../seed.ts';
 import { accepted, type Target } from '../target.ts';
 import { repairFrame } from './files.ts';
 
-/** The file names that an archive can contain, by number. */
+/**
+ * The file names of a partition directory. A fuzz input packs the directory's files into one byte
+ * array (an archive), and identifies each file by its index in this list.
+ */
 const NAMES: readonly string[] = [
   '00000000000000000000.log',
   'log-start',
@@ -43,16 +46,19 @@ const FIRST_SEGMENT = 0;
 const HEAD_BYTES = 3;
 
 interface ArchivedFile {
-  /** The file name. A number that is not in NAMES stands for the segment with that base offset. */
+  /**
+   * The file name, which is `NAMES[number]`. Numbers past the end of NAMES identify segment files:
+   * `NAMES.length` is the segment with base offset 1, the next number is base offset 2, and so on.
+   */
   readonly name: string;
   readonly number: number;
-  /** A view of the archive. */
+  /** The file's content. It shares memory with the archive that it was parsed from. */
   readonly bytes: Uint8Array;
 }
 
 /**
- * Parses an archive, in which each file is a number, a two-byte length and the content. A truncated
- * file is skipped.
+ * Splits the fuzzer's input into files. Each file is encoded as one byte that selects its name, a
+ * two-byte length, and its content. If the input ends early, the last file is truncated.
  */
 function filesIn(archive: Uint8Array): ArchivedFile[] {
   const files: ArchivedFile[] = [];
@@ -132,7 +138,10 @@ async function seeds(): Promise<Seed[]> {
   return found;
 }
 
-/** Makes every kind of call that a replica makes on its log. Rejects with LogDamage. */
+/**
+ * Reads the log in each of the ways that a replica does, and returns the number of entries. Rejects
+ * with LogDamage if the log is corrupt.
+ */
 async function readAll(log: SegmentedLog): Promise<number> {
   const { base, lastPosition } = log;
   const entries = await log.readEntries(base.position, lastPosition);
@@ -155,8 +164,9 @@ async function readAll(log: SegmentedLog): Promise<number> {
 export const logRecovery: Target = {
   name: 'log-recovery',
   what: 'recovery of a whole directory (segments, seals, indexes, epochs, checkpoints); what opens can be read, written and opened again',
-  // A timestamp search throws MalformedBytes for invalid records that have a valid checksum, which
-  // the broker would never accept.
+  // MalformedBytes is an expected error here. The fuzzer can create invalid records with a valid
+  // checksum, and a lookup by timestamp throws when it decodes them. A real log cannot contain such
+  // records, because the broker rejects them when they are produced.
   refusals: [LogDamage, MalformedBytes],
   weight: 1,
   inputBytesMax: 6000,
@@ -196,8 +206,9 @@ export const logRecovery: Target = {
 };
 
 /**
- * Fixes each batch's CRC, the checksum over their headers, and the seal's checksum, for each
- * consecutive run.
+ * Recomputes the checksums of a mutated segment file. The file consists of blocks of batches, and
+ * each block has a header (the "seal"). This fixes the CRC of each batch, the block's checksum of
+ * its batch headers, and the checksum of the block header itself.
  */
 function repairSegment(segment: Uint8Array): void {
   const view = new DataView(segment.buffer, segment.byteOffset, segment.length);

@@ -125,7 +125,7 @@ export const loginHeaders: Target = {
   },
 };
 
-/** The claim of a token, as JSON. */
+/** Fuzzes the JSON in a token's `flotilla_grants` claim. */
 export const tokenGrants: Target = {
   name: 'token-grants',
   what: 'claim flotilla_grants of a token: grants of known fields, or a refusal',
@@ -147,7 +147,10 @@ export const tokenGrants: Target = {
   },
 };
 
-/** The error messages quote the input, so each would otherwise count as a new outcome. */
+/**
+ * Parses the grants, and replaces every parse error with one fixed error. The original error
+ * messages quote the input, so the fuzzer would count each message as a new outcome.
+ */
 function grantsIn(text: string): ReturnType<typeof readGrants> {
   try {
     return readGrants(JSON.parse(text));

@@ -1,4 +1,7 @@
-/** For targets whose decoder has an encoder. */
+/**
+ * A round-trip check for fuzz targets: a decoded value must be unchanged after it is encoded and
+ * decoded again.
+ */
 import { protobufMarks } from '../marks.ts';
 import { requireProportion, requireSame } from '../oracle.ts';
 import { seedOf, type Seed } from '../seed.ts';

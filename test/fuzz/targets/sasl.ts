@@ -22,7 +22,10 @@ import { conversations, framesIn } from './sessions.ts';
 
 const encoder = new TextEncoder();
 
-/** RFC 7677: the user `user` with the password `pencil`. */
+/**
+ * These constants come from the SCRAM example in RFC 7677, in which the user name is `user` and the
+ * password is `pencil`.
+ */
 const SALTING = { salt: Buffer.from('W22ZaJ0SNY7soEsUEjb6gQ==', 'base64'), iterations: 4096 };
 const OWN_NONCE = '%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0';
 const NONCE = `rOprNGfwEbeRWgbNEkqO${OWN_NONCE}`;

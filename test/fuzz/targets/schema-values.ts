@@ -1,6 +1,6 @@
 /**
- * Fuzzes values with a schema. Any producer controls the bytes that the console and `consume`
- * decode.
+ * Fuzzes the decoding of Avro and Protobuf record values. The console and the `consume` command
+ * decode these values, and any producer can put arbitrary bytes in them.
  */
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import { protobufSchema } from '../../../src/nodejs/parse-proto-files.ts';
@@ -59,7 +59,7 @@ const HEADER = '0000000007';
 const NODE = `${HEADER}000a02746512050a016110051a0302040622040a0261622801`;
 const hexOf = (text: string): string => Buffer.from(text).toString('hex');
 
-/** Undefined if the bytes are rejected with a reason. */
+/** Decodes the bytes to JSON. Returns undefined if the decoder rejects them as malformed. */
 function jsonOf(bytes: Uint8Array, schema: Schema, idHeader?: Uint8Array): string | undefined {
   try {
     return showRegistered(bytes, schema, idHeader);
@@ -117,7 +117,8 @@ export const schemaText: Target = {
         ? { type: 'AVRO', schemas: [JSON.parse(text) as string] }
         : protobufSchema(text, new Map());
     } catch {
-      // The broker reports any error of the parsers as an invalid schema.
+      // Any exception is acceptable here, because the broker reports every parser exception as an
+      // invalid schema.
       return refused('schema');
     }
     const values = [NODE, `${HEADER}040002020200`, `${HEADER}047465020261040002000404d200`];

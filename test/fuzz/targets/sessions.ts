@@ -28,7 +28,7 @@ import { goldenRequests, requestSeeds } from './kafka-codec.ts';
 
 const SIZE_BYTES = 4;
 const FRAME_BYTES_MAX = 8 * 1024 * 1024;
-/** The event loop turns needed by the longest promise chain in a handler. */
+/** How many event loop turns to wait so that even the slowest request handler can finish. */
 const TURNS = 3;
 const TIME_MS = 400_000;
 
@@ -41,13 +41,20 @@ function sized(seeds: readonly Seed[]): Seed {
   return seedOf(joined(seeds.flatMap(({ bytes }, i) => [sizes[i]!, bytes])));
 }
 
-/** WebSocket requests in flight need distinct ids. The id is the first field of every sample. */
+/**
+ * Returns a copy of a sample WebSocket request with a correlation id derived from `id`, because
+ * concurrent requests need distinct ids. The correlation id is the first Protobuf field (tag byte
+ * 8).
+ */
 function numbered({ bytes, marks }: Seed, id: number): Seed {
   const isFirst = bytes[0] === 8;
   return { bytes: isFirst ? Uint8Array.of(8, 1 + id, ...bytes.subarray(2)) : bytes, marks };
 }
 
-/** Most conversations have one frame, and some have several. */
+/**
+ * Builds the fuzzer's starting inputs, each of which is the data sent on one connection. There is
+ * one input for each frame in `seeds`, plus a few inputs with up to three frames.
+ */
 export function conversations(seeds: readonly Seed[]): Seed[] {
   const several = [0, 7, 12].map((from) => sized(seeds.slice(from, from + 3).map(numbered)));
   return [
@@ -115,7 +122,10 @@ export const kafkaSession: Target = {
   },
 };
 
-/** The correlation id identifies the request that a response belongs to. */
+/**
+ * Checks that the response has the correlation id of a request in `asked`, and that it can be
+ * decoded as the response to that request.
+ */
 function checkAnswer(answer: Uint8Array, asked: readonly Uint8Array[]): void {
   const requests = asked.filter((frame) => frame.length >= 8 && isAnswerOf(answer, frame));
   for (const frame of requests) {

@@ -62,7 +62,8 @@ export const producerTable: Target = {
     seedOf(stateWithTransactions()),
   ],
   run: roundTrip({
-    // The table is compared in its encoded form.
+    // Re-encode the decoded producer table, so that the round-trip check compares bytes instead of
+    // objects.
     decode: (bytes) => encodeProducerTable(decodeProducerTable(bytes, EXPIRATION_MS)),
     encode: (bytes) => bytes,
   }),

@@ -1,4 +1,7 @@
-/** The parsers of durable streams: stored records and checkpoints, client input, and forwarded writes. */
+/**
+ * Fuzz targets for the durable streams feature. They cover the parsers for stored records,
+ * checkpoints, client input, and writes forwarded by another broker.
+ */
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import {
   checkName,

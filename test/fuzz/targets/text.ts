@@ -38,7 +38,7 @@ function textSeeds(...texts: readonly string[]): Seed[] {
   return texts.map((text) => seedOf(encoder.encode(text)));
 }
 
-/** Splits an input into lines, each of which stands for a separate source. */
+/** Splits a fuzzer input into lines, so that one input can supply several values. */
 function lines(input: Uint8Array): string[] {
   return decoder.decode(input).split('\n');
 }
@@ -70,7 +70,10 @@ export const yamlConfig: Target = {
   },
 };
 
-/** NAME=VALUE lines as environment variables. */
+/**
+ * Fuzzes broker settings that come from environment variables. Each input line is one `NAME=VALUE`
+ * pair.
+ */
 export const environmentConfig: Target = {
   name: 'config-environment',
   what: 'environmentLayer and resolveBrokerConfig: every setting as text',
@@ -225,8 +228,10 @@ export const originHeaders: Target = {
 };
 
 /**
- * An independent version of the rule: a dotted name that ends in letters, and is neither an IP
- * address nor the listener's name.
+ * True if `origin` is an external website, which the broker must reject unless it is explicitly
+ * allowed. That means a domain name such as `evil.example`, other than `*.localhost` or the
+ * listener's own `host`. This check is independent of the broker's code, so that the fuzzer can
+ * compare the two.
  */
 function isForeign(origin: string, host: string): boolean {
   const name = /^https?:\/\/([a-z0-9-]+(?:\.[a-z0-9-]+)*\.[a-z]{2,})(?::\d+)?$/.exec(origin)?.[1];

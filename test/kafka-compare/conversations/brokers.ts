@@ -1,4 +1,7 @@
-/** What brokers say of themselves, before there is any topic; users and ACLs, which neither broker asks for. */
+/**
+ * Compares how Kafka and Flotilla describe their cluster before any topic exists. It also compares
+ * the user and ACL APIs, although neither broker requires a login in this test.
+ */
 import { NO_ID } from '../../../src/gateway/kafka/topic-id-lookup-and-errors.ts';
 import { METADATA_TOPIC } from '../../../src/model/topic-partition.ts';
 import type { Side } from '../side.ts';
@@ -34,7 +37,10 @@ export async function brokers(side: Side): Promise<void> {
   await acls(side);
 }
 
-/** A new Kafka has no producer ids yet, and no topic for the offsets of groups. */
+/**
+ * Waits until the broker can allocate producer ids and serve group offsets. A newly started Kafka
+ * broker cannot do either at first.
+ */
 async function untilReady(side: Side): Promise<void> {
   const wanted = { transactionalId: null, transactionTimeoutMs: 1000 };
   await until(async () => (await side.askQuietly('InitProducerId', 4, wanted))!.errorCode === 0);

@@ -1,4 +1,4 @@
-/** Configs of topics and brokers, and quotas. Uses the topics `a` and `b`. */
+/** Test requests for topic configs, broker configs and quotas. They use the topics `a` and `b`. */
 import type { RequestDraft } from '../../../src/protocol/kafka/api-registry.ts';
 import type { Side } from '../side.ts';
 import { inVersions } from './in-versions.ts';
@@ -49,7 +49,10 @@ async function describe(side: Side): Promise<void> {
   });
 }
 
-/** Without the same topic twice: Kafka gives no answer to that. */
+/**
+ * Compares the responses to AlterConfigs. There is no case that lists the same topic twice, because
+ * Kafka never responds to such a request.
+ */
 async function alter(side: Side): Promise<void> {
   type Resource = RequestDraft<'AlterConfigs'>['resources'][number];
   const to = (name: string, value: string | null, more: Partial<Resource> = {}): Resource => {

@@ -1,4 +1,7 @@
-/** A member with the new consumer protocol from its join to its leave, and what a coordinator refuses on the way. */
+/**
+ * Sends the requests of a KIP-848 group member, from joining to leaving. It also sends invalid
+ * requests, which the coordinator must reject.
+ */
 import type { Uuid } from '../../../src/model/branded-id-and-offset-types.ts';
 import type { RequestDraft } from '../../../src/protocol/kafka/api-registry.ts';
 import type { Side } from '../side.ts';
@@ -14,7 +17,10 @@ const JOIN = {
   topicPartitions: [],
 };
 
-/** With one partition. Resolves when it has a leader, and groups have a coordinator. */
+/**
+ * Creates a topic with one partition and returns its id. Waits until the partition has a leader and
+ * the group coordinator is available.
+ */
 export async function newTopic(side: Side, name: string): Promise<Uuid> {
   const topic = { name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
   const made = await side.askQuietly('CreateTopics', 7, {

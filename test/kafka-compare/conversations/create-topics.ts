@@ -2,7 +2,10 @@ import type { Uuid } from '../../../src/model/branded-id-and-offset-types.ts';
 import type { Side } from '../side.ts';
 import { until } from './until.ts';
 
-/** By name, with their partitions. Returns their ids when all have leaders: Kafka answers the creation earlier. */
+/**
+ * Creates topics and returns their ids. `partitions` maps each topic name to its partition count.
+ * Waits until every partition has a leader, because Kafka responds to CreateTopics before that.
+ */
 export async function createTopics(
   side: Side,
   partitions: Readonly<Record<string, number>>,

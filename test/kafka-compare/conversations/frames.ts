@@ -1,4 +1,6 @@
-/** Bytes that are no request that a broker knows. */
+/**
+ * Sends invalid requests to a broker: unknown API keys, unsupported versions and truncated bodies.
+ */
 import type { Side } from '../side.ts';
 
 const METADATA = 3;
@@ -12,12 +14,12 @@ export async function frames(side: Side): Promise<void> {
   await side.send('ApiVersions', 99, frame(API_VERSIONS, 99, NO_TAGS));
   await side.send('Unknown', 0, frame(999, 0));
   await side.send('Unknown', -1, frame(-1, -1));
-  // A list of 2^31-1 topics that are not there.
+  // A request that declares an array of 2^31-1 topics, and then ends without containing any.
   await side.send('Metadata', 1, frame(METADATA, 1, [0x7f, 0xff, 0xff, 0xff]));
   await side.send('Metadata', 4, frame(METADATA, 4, [0, 0, 0, 1, 0]));
 }
 
-/** Without a client id. */
+/** Builds a Kafka request with a null client id. */
 function frame(key: number, version: number, body: readonly number[] = []): Buffer {
   const bytes = Buffer.alloc(10 + body.length);
   bytes.writeInt16BE(key, HEADER.key);

@@ -1,4 +1,7 @@
-/** Groups of one member, from the first join to the end. Uses the topic `a`. */
+/**
+ * Sends the group requests for single-member groups, from joining a group to deleting it. The topic
+ * `a` must already exist.
+ */
 import { APIS } from '../../../src/protocol/kafka/api-registry.ts';
 import type { RequestDraft } from '../../../src/protocol/kafka/api-registry.ts';
 import type { Side } from '../side.ts';
@@ -112,7 +115,10 @@ async function join(side: Side): Promise<void> {
   }
 }
 
-/** Join, sync, heartbeat and leave, each with what a confused member would send. */
+/**
+ * Takes a member through JoinGroup, SyncGroup, Heartbeat and LeaveGroup. The last three are also
+ * sent with a wrong member id, generation or group id.
+ */
 async function groupLifecycle(
   side: Side,
   groupId: string,

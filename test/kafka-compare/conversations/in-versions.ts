@@ -1,12 +1,16 @@
 import { APIS, type ApiName, type RequestDraft } from '../../../src/protocol/kafka/api-registry.ts';
 import type { Side } from '../side.ts';
 
-/** By what is asked. The version is there for names, so that no request meets what another version has made. */
+/**
+ * Functions that build a request, keyed by the title of the test case. Each function receives the
+ * API version and can put it into resource names, so that requests of different versions do not use
+ * the same topic or group.
+ */
 type Cases<Name extends ApiName> = Readonly<
   Record<string, (version: number) => RequestDraft<Name>>
 >;
 
-/** Asks each in the lowest and in the highest version. */
+/** Sends each request in `cases` with the lowest and the highest supported version of the API. */
 export async function inVersions<Name extends ApiName>(
   side: Side,
   api: Name,

@@ -10,10 +10,15 @@ import { shareGroups } from './share-groups.ts';
 import { topics } from './topics.ts';
 import { transactions } from './transactions.ts';
 
-/** The same for both brokers: what it asks may depend on answers, but not on who gives them. */
+/**
+ * A sequence of requests that is run against both Kafka and Flotilla. A request can depend on
+ * earlier responses, but must not depend on which of the two brokers is being tested.
+ */
 export type Conversation = (side: Side) => Promise<void>;
 
-/** In this order: later ones use what earlier ones have made. */
+/**
+ * The order matters, because later conversations use what earlier ones have created on the broker.
+ */
 export const CONVERSATIONS: Readonly<Record<string, Conversation>> = {
   brokers,
   topics,

@@ -1,4 +1,7 @@
-/** Records written, read, found and deleted. Uses the topics `a` and `b`, which are empty at first. */
+/**
+ * Test requests that produce records, fetch them, look up their offsets, and delete them. They use
+ * the topics `a` and `b`, which start out empty.
+ */
 import { gzipSync } from 'node:zlib';
 import { replaceRecords } from '../../../src/record/batch-header.ts';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';
@@ -9,7 +12,7 @@ import type { Side } from '../side.ts';
 import { createTopics, topicIds } from './create-topics.ts';
 import { inVersions } from './in-versions.ts';
 
-/** Long ago, so that it is the same for both. */
+/** A fixed timestamp in the past, so that Kafka and Flotilla receive identical records. */
 const T = 1_700_000_000_000;
 const STRANGE_ID = uuid('3q2-7wAAAAAAAAAAAAAAAQ');
 const STRANGE_BATCHES_MAX = 40;
@@ -114,7 +117,8 @@ async function write(side: Side, ids: ReadonlyMap<string, string>): Promise<void
     'a record without key and value': nullRecord(),
     'too large': large(1_100_000),
   };
-  // Each in a partition of its own, so that no answer depends on what was taken before.
+  // Send each batch to its own partition, so that no response depends on which earlier batches were
+  // accepted.
   const cases = Object.entries(strange).map(
     ([title, bytes], partition) => [title, to(bytes, { topic: 'strange', partition })] as const,
   );

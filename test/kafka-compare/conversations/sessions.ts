@@ -1,4 +1,7 @@
-/** Fetch sessions (KIP-227): the client names its partitions once, and then only what changes. Uses the topic `a`. */
+/**
+ * Compares how Flotilla and Kafka handle incremental fetch sessions (KIP-227). The requests read
+ * from topic `a`.
+ */
 import type { RequestDraft } from '../../../src/protocol/kafka/api-registry.ts';
 import type { Side } from '../side.ts';
 
@@ -7,7 +10,10 @@ const VERSION = 12;
 type Draft = RequestDraft<'Fetch'>;
 
 export async function sessions(side: Side): Promise<void> {
-  /** Partition 0 from the first offset, partition 1 from the second, and so on. */
+  /**
+   * Builds the topic list of a Fetch request. Each argument is the fetch offset of one partition,
+   * starting with partition 0. Pass undefined to leave a partition out.
+   */
   const from = (...offsets: (number | undefined)[]): Draft['topics'] => {
     const partitions = offsets.flatMap((fetchOffset, partition) =>
       fetchOffset === undefined ? [] : [{ partition, fetchOffset, partitionMaxBytes: 1e6 }],

@@ -1,4 +1,7 @@
-/** A share group with one member: its session, good and bad acknowledgements, and its offsets. */
+/**
+ * Compares the responses of Flotilla and Kafka for a share group with one member. The requests
+ * cover the share session, valid and invalid acknowledgments, and the group's offsets.
+ */
 import type { Uuid } from '../../../src/model/branded-id-and-offset-types.ts';
 import { batchOf } from '../../support/sim-broker.ts';
 import type { Side } from '../side.ts';
@@ -7,7 +10,7 @@ import { until } from './until.ts';
 
 const TOPIC = 'shared';
 const groupId = 'queue';
-/** Kafka wants a UUID. */
+/** Kafka requires the member id to be a UUID. */
 const MEMBER = { groupId, memberId: 'AAAAAAAAAAAAAAAAAAAABQ' };
 const JOIN = { ...MEMBER, memberEpoch: 0, subscribedTopicNames: [TOPIC] };
 const [ACCEPT, RELEASE, REJECT, RENEW] = [1, 2, 3, 4];

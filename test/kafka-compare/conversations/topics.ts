@@ -1,4 +1,7 @@
-/** Topics: created, described, extended, deleted. Leaves `a` with 2 partitions, and `b`. */
+/**
+ * Creates, describes and deletes topics, and adds partitions to them. Afterward, topic `a` (with 2
+ * partitions) and topic `b` still exist.
+ */
 import { NO_ID } from '../../../src/gateway/kafka/topic-id-lookup-and-errors.ts';
 import { uuid } from '../../../src/model/branded-id-and-offset-types.ts';
 import type { RequestDraft } from '../../../src/protocol/kafka/api-registry.ts';
@@ -88,7 +91,8 @@ async function describe(side: Side): Promise<void> {
   const byName = (name: string) => ({ topics: [{ name }], allowAutoTopicCreation: false });
   await inVersions(side, 'Metadata', {
     'a topic': () => byName('a'),
-    // Version 0 cannot say that no topic is to be made.
+    // Version 0 has no `allowAutoTopicCreation` field, so its request creates the topic. It uses a
+    // different name, so that the topic `nothing` stays missing for the other requests.
     'a topic that is not there': (version) => byName(version === 0 ? 'made-up' : 'nothing'),
     'a name that no topic can have': () => byName('a b'),
     'what may be done': () => ({

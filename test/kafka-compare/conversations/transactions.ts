@@ -1,4 +1,7 @@
-/** A transaction from its id to its outcome, and what a coordinator refuses on the way. Uses the topic `a`. */
+/**
+ * Sends the requests of a whole transaction, from InitProducerId to the commit, along with invalid
+ * requests that the coordinator must reject. Uses the topic `a`.
+ */
 import type { Side } from '../side.ts';
 import { until } from './until.ts';
 

@@ -10,7 +10,7 @@ export class Feeder implements AsyncDisposable {
   private readonly feeding: Promise<void>;
   private isStopped = false;
 
-  /** `valueOf` gets the number of the record. */
+  /** `valueOf(n)` returns the value of the n-th record, counting from 0. */
   constructor(cluster: ClusterProcesses, topic: string, valueOf: (n: number) => string) {
     this.feeding = this.feed(cluster.urls, topic, valueOf);
   }
@@ -31,7 +31,8 @@ export class Feeder implements AsyncDisposable {
       const messages = Array.from({ length: PARTITIONS }, (_, partition) => {
         return { partition, value: valueOf(n + partition) };
       });
-      // The checks take the input from the log, so a failed send does no harm.
+      // Ignore a failed send. The checks compare the output with what is actually in the input
+      // topic.
       await producer.send({ topic, messages }).catch(() => undefined);
       await sleep(PAUSE_MS);
     }

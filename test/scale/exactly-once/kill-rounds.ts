@@ -36,7 +36,10 @@ export class KillRounds implements AsyncDisposable {
     this.program = application.start();
   }
 
-  /** After each kill the application must commit again, and only then does the broker come back. */
+  /**
+   * Kills the components in turn. After each kill, the application must commit more transactions. A
+   * killed broker is restarted only after those commits.
+   */
   async run(tell: (line: string) => void): Promise<string> {
     await this.progress('at first');
     for (let kill = 0; kill < KILLS; kill += 1) {
@@ -66,7 +69,10 @@ export class KillRounds implements AsyncDisposable {
     await this.program.kill();
   }
 
-  /** Gives the broker that it has killed. */
+  /**
+   * Kills the victim while a transaction is open. Returns the id of the killed broker, or undefined
+   * if the victim is the application.
+   */
   private async kill(victim: Victim): Promise<number | undefined> {
     const nodeId = victim === 'application' ? undefined : await this.brokerOf(victim);
     await this.openTransaction();
@@ -78,7 +84,10 @@ export class KillRounds implements AsyncDisposable {
     return nodeId;
   }
 
-  /** Two steps, because the first may be a commit from before the kill. */
+  /**
+   * Waits until the application's committed offsets have advanced twice. Once is not enough,
+   * because the first advance might come from a commit that was sent before the kill.
+   */
   private async progress(when: string): Promise<void> {
     let [steps, last] = [-1, -1];
     try {
@@ -93,7 +102,7 @@ export class KillRounds implements AsyncDisposable {
     }
   }
 
-  /** Waits for one, and gives its transactional id. */
+  /** Waits until a transaction is open, and returns its transactional id. */
   private openTransaction(): Promise<string> {
     return this.cluster.until('a transaction is open', async () => {
       const { transactions } = await this.cluster.ask((broker) =>

@@ -1,6 +1,10 @@
 /**
- * Consume, transform, produce with four clients, each through 20 kills: every input has exactly one committed output.
- * `EXACTLY_ONCE_CLIENT` chooses one. librdkafka and Java come with `npm run suite -- interop --install`.
+ * Tests exactly-once processing with four client libraries. Each runs a consume-transform-produce
+ * loop while 20 process kills are injected. Every input record must produce exactly one committed
+ * output record.
+ *
+ * Set `EXACTLY_ONCE_CLIENT` to test only one library. To install the librdkafka and Java clients,
+ * run `npm run suite -- interop --install`.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +17,10 @@ import { Feeder, PARTITIONS } from './feeder.ts';
 import { KillRounds } from './kill-rounds.ts';
 
 interface Client {
-  /** A path that must exist. */
+  /**
+   * The path at which this client library is installed. The client is skipped if the path does not
+   * exist.
+   */
   readonly needs?: string;
   command(cluster: ClusterProcesses): [string, ...string[]];
 }

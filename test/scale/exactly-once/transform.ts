@@ -1,6 +1,9 @@
 /**
- * Copies each record of "input" to "output" in a transaction, with kafkajs or with our client. After a failure it starts over
- * with new clients, and prints a line. Arguments: kafkajs or flotilla, and the brokers.
+ * A program that uses transactions to copy each record from the topic "input" to the topic
+ * "output". After a failure, it prints the error and starts over with a new producer and consumer.
+ *
+ * Its arguments are the client library (`kafkajs` or `flotilla`) and a comma-separated list of
+ * brokers.
  */
 import { Kafka, logLevel, Partitioners, type Batch, type Producer } from 'kafkajs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -9,7 +12,10 @@ import { Kafka as OurKafka } from '../../../src/client/index.ts';
 
 const GROUP = 'transform';
 const PARTITIONS = 3;
-/** So that most kills meet an open transaction. */
+/**
+ * How long each transaction stays open before it commits. The delay makes it likely that a
+ * transaction is open when the test kills a process.
+ */
 const WORK_MS = 30;
 
 const [library, addresses = ''] = process.argv.slice(2);
@@ -43,14 +49,17 @@ async function workUntilFailure(): Promise<never> {
   };
   let joins = 0;
   consumer.on(consumer.events.CRASH, ({ payload }) => fail(payload.error));
-  // When kafkajs joins again, it asks for the group's offsets without waiting for those of the last transaction.
+  // Treat a rejoin by kafkajs as a failure, so that the program starts over. After a rejoin,
+  // kafkajs fetches the group's offsets without waiting for the last transaction to commit its
+  // offsets, so it could copy records twice.
   consumer.on(consumer.events.GROUP_JOIN, () => {
     joins += 1;
     if (joins > 1 && library === 'kafkajs') fail(new Error('The consumer has joined again.'));
   });
   try {
     await producer.connect();
-    // Ends what an earlier producer has left open, before the consumer asks where to start.
+    // Abort any transaction that an earlier producer left open. This must happen before the
+    // consumer fetches its committed offsets.
     await (await producer.transaction()).abort();
     await consumer.connect();
     await consumer.subscribe({ topics: ['input'], fromBeginning: true });

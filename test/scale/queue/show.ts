@@ -1,6 +1,6 @@
 /**
- * A queue with the default settings: 100,000 jobs, 20 worker processes, and one job in a hundred that always throws. All the
- * time, workers and brokers are killed with SIGKILL.
+ * Runs 100,000 jobs through a queue with the default settings, using 20 worker processes. One job
+ * in a hundred always throws. Workers and brokers are killed with SIGKILL throughout the run.
  */
 import { buildSync } from 'esbuild';
 import { removeSync } from 'fs-extra/esm';
@@ -21,13 +21,16 @@ const JOBS_A_SEND = 500;
 const WORKER_KILL_MS = 2000;
 const BROKER_DOWN_MS = 2000;
 const BROKER_UP_MS = 5000;
-/** Far less than a lock lasts, so a job that waits for the end of its lock counts as stuck. */
+/**
+ * The test fails if the group's lag does not decrease for this long. The limit is much shorter than
+ * a record lock, so the test also fails if a job is redelivered only when its lock expires.
+ */
 const STANDSTILL_MS_MAX = 60_000;
 
 const isBad = (job: number): boolean => job % 100 === 0;
 
 class Crew implements AsyncDisposable {
-  /** How often each job was done. */
+  /** The number of times that each job was completed, indexed by job number. */
   readonly done = new Uint8Array(JOBS);
   kills = 0;
   private readonly directory: string;
@@ -35,10 +38,11 @@ class Crew implements AsyncDisposable {
   private readonly workers: Program[];
 
   constructor(urls: readonly string[]) {
-    // There the worker finds the packages that the client needs.
+    // Put the worker bundle inside node_modules, so that it can import the client's dependencies.
     this.directory = mkdtempSync(join(ROOT, 'node_modules/.cache/flotilla-queue-'));
     this.urls = urls.join();
-    // One file starts several times faster than the sources, and workers start all the time.
+    // Bundle the worker into one file, which starts several times faster than the TypeScript
+    // sources. Startup time matters because workers are constantly killed and replaced.
     buildSync({
       entryPoints: [new URL('worker.ts', import.meta.url).pathname],
       outfile: join(this.directory, 'worker.mjs'),
@@ -139,7 +143,7 @@ async function untilDrained(admin: Admin, tell: (line: string) => void): Promise
   for (let look = 0; least.lag > 0; look += 1) {
     await sleep(1000);
     const request = { groupId: 'workers', withRecords: true };
-    // The group is not there before its first worker.
+    // This request fails until the first worker has joined, because the group does not exist yet.
     const topics = await admin.fetchShareGroupOffsets(request).catch(() => []);
     const lag = topics[0]?.partitions.reduce((sum, one) => sum + (one.lag ?? Infinity), 0);
     if (lag !== undefined && lag < least.lag) least = { lag, atMs: performance.now() };

@@ -1,4 +1,6 @@
-// A worker of show.ts. It prints each job that it has done. Jobs whose number ends in 00 always fail.
+// A share consumer process that show.ts starts. Each record is a numbered job, and the process
+// prints the number of each job that it completes. Jobs whose number is a multiple of 100 always
+// fail.
 import { writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, logLevel } from '../../../src/client/index.ts';

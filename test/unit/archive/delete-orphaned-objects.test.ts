@@ -1,5 +1,6 @@
-// Goal: the sweep deletes exactly the objects that no head can name any more.
-// Method: two writers prepare the same version of a head, and a sweep runs before and after the commit.
+// Goal: archive cleanup deletes an object only if no current or future manifest can refer to it.
+// Method: two writers race to update the same manifest, and the cleanup runs before and after one
+// of them commits.
 import { expect, test } from 'vitest';
 import { HeadUpdate } from '../../../src/archive/partition-manifest-update.ts';
 import { EMPTY_HEAD } from '../../../src/archive/partition-manifest.ts';

@@ -1,10 +1,14 @@
-// Goal: an archive object holds exactly the batches that were added, whether or not they are copied.
+// Goal: an archive object contains exactly the batches that were added to its builder, whether the
+// builder copies them or keeps references to them.
 import { expect, test } from 'vitest';
 import { decodeBlock, decodeIndex, ObjectBuilder } from '../../../src/archive/object-format.ts';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';
 import { stampBatch } from '../../../src/record/batch-header.ts';
 
-/** Returns a batch at the start of a buffer that has `unusedBytes` more. */
+/**
+ * Returns a batch as a view of a larger buffer, which has `unusedBytes` extra bytes after the
+ * batch.
+ */
 function batchAt(offset: number, valueBytes: number, unusedBytes: number): Uint8Array {
   const builder = new BatchBuilder();
   builder.append({ key: null, value: new Uint8Array(valueBytes).fill(offset), timestampMs: 1 });
@@ -25,7 +29,7 @@ test.each([
     isCopied: true,
   },
 ])(
-  'the archive object builder decides whether to copy its input, and stores $what',
+  'the archive object builder stores $what',
   ({ valueBytes, unusedBytes, isCopied }) => {
     const batches = Array.from({ length: 7 }, (_, at) => batchAt(at, valueBytes, unusedBytes));
     const builder = new ObjectBuilder(20_000);

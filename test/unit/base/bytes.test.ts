@@ -1,5 +1,5 @@
-// Goal: a reader returns what a writer wrote, and never trusts a length beyond its input. Method:
-// random values and random bytes.
+// Tests that ByteReader reads back what ByteWriter wrote, and that it rejects a length that exceeds
+// the remaining input. The tests use random values and random bytes.
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ByteReader, MalformedBytes } from '../../../src/base/byte-reader.ts';

@@ -17,7 +17,8 @@ function crc32cByBits(bytes: Uint8Array): number {
 afterEach(() => installNativeCrc32c(crc32cPure));
 
 describe('crc32c', () => {
-  // The vectors of RFC 3720, appendix B.4, and the check value of the algorithm.
+  // The test vectors are from RFC 3720, appendix B.4. "123456789" is the conventional input for
+  // checking a CRC implementation.
   it.each([
     ['nothing', new Uint8Array(0), 0],
     ['123456789', encoder.encode('123456789'), 0xe306_9283],

@@ -82,7 +82,8 @@ describe('a frame assembler', () => {
             room.set(piece);
             assembler.filled(piece.length);
           }
-          // Not after every read, because a paused connection consumes no frames.
+          // After every third read, leave the frames in the assembler. This simulates a paused
+          // connection, which does not consume frames.
           if (i % 3 === 2 && at < stream.length) continue;
           for (let next = assembler.next(); next !== undefined; next = assembler.next())
             received.push(next);
@@ -143,7 +144,7 @@ describe('a frame assembler', () => {
       expect(send(MIB)).toBe(200 * KIB);
     });
 
-    it('is offered for the socket to read into only while that frame is incomplete', () => {
+    it('is available for direct socket reads only until that frame is complete', () => {
       const assembler = new FrameAssembler(64 * MIB, allocate);
       expect(assembler.room()).toBeUndefined();
       assembler.push(frameHeader(1000));

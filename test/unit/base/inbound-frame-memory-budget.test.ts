@@ -1,6 +1,7 @@
-// Goal: large frames on many connections complete one after another within a memory limit, and
-// merely declaring a frame reserves nothing. Method: frames that grow in steps whenever they are
-// allowed to, in any order.
+// Goal: when many connections receive large frames at once, memory use stays bounded and every
+// frame eventually completes. A size prefix alone reserves no memory.
+// Method: simulated connections receive their frames piece by piece in random order, and pause when
+// the memory budget tells them to.
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FrameAssembler, frameHeader } from '../../../src/base/frame-assembler.ts';
@@ -50,7 +51,7 @@ describe('the memory budget for frames', () => {
     );
   });
 
-  it('makes all frames except the oldest wait until memory is released', () => {
+  it('lets only the oldest incomplete frame keep receiving data while the budget is exceeded', () => {
     const room = new FrameBudget(10);
     const [first, second, third] = [new Sender(), new Sender(), new Sender()];
     expect(room.hold(first, 6)).toBe(true);

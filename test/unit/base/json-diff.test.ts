@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { applyChange, changeBetween, type Json } from '../../../src/base/json-diff.ts';
 
 /**
- * Uses few keys and values, so that two trees have a lot in common. One key is a special property
- * name.
+ * Generates random JSON trees. It uses only a few keys and values, so that any two trees have a lot
+ * in common. The keys include `__proto__`, which JavaScript treats specially.
  */
 const { tree } = fc.letrec<{ tree: Json }>((tie) => ({
   tree: fc.oneof(

@@ -39,7 +39,7 @@ test('the default number of batches in flight adds up to 8 MiB, with a minimum o
   ]);
 });
 
-/** What a line of arguments becomes, without running it. */
+/** Parses the arguments of a `bench` subcommand without running the benchmark. */
 async function parse(...line: string[]): Promise<{ topic: string | undefined; flags: BenchFlags }> {
   const program = new Command().exitOverride().configureOutput({ writeErr: () => undefined });
   registerBench(program);
@@ -54,7 +54,7 @@ const is = (name: string | undefined) => (command: Command) => command.name() ==
 
 const { signal } = new AbortController();
 
-test('the defaults are five seconds of 1 KiB records with acks=all, written to a temporary topic', async () => {
+test('by default, the benchmark produces 1 KiB records with acks=all for five seconds', async () => {
   const { topic, flags } = await parse('produce', '--broker', 'localhost:1');
   expect(benchOptions(topic, flags, signal)).toEqual({
     urls: ['ws://localhost:1'],
@@ -70,7 +70,7 @@ test('the defaults are five seconds of 1 KiB records with acks=all, written to a
   });
 });
 
-test('the benchmark receives every command-line option that it is given', async () => {
+test('command-line flags are parsed into the corresponding benchmark options', async () => {
   const line =
     'produce orders --broker h:1 --records 1000 --record-size 100 --batch-bytes 1MiB --in-flight 8 ' +
     '--acks 1 --rate 500.5 --partition 2 --connections 3 --no-ceil --durability page-cache --directory /d';

@@ -1,7 +1,8 @@
-// Goal: the minimal replication pipeline, which serves as the upper bound in benchmarks, loses no
-// data, adds none and accepts no corrupt data, so its speed is a fair comparison. Method: random
-// frames split into random chunks, then a short run with real processes. No performance figure is
-// asserted.
+// Goal: the benchmarks use a minimal replicated log as their baseline. For a fair comparison, it
+// must deliver exactly the data that was sent and reject corrupt data.
+//
+// Method: split random frames into random chunks, then do a short run with real processes. Speed is
+// not tested.
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { majorityCount } from '../../../src/cli/bench/minimal-replicated-log/cumulative-acks.ts';
@@ -32,7 +33,7 @@ test('frames are reassembled however the stream is split into chunks', () => {
           count += run.frames;
           expect(Buffer.concat(run.chunks).length).toBe(run.bytes);
         }
-        // Nothing is held back, and nothing is given early.
+        // Each frame is returned as soon as its last byte has arrived, and no earlier.
         expect(count).toBe(ends.filter((end) => end <= at).length);
       }
       expect(Buffer.concat(out).equals(stream)).toBe(true);

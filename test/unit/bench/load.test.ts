@@ -10,7 +10,10 @@ import {
 import { Simulation } from '../../../src/sim/simulation.ts';
 import { settle } from '../../support/settle.ts';
 
-/** Runs the load against what `makeSend` gives, which answers by timers of the same virtual time. */
+/**
+ * Runs the load generator in virtual time. `makeSend` creates the fake sender, which can use
+ * `after` to delay its responses.
+ */
 async function run(
   options: LoadOptions,
   makeSend: (after: (ms: number, fire: () => void) => void, now: () => number) => Send,
@@ -58,8 +61,9 @@ test('an open-loop load sends on schedule regardless of when responses arrive', 
 });
 
 test('a stall adds to the latency of every batch that was due during it (no coordinated omission)', async () => {
-  // One answer at a time, 1 ms each, but batch 100 takes a second. A naive client would report one slow batch in
-  // 1,000; in truth the 100 batches that were due in that second waited, half a second on average.
+  // One batch is in flight at a time. Each response takes 1 ms, except that batch 100 takes a
+  // second. A naive benchmark would report only one slow batch out of 1,000. But another 100
+  // batches were due during that second, and they waited half a second on average.
   const result = await run({ inFlight: 1, batches: 1000, batchesPerSecond: 100 }, (after) => {
     return (sequence, done) => after(sequence === 100 ? 1000 : 1, done);
   });

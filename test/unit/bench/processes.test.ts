@@ -21,7 +21,7 @@ describe('JIT compiler time', () => {
     ['C1 CompilerThre', 1500],
     ['C2 CompilerThre', 1500],
     ['GC Thread#0', 0],
-  ])('in the JVM counts only compiler threads, so thread %s contributes %d ms', (name, ms) => {
+  ])('in the JVM includes only compiler threads (thread %s counts as %d ms)', (name, ms) => {
     const stat = `42 (${name}) S 7 42 42 0 -1 4194560 1 2 3 4 100 50 10 5 20 0 11 0 9000 1 2`;
     expect(parseJvmCompilerMs(stat)).toBe(ms);
   });

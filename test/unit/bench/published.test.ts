@@ -1,5 +1,6 @@
-// Goal: the table and the chart show wins, losses and ties as measured, and a misleading run is not published. Method:
-// made-up results, and copies of the real pages.
+// Goal: the benchmark table and chart show wins, losses and ties as they were measured, and
+// misleading results are not published.
+// Method: fake benchmark results, and temporary copies of the documentation pages.
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

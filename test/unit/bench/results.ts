@@ -29,7 +29,10 @@ export function resultsOf(
   };
 }
 
-/** One measurement per value and round, in which every figure has that value. */
+/**
+ * Builds fake benchmark results. `ours[i]` (Flotilla) and `theirs[i]` (Kafka) are the results of
+ * round `i + 1`. Each number is used as both the throughput and the latency of its round.
+ */
 export function measured(
   load: string,
   ours: readonly number[],

@@ -78,7 +78,7 @@ test('the produce benchmark sends batches of the requested size to the leader, r
   expect(report).toMatchObject({ batches: 28, records: 28 * 37, bytes: 28 * 37 * 100 });
   expect(report.waitedFor).toEqual(['synced-on-majority']);
   expect(report.target).toMatchObject({ partitions: 2, isToLeader: true });
-  // Nothing listens there that would tell.
+  // The fake broker has no /metrics endpoint, so the report omits the brokers' CPU usage.
   expect(report.brokers).toBeUndefined();
   expect(broker.connectedTo).toEqual(['ws://entry:1', 'ws://[::1]:81']);
   expect(broker.requests.map(({ partition }) => partition)).toEqual(

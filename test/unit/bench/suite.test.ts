@@ -1,5 +1,6 @@
-// Goal: systems are measured warm, in pairs and in alternating order, and a run can be resumed. Method: a scripted testbed
-// and clock.
+// Tests that the benchmark suite warms up Flotilla and Kafka, measures both in each round, and
+// alternates which one goes first. Also tests that an interrupted run can be resumed. The brokers
+// and the clock are faked.
 import { describe, expect, it } from 'vitest';
 import type { Results } from '../../../bench/run/results.ts';
 import { loadsOf, selectRows } from '../../../bench/run/rows.ts';
@@ -20,7 +21,10 @@ describe('selecting benchmarks by name', () => {
 });
 
 describe('the warm-up', () => {
-  /** Each run takes 10 s, and the compilers use the next of `percents`. */
+  /**
+   * Runs a warm-up with fake workloads that take 10 s each. `percents[i]` is the percentage of CPU
+   * time that the JIT compilers use in run `i`.
+   */
   function warm(rows: string[], percents: number[], secondsMax = 1000, brokersMs = 1000) {
     let runs = 0;
     return warmUp({
@@ -54,7 +58,10 @@ describe('the warm-up', () => {
 });
 
 describe('a run of the benchmark suite', () => {
-  /** Each load takes a minute. `failing` holds the numbers of the calls that fail, from 1. */
+  /**
+   * Runs the suite with fake workloads that each take one simulated minute. `failing` lists the
+   * workload runs that fail: for example, [2] makes the second one fail.
+   */
   async function run(
     results: Results,
     { warmUpSecondsMax = 0, minutesMax = 99, failing = [0] } = {},

@@ -122,8 +122,9 @@ describe("a broker's replicas", () => {
       await settled();
       want(b);
       await settled();
-      // Simulate a broker that replays older metadata. Without its stored vote, the replica would
-      // become leader again.
+      // Simulate a replay of older metadata, in which the deleted topic `a` still exists. The
+      // broker must not recreate that replica. Its stored Raft vote is gone, so it would start from
+      // scratch and become leader again.
       metadataStartsAt(9);
       want(a, b);
       await settled();
@@ -231,7 +232,7 @@ describe("a broker's replicas", () => {
     });
   });
 
-  test('of a topic that is recreated under the same name start with an empty log', async () => {
+  test('are replaced when their topic is recreated under the same name', async () => {
     await play(async ({ host, disk, want, settled, names }) => {
       const old = specOf('orders', 0);
       const made = { ...specOf('another', 0), topic: 'orders' };
@@ -247,7 +248,7 @@ describe("a broker's replicas", () => {
     });
   });
 
-  test('of a deleted topic are removed after a restart, even if a new topic with the same name has not been opened yet', async () => {
+  test('are removed after a restart if their topic was deleted and recreated with the same name', async () => {
     await play(async (rig) => {
       const old = specOf('orders', 0);
       const made = { ...specOf('another', 0), topic: 'orders' };

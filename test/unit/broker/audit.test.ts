@@ -1,6 +1,7 @@
-// Goal: an operator finds every change and every kind of denial in the log, without a flood of
-// lines.
-// Method: the audit log alone, with a manual clock.
+// Goal: the audit log records every change and every kind of denied request, but repeated denials
+// do not flood it.
+//
+// Method: test the `Audit` class in isolation, with a manual clock.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { Audit, type AuditedClient } from '../../../src/broker/access-control/audit.ts';
 import type { Logger } from '../../../src/platform/logger.ts';

@@ -27,7 +27,7 @@ it('the broker logs the user and the SASL mechanism of each successful login', a
   expect(told).toEqual(['authenticated alice 10.0.0.1 PLAIN']);
 });
 
-it('the broker logs why a login failed, but nothing that the client sent', async () => {
+it('a failed login is logged with its reason, but without the user name or password that the client sent', async () => {
   const answer = logins.begin('PLAIN', place)!.answer(bytes('\0alice\0geheim'));
   await expect(answer).rejects.toThrow('Nobody knows this client.');
   expect(logins.begin('KERBEROS', place)).toBeUndefined();

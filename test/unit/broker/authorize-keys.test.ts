@@ -1,6 +1,7 @@
-// Goal: clients that may read only some keys of a topic get all of their records, and cost the
-// broker little, however many there are.
-// Method: the records of one fetch are filtered for each client.
+// Goal: a client that is restricted to certain record keys receives all records with those keys.
+// The filtering stays cheap for the broker even with many such clients.
+//
+// Method: filter the same fetch result for each client.
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { beforeEach, expect, it } from 'vitest';
 import type { Access } from '../../../src/broker/access-control/authorizer-types.ts';

@@ -1,7 +1,6 @@
-// Goal: time that the wall clock skipped does not count toward any age until the broker has run for
-// another day.
-// Method: a manual clock, and a simulated disk on which the next process finds what the previous
-// one stored.
+// Goal: a forward jump of the wall clock does not make data expire early. Retention ignores the
+// skipped time until the broker has run for one more day.
+// Method: a manual clock, and a simulated disk that keeps its contents across broker restarts.
 import { expect, test } from 'vitest';
 import {
   CLOCK_FILE,
@@ -48,7 +47,7 @@ class Machine {
     }
   }
 
-  /** The age that retention computes for this timestamp. */
+  /** Returns the age that log retention would compute for data with this timestamp. */
   ageOf(dateMs: number): number {
     return this.wallMs - dateMs - this.skipped.since(dateMs);
   }
@@ -66,7 +65,7 @@ test('the time skipped by a forward clock jump does not count toward the age of 
   expect(machine.warnings).toEqual(['clock-skipped-time']);
 });
 
-test('a forward clock jump that is later reverted does not affect the age of data', async () => {
+test('the computed age of data is correct after the wall clock jumps forward and then back', async () => {
   const machine = await new Machine().start();
   machine.wallMs += WEEKS;
   await machine.run(HOUR);
@@ -76,7 +75,7 @@ test('a forward clock jump that is later reverted does not affect the age of dat
   expect(machine.ageOf(START)).toBe(26 * HOUR);
 });
 
-test("weeks of broker downtime are added to the data's age only after 24 more hours of uptime, summed across restarts", async () => {
+test('after weeks of broker downtime, retention counts the downtime only once the broker has run for another 24 hours in total', async () => {
   const machine = await new Machine().start();
   await machine.run(HOUR);
   machine.wallMs += WEEKS;

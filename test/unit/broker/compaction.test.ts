@@ -1,5 +1,7 @@
-// Goal: the broker compacts the right log at the right time, and only with a config that the controller has confirmed.
-// Method: logs that stay dirty, passes that only record their segments, and a manual clock.
+// Goal: the broker compacts the right log at the right time, and only with a config that the
+// controller has confirmed.
+// Method: fake logs and a manual clock. The compaction pass is mocked, so it only records which
+// segments it was given, and the logs stay dirty.
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Compaction } from '../../../src/broker/replicas/compaction-scheduler.ts';
 import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
@@ -67,7 +69,10 @@ function start(...replicas: readonly FakeReplica[]) {
       settingsOf: (replica) => (replica as unknown as FakeReplica).settings,
     },
   ).start();
-  /** Returns the log and the end offset of each pass in that time. */
+  /**
+   * Advances the clock by `seconds`. For each compaction pass that ran in that time, returns the
+   * log's name and the pass's end offset, such as "a to 40".
+   */
   const pass = async (seconds: number): Promise<string[]> => {
     run.mockClear();
     for (let second = 0; second < seconds; second += 1) {
@@ -88,7 +93,7 @@ test('the cleaner compacts the dirtiest log first, skips clean logs, and pauses 
   expect([await pass(1), await pass(1), await pass(1)]).toEqual([round, [], round]);
 });
 
-test('a compaction pass stops at the commit index that it saw before confirming the topic config with the controller', async () => {
+test('a compaction pass does not compact records that were committed while it was confirming the topic config with the controller', async () => {
   const replica = fakeReplica('a');
   replica.commitIndex = position(20, 0);
   const { metadataCaughtUp, pass } = start(replica);

@@ -1,6 +1,6 @@
-// Goal: a request means the same when it is forwarded to another broker, and errors keep their
-// names.
-// Method: two simulated hosts. The test plays the broker that executes the requests.
+// Goal: requests, responses and error names are preserved when one broker forwards a request to
+// another.
+// Method: two simulated brokers. The test supplies the request handlers of the receiving broker.
 import { describe, expect, test } from 'vitest';
 import type { ReplicaState } from '../../../src/api/broker-api.ts';
 import {

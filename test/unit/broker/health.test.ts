@@ -1,5 +1,7 @@
-// Goal: the reasons for an unhealthy cluster are true, one sentence each, and limited in number.
-// Method: an image, and hosts whose leadership table the test fills.
+// Goal: the health check gives accurate reasons why a cluster is unhealthy. Each reason is one
+// sentence, and the number of reasons is limited.
+// Method: the test builds a metadata image, and tells simulated brokers the leader and in-sync
+// replicas of each partition.
 import { describe, expect, test } from 'vitest';
 import {
   clusterHealthOf,
@@ -105,7 +107,7 @@ describe('the cluster health report', () => {
           `Broker 2 on ${hostOf(2)} cannot be reached.`,
           'orders/1 is missing its replica on broker 2.',
         ],
-        // What helps stands alone.
+        // The suggested command for each reason above. Only the unreachable broker has one.
         commands: ['', 'start 2', ''],
         brokersConnected: 1,
         brokersKnown: 2,

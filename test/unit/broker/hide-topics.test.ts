@@ -1,4 +1,7 @@
-// Goal: the description of a group reveals no hidden topic, and keeps everything else. Method: a hidden name in each field in turn.
+// Goal: a group description omits the topics that the client is not allowed to see, and keeps
+// everything else.
+//
+// Method: put the name of such a topic in each field in turn.
 import { expect, test } from 'vitest';
 import { withoutHiddenTopics } from '../../../src/broker/access-control/hide-unauthorized-topics.ts';
 import {

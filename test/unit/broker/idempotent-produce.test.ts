@@ -1,5 +1,6 @@
-// Goal: a retry on the leader gets the same response as its first attempt, and writes nothing.
-// Method: the partition service on a replica that is its own majority. The test controls its syncs.
+// Goal: an idempotent producer's retry gets the same response as the first attempt, and writes
+// nothing.
+// Method: a partition with a single replica, whose disk syncs the test controls.
 import { describe, expect, test } from 'vitest';
 import type { ProduceReceipt, ProduceRequest } from '../../../src/api/broker-api.ts';
 import {
@@ -82,7 +83,7 @@ describe("an idempotent producer's retry", () => {
     expect(rig.replica.logEndOffset).toBe(2);
   });
 
-  test('with acks=1 on a single-replica partition waits for the disk sync, after which the batch can be read', async () => {
+  test('with acks=1 on a single-replica partition is not acknowledged until the batch is synced to disk', async () => {
     const rig = await makeRig();
     const sent = [1, 2].map(() => rig.send({ sequence: 0 }, { acks: 1 }));
     let isAnswered = false;
@@ -176,7 +177,7 @@ describe("a batch that reuses the previous batch's sequence number for different
 });
 
 describe('an out-of-order batch', () => {
-  test('is rejected and not written if its sequence number or producer epoch is invalid', async () => {
+  test('is rejected and not written if it has an unexpected sequence number or an old producer epoch', async () => {
     const rig = await makeRig();
     for (let sequence = 0; sequence < 7; sequence += 1) void rig.send({ sequence, epoch: 1 });
     await rig.sync();
@@ -188,8 +189,8 @@ describe('an out-of-order batch', () => {
       rig.send({ sequence: 4, epoch: 2 }),
       rig.send({ id: 99, sequence: 1 }),
     ]);
-    // Leadership is confirmed once per tick. A single replica confirms it without contacting
-    // others.
+    // The leader confirms its leadership before it returns these errors. Run a few Raft ticks to
+    // let that check finish.
     for (let n = 0; n < 5; n += 1) {
       rig.replica.tick(true);
       await rig.simulation.runFor(20);
@@ -217,8 +218,8 @@ describe('a producer whose topic may have been deleted and re-created', () => {
   const makeRounds = async (rules = { producersBefore: 8 }) => {
     const rig = await makeRig();
     /**
-     * Sends all batches concurrently, as a client resends its pending ones. Returns the offset or
-     * error of each.
+     * Sends one batch for each sequence number, all at once, the way a client resends its pending
+     * batches. Returns each batch's base offset or error name.
      */
     const send = async (...sequences: number[]): Promise<(number | string)[]> => {
       const sent = sequences.map((sequence) => rig.send({ sequence }, { rules }));
@@ -233,7 +234,7 @@ describe('a producer whose topic may have been deleted and re-created', () => {
   const again = 'NOT_ENOUGH_REPLICAS';
   const gap = 'OUT_OF_ORDER_SEQUENCE_NUMBER';
 
-  test('has a first batch with a nonzero sequence number rejected once, and accepted when it is resent', async () => {
+  test('can start at a nonzero sequence number, but only after its first batch is rejected and resent', async () => {
     const { send } = await makeRounds();
     expect(await send(90, 91)).toEqual([again, gap]);
     expect(await send(90, 91)).toEqual([0, 1]);
@@ -242,7 +243,7 @@ describe('a producer whose topic may have been deleted and re-created', () => {
 
   test('gets its batches appended in order, even if its first batch is lost and resent', async () => {
     const { send } = await makeRounds();
-    // Sequence 90 was lost with the old leader.
+    // Sequence 91 arrives first, as if the batch with sequence 90 had been lost in a leader change.
     expect(await send(91)).toEqual([again]);
     expect(await send(90, 91)).toEqual([again, gap]);
     expect(await send(90, 91)).toEqual([0, 1]);
@@ -255,7 +256,7 @@ describe('a producer whose topic may have been deleted and re-created', () => {
     expect(await send(89)).toEqual([gap]);
   });
 
-  test('cannot continue its old sequence numbers once 1,000 other producers have written to the new partition', async () => {
+  test('must restart at sequence 0 if 1,000 other producers have already written to the partition', async () => {
     const rig = await makeRounds();
     const others = Array.from({ length: 1000 }, (_, at) => rig.sendAs(2000 + at));
     await rig.sync();

@@ -96,7 +96,7 @@ function rig(given: Given = {}): Rig {
 }
 
 describe('leadership returns to the preferred leader', () => {
-  it("after the preferred leader's broker has been connected for two consecutive checks", async () => {
+  it('once that broker has been connected at two consecutive balance checks', async () => {
     const { run, begunMs } = rig();
     await run(60_000);
     expect(begunMs).toEqual([2 * CHECK_MS]);
@@ -111,7 +111,7 @@ describe('leadership returns to the preferred leader', () => {
     expect(begunMs).toEqual([5 * CHECK_MS]);
   });
 
-  it("only after two more periodic checks if the preferred leader's broker reconnects", async () => {
+  it('no earlier than the second periodic check after the preferred leader reconnects', async () => {
     const { run, begunMs, balance } = rig();
     await run(1.5 * CHECK_MS);
     balance.peerOpened(PREFERRED);
@@ -137,7 +137,7 @@ describe('leadership returns to the preferred leader', () => {
   });
 });
 
-it('leadership is transferred for a few partitions at a time, with pauses in between, and all transfers finish soon', async () => {
+it('leader balancing transfers at most five partitions at a time, and pauses between rounds', async () => {
   const { run, begunMs, mostAtOnce } = rig({ partitions: 12 });
   await run(2 * CHECK_MS + 1000);
   expect(begunMs).toHaveLength(12);

@@ -1,5 +1,6 @@
-// Goal: a broker counts as a proxy once it has confirmed that on the current connection, and a
-// broker of an older build does not.
+// Goal: a broker treats a peer as able to forward Kafka requests only after the peer has confirmed
+// this on the current connection. A peer that runs an older version is treated as unable to forward
+// them.
 import { expect, it } from 'vitest';
 import { LeaderProxies } from '../../../src/broker/leaders/detect-peer-forwarding-support.ts';
 import { BrokerError } from '../../../src/model/errors.ts';

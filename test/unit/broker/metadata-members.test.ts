@@ -11,7 +11,10 @@ interface World {
   readonly brokers: readonly number[];
   readonly lost?: readonly number[];
   readonly votersMax?: number;
-  /** The rack of each broker. */
+  /**
+   * One character per broker, naming its rack. For example, 'aab' puts brokers 1 and 2 in rack a,
+   * and broker 3 in rack b.
+   */
   readonly racks?: string;
   /** The host of each broker. By default, every broker has its own host. */
   readonly hosts?: string;
@@ -78,12 +81,13 @@ describe('the members of the metadata partition', () => {
     expect(steps({ ...world, racks: 'abcabc' })).toEqual([]);
     expect(steps({ ...world, racks: 'aaabbb' })).toEqual(['4 2 3 + 1 5 6']);
     expect(steps({ ...world, racks: 'aaaaaa' })).toEqual([]);
-    // A vote never moves to a lost broker. It moves from a lost broker to one in an unused rack.
+    // An unreachable broker (`lost`) is never promoted to voter. An unreachable voter is replaced
+    // by a broker from a rack that has no other voter.
     expect(steps({ ...world, racks: 'aabbcc', lost: [5, 6] })).toEqual([]);
     expect(steps({ ...world, racks: 'abcabc', lost: [2] })).toEqual(['1 5 3 + 2 4 6']);
   });
 
-  test('are chosen as new voters first from racks that have no voter yet', () => {
+  test('get their new voters first from racks that have no voter yet', () => {
     const brokers = [1, 2, 3, 4, 5, 6, 7];
     const learners = [4, 5, 6, 7];
     expect(steps({ voters: [1, 2, 3], learners, brokers, racks: 'abcabcd' })).toEqual([
@@ -91,7 +95,7 @@ describe('the members of the metadata partition', () => {
     ]);
   });
 
-  test('are demoted from voter to learner if having fewer voters lets the quorum survive the loss of any rack', () => {
+  test('are demoted from voter to learner if a smaller set of voters can survive the loss of any one rack', () => {
     const four = { voters: [1, 2, 3, 4], brokers: [1, 2, 3, 4] };
     expect(steps({ ...four, racks: 'abca' })).toEqual(['1 2 3 + 4']);
     expect(steps({ ...four, racks: 'abca', lost: [2] })).toEqual([]);

@@ -1,6 +1,7 @@
-// Goal: a broker with many topics starts quickly, however many metadata changes it replays, and a
-// committed change is never reported as failed.
-// Method: batches that are applied in one turn, as a replica does, and a single replica that stops.
+// Goal: a broker starts quickly even if it replays many metadata changes. A committed change is
+// never reported as failed.
+// Method: one test applies many batches in the same event loop iteration. The other stops the
+// replica right after a change is committed.
 import { expect, test } from 'vitest';
 import { MetadataPartition } from '../../../src/broker/metadata/metadata-partition.ts';
 import { encodeRecord } from '../../../src/metadata/records.ts';

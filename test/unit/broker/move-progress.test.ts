@@ -1,4 +1,5 @@
-// Goal: a progressing move can be distinguished from a stuck one, and the reported reason is true.
+// Goal: the status of a partition reassignment shows whether it is progressing or stuck, and gives
+// the correct reason.
 // Method: handwritten replica states.
 import { expect, test } from 'vitest';
 import type { FollowerProgress, ReplicaDescription } from '../../../src/api/broker-api.ts';

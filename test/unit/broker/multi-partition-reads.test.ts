@@ -1,7 +1,7 @@
-// Goal: a fetch of several partitions notices every change in any of them, even while it is reading
-// another one.
-// Method: two replicas that are their own majorities, in virtual time. The test completes the reads
-// of the second one manually.
+// Goal: a fetch from several partitions notices a change in any of them, even if the change happens
+// during a disk read.
+// Method: two single-replica partitions in virtual time. The test decides when each read of the
+// second partition completes.
 import { describe, expect, test } from 'vitest';
 import type { PartitionRead, ReadOutcome } from '../../../src/broker/non-forwarding-broker-api.ts';
 import {
@@ -15,7 +15,7 @@ import { singleReplica, type SingleReplica } from '../../support/single-replica.
 import { batchOf } from '../../support/sim-broker.ts';
 import { simulatedWorld } from '../../support/worlds.ts';
 
-/** More than one record, less than two. */
+/** The fetch's min_bytes. One single-record batch is not enough to reach it, but two are. */
 const BYTES_MIN = 100;
 const WAIT_MS = 5000;
 const BATCH_BYTES = batchOf('value 0').length;
@@ -76,12 +76,12 @@ async function rigInRead(): Promise<Rig> {
 }
 
 describe('while a partition is being read from disk', () => {
-  test('records that are committed in that partition are included in the fetch response', async () => {
+  test('records that are committed during the read are included in the fetch response', async () => {
     const { cold, ended, finishRead } = await rigInRead();
     void cold.append(1);
     await cold.sync();
     await finishRead();
-    // The partition is read again.
+    // The new record makes the fetch read the partition a second time. Complete that read too.
     await finishRead();
     const batches = ended.outcomes?.filter(isResult).flatMap((outcome) => outcome.batches);
     expect(batches?.map((batch) => baseOffsetAt(batch))).toEqual([0, 1]);
@@ -151,7 +151,8 @@ describe('a fetch with size limits', () => {
   }
 
   test('returns fewer than min_bytes without waiting if the next batch of its only partition would exceed partition_max_bytes', async () => {
-    // The second batch would be beyond the limit, and the first is below the minimum.
+    // One batch is less than min_bytes (`min`), but two batches would exceed partition_max_bytes
+    // (`of`).
     const limits = { of: 1.5 * BATCH_BYTES, min: 1.4 * BATCH_BYTES };
     expect(await play([3], limits)).toMatchObject({ hasWaited: false, given: [1] });
     expect(await play([1], limits)).toMatchObject({ hasWaited: true, given: [1] });
@@ -165,7 +166,8 @@ describe('a fetch with size limits', () => {
     const limits = { of: 2 * BATCH_BYTES, inAll: 1.5 * BATCH_BYTES, min: 1 };
     const { given, readFrom } = await play([0, 3, 3, 3, 3], limits);
     expect(given).toEqual([0, 1, 0, 0, 0]);
-    // The records of the second partition do not fit together with those of the first.
+    // Partition 2 is read, but its batch no longer fits into the response. So partitions 3 and 4
+    // are not read at all.
     expect(readFrom).toEqual([1, 2]);
   });
 

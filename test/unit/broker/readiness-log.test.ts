@@ -1,5 +1,5 @@
-// Goal: a broker logs its readiness after startup.
-// Method: a simulated clock, and reasons that clear up over time.
+// Goal: after startup, a broker logs why it is not ready yet, and logs once when it becomes ready.
+// Method: a simulated clock, and a fake readiness check whose result the test controls.
 import { expect, it } from 'vitest';
 import { startReadinessLog } from '../../../src/broker/diagnostics/health/startup-readiness-logger.ts';
 import type { Logger } from '../../../src/platform/logger.ts';

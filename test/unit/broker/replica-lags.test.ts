@@ -1,5 +1,5 @@
-// Goal: a leader reports the lag of its followers either correctly or not at all.
-// Method: a leader stubbed as plain data.
+// Goal: a leader reports a follower's lag only if it knows how much of the log that follower has.
+// Method: a plain object stands in for the leader.
 import { expect, it } from 'vitest';
 import { lagsOf } from '../../../src/broker/admin-operations/list-lagging-replicas.ts';
 import { idOf } from '../../support/peer-rig.ts';

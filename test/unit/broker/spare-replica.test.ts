@@ -25,7 +25,9 @@ function follower(id: number, changes: Partial<FollowerProgress> = {}): Follower
   };
 }
 
-/** Broker 3 leads, and 10 offsets are committed. */
+/**
+ * Builds the description of a partition whose leader is broker 3 and whose high watermark is 10.
+ */
 function described(
   followers: readonly FollowerProgress[],
   role: 'leader' | 'follower' = 'leader',

@@ -1,5 +1,7 @@
-// Goal: the rows, spans and positions of durable streams are correct for any interleaving of streams.
-// Method: random logs built in memory, compared with a simple model, and stored bytes written by hand.
+// Goal: when the records of several durable streams are interleaved in one log, each stream's
+// state, offset index and read positions are correct.
+// Method: random logs are built in memory and compared with a simple model. The stored format is
+// checked against handwritten bytes.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { SpanPlanner } from '../../../src/broker/durable-streams/index-records-by-offset-range.ts';

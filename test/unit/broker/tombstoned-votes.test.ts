@@ -1,5 +1,5 @@
-// Goal: the tombstone of a deleted Raft group is only removed once no locally durable metadata can
-// ask for the group again.
+// Goal: a broker keeps the tombstone of a deleted Raft group for as long as replaying the metadata
+// on its disk could recreate that group.
 // Method: a simulated host with its metadata replica. After each change to the disk, the test
 // checks what a power failure would leave.
 import { expect, test } from 'vitest';
@@ -56,7 +56,8 @@ test('a broker keeps its Raft vote for a deleted partition until it has stored a
       want(a);
       await sleep(clock, 500);
       expect(host.replica(partitionKey(a.id))?.isLeader).toBe(true);
-      // The tombstone record.
+      // Commit one batch to the metadata log. It stands in for the metadata record that deletes
+      // partition `a`.
       const entries = [new EntryMaker(ORIGIN, 5).batch()];
       const from = nodeId(2);
       replica.step({
@@ -107,7 +108,9 @@ test('a broker keeps its Raft vote for a deleted partition until it has stored a
           state: new MetadataImage().snapshot(),
         },
       });
-      // As when one is under way, or records that were read before are applied.
+      // Reconcile the replicas while the snapshot is still being stored. In a real broker, this can
+      // happen if a reconciliation is already running, or if metadata records that were read
+      // earlier are applied at this moment.
       await Promise.resolve();
       assignment.update();
       await sleep(clock, 500);
@@ -115,7 +118,9 @@ test('a broker keeps its Raft vote for a deleted partition until it has stored a
       expect(looks.length).toBeGreaterThan(3);
       expect(metadata.span.start).toBe(100);
       void replicaIdOf;
-      // Power cuts after which the broker would replay the old metadata, and has forgotten its vote in the group.
+      // `seen` lists the unsafe crash points. After a power failure at such a point, the broker
+      // would reopen the partition from the old metadata, but would have lost the partition's Raft
+      // vote.
       expect(seen).toEqual([]);
       await assignment.stop();
       await host.stop();

@@ -80,13 +80,18 @@ const told = (offset: number | null): Happening => ({
   offset,
 });
 
-/** The kinds that are found, each once. */
+/**
+ * Runs the checker on a history of these events, and returns the distinct kinds of violation that
+ * it finds.
+ */
 function found(...happenings: Happening[]): string[] {
   const history: Event[] = happenings.map((happening, atMs) => ({ ...happening, atMs }));
   return [...new Set(checkHistory(history).map(({ kind }) => kind))].sort();
 }
 
-/** Two records, written and read; the tests add what is wrong. */
+/**
+ * A valid history in which two records are written and then read. Tests append faulty events to it.
+ */
 const SOUND: readonly Happening[] = [
   sent(10, 2),
   acknowledged(10, 0, 2),
@@ -127,12 +132,12 @@ describe('the checker accepts', () => {
 });
 
 describe('the checker reports a lost write for', () => {
-  it('an acknowledged record that is never polled, although a later one is', () => {
+  it('an acknowledged record that consumers skip while they receive a later record', () => {
     const happenings = [sent(1), acknowledged(1, 0), sent(2), polled('final', run(1, 2))];
     expect(found(...happenings)).toEqual(['lost-write']);
   });
 
-  it('a record that one reader saw but a full read does not find', () => {
+  it('a record that a consumer received but that is missing from the final read of the whole log', () => {
     const happenings = [
       sent(1),
       sent(2),

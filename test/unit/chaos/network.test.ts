@@ -56,7 +56,11 @@ function dial(port = proxy.port): { socket: Socket; heard: () => string; isClose
   return { socket, heard: () => heard, isClosed: () => isClosed };
 }
 
-/** Until the bytes of all that came before must have passed, were they free to. */
+/**
+ * Sends three bytes to the listener, one at a time, bypassing the proxy. By the time they arrive,
+ * any bytes sent earlier through the proxy should have arrived too, unless the link is holding them
+ * back.
+ */
 async function otherTraffic(): Promise<void> {
   const { port } = listener.server.address() as AddressInfo;
   const direct = dial(port);
@@ -91,7 +95,8 @@ describe('a proxied network link', () => {
     const sentAtMs = performance.now();
     one.socket.write('b');
     await arrives('ab');
-    // Timers have whole milliseconds.
+    // Allow 149 ms instead of 150, because timers have a resolution of 1 ms and can fire slightly
+    // early.
     expect(performance.now() - sentAtMs).toBeGreaterThanOrEqual(149);
   });
 

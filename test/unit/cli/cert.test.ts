@@ -66,7 +66,8 @@ it('the cert command issues later user certificates from the same CA, and overwr
   expect(() => makeDevCertificates({ directory, hosts: ['a'], days: 5 })).toThrow(
     /broker.pem already exists/,
   );
-  // What was deleted to be renewed is made again, and the rest is left alone.
+  // To renew a certificate, the user deletes its files. The command then creates only the missing
+  // certificate.
   const bob = read('bob.pem');
   for (const file of ['broker.pem', 'broker.key']) rmSync(join(directory, file));
   const repeated = { directory, hosts: ['b.example.org'], users: ['bob'], days: 5 };

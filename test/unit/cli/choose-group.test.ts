@@ -4,7 +4,7 @@ import { CliError } from '../../../src/cli/cli-error.ts';
 import type { PartitionKey } from '../../../src/model/topic-partition.ts';
 import type { RecordedState } from '../../../src/raft/raft-trace-event-types.ts';
 
-/** In which server 1 campaigned so many times. */
+/** Builds the recording of a Raft group in which server 1 becomes a candidate `campaigns` times. */
 function group(name: string, key: string, campaigns: number): Parameters<typeof chooseGroup>[0][0] {
   const state: RecordedState = {
     kind: 'state',
@@ -34,7 +34,7 @@ const GROUPS = [
   group('orders/0', 'C:0', 3),
 ];
 
-test('the recording of a simulation shows the Raft group with the most elections by default', () => {
+test('a simulation replay shows the Raft group with the most elections if no partition is specified', () => {
   expect(chooseGroup(GROUPS, { seed: 1 }, undefined)).toBe(GROUPS[1]);
 });
 

@@ -140,7 +140,7 @@ test('a log path is shown as relative only if it is inside the working directory
   expect(shortPath('/tmp/data/broker-1/broker.log', '/work')).toBe('/tmp/data/broker-1/broker.log');
 });
 
-test('the control socket of a dev cluster delivers a request to restart a broker, and a rejected request fails with an error that tells the user what to do next', async () => {
+test('the control socket of a dev cluster returns the result of a broker restart request, or its error', async () => {
   const path = controlPath(directory);
   const control = await serveControl(path, async (nodeId) => {
     if (nodeId === 9) throw new CliError('There is no broker 9.', 'choose another.');

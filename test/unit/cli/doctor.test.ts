@@ -1,4 +1,5 @@
-// Goal: `doctor` reports real problems and nothing else. Method: sample broker self-descriptions.
+// Tests that `flotilla doctor` reports real problems and raises no false alarms. The checks run on
+// handwritten samples of the status that a broker reports.
 import { expect, test } from 'vitest';
 import type { SelfDescription } from '../../../src/broker/admin-operations/describe-local-broker.ts';
 import { brokerChecks, diskSpaceCheck } from '../../../src/cli/doctor/per-broker-checks.ts';
@@ -143,7 +144,7 @@ test('doctor reports a default replication factor above the broker count, and a 
   ]);
 });
 
-test('doctor checks the Kafka listener named OUTSIDE if it connected through the HTTP listener named OUTSIDE', () => {
+test('when doctor connects through a named HTTP listener, it checks the Kafka listener with the same name', () => {
   const address = (door: 'http' | 'kafka', listener: string, port: number) => ({
     nodeId: nodeId(1),
     door,

@@ -33,7 +33,10 @@ beforeAll(async () => {
 
 afterAll(() => cluster[Symbol.asyncDispose]());
 
-/** The coordinator of the first group may still be loading. */
+/**
+ * Commits offsets for the topic `orders`. It retries, because the coordinator might still be
+ * loading when the first test runs.
+ */
 async function commit(groupId: string, offsets: Readonly<Record<number, number>>): Promise<void> {
   const request = {
     kind: 'commit-offsets',
@@ -50,7 +53,10 @@ async function commit(groupId: string, offsets: Readonly<Record<number, number>>
   await retrying(() => broker.group(request), retryingAtStart(mayReadAgain));
 }
 
-/** A member that is assigned partition 0 of `topic`. Gives what lets it leave. */
+/**
+ * Adds a member to the group and assigns it partition 0 of `topic`. Returns a function that makes
+ * the member leave the group.
+ */
 async function join(groupId: string, topic = 'orders'): Promise<() => Promise<void>> {
   const joined = await broker.group({
     kind: 'join',

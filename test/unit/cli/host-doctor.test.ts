@@ -1,5 +1,6 @@
-// Goal: before an upgrade, `doctor --config` reports what the new version would reject. Method: a
-// formatted directory and test certificates.
+// Goal: an operator can run `doctor --config` before an upgrade to find out what the new version
+// would reject.
+// Method: the checks run against a formatted data directory and test certificates.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -37,7 +38,8 @@ async function problemsOf(hosts: readonly string[], more = {}): Promise<string[]
   };
   const config = resolveBrokerConfig([{ origin: 'broker.yaml', settings }]);
   const checks = await examineHost(() => Promise.resolve(config));
-  // The certificates live for an hour, and the machine is what it is.
+  // Ignore the checks that can fail for unrelated reasons. The test certificates expire within an
+  // hour, and the other three checks depend on the machine that runs the test.
   const ofMachine = ['certificate', 'disk-space', 'open-files', 'node-version'];
   return checks
     .filter(({ isOk, name }) => !isOk && !ofMachine.includes(name))

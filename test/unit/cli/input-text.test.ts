@@ -1,5 +1,7 @@
-// Standard input is treated as bytes, unless a byte order mark or --encoding declares it as text.
-// Method: the same lines as various editors and shells save them, split into chunks of every size.
+// Goal: standard input is treated as raw bytes, unless a byte order mark or --encoding declares it
+// to be text.
+// Method: the same lines are encoded as various editors and shells would save them, and are then
+// split into chunks of every size.
 import { describe, expect, it } from 'vitest';
 import { parseEncoding, recognise } from '../../../src/cli/produce/stdin-encoding.ts';
 

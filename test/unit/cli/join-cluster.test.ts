@@ -1,5 +1,5 @@
-// Goal: "broker join" with a directory that is already in use starts it only if it may belong to the
-// named cluster. Method: single-broker clusters in this process, on loopback.
+// Goal: `broker join` accepts an already formatted data directory, unless that directory belongs to
+// a different cluster. Method: the test runs single-broker clusters in this process, on loopback.
 import { removeSync } from 'fs-extra/esm';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';

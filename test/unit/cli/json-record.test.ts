@@ -13,7 +13,7 @@ const bytes = (text: string): Uint8Array => Buffer.from(text);
 const parse = (line: unknown) =>
   parseJsonRecord(bytes(typeof line === 'string' ? line : JSON.stringify(line)), NOW_MS);
 
-/** Text, with what JSON has to escape, and bytes that are none. */
+/** Generates arbitrary binary data and UTF-8 text, including characters that JSON has to escape. */
 const anyBytes = fc.oneof(
   fc.uint8Array({ maxLength: 40 }),
   fc.string({ unit: 'grapheme', maxLength: 20 }).map(bytes),
@@ -46,7 +46,10 @@ describe('a record that consume writes as JSON', () => {
   });
 });
 
-/** Bytes as text, so that it does not matter in which class they are. */
+/**
+ * Converts a record's bytes to hex strings, so that a Buffer and a Uint8Array with the same content
+ * compare as equal.
+ */
 function plain({ key, value, headers = [], timestampMs }: NewRecord): unknown {
   const hex = (bytes: Uint8Array | null): string | null =>
     bytes && Buffer.from(bytes).toString('hex');

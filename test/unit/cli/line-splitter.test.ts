@@ -1,6 +1,8 @@
-// Goal: lines are split only at line feeds and their bytes are preserved, however the input is
-// chunked. Method: compares a simple model over the whole input with the splitter fed random
-// chunks.
+// Goal: the input is split only at line feeds and no byte is changed, regardless of how it is
+// divided into chunks.
+//
+// Method: feed random chunks to the splitter, and compare its lines with those of a simple
+// reference implementation.
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { LineSplitter } from '../../../src/cli/produce/line-splitter.ts';
@@ -24,7 +26,7 @@ function model(bytes: readonly number[], lineBytesMax: number): Seen[] {
     if (byte === 10) lines.push([]);
     else lines.at(-1)!.push(byte);
   }
-  // Behind a last \n there is no further line.
+  // A trailing newline does not start another line.
   if (lines.at(-1)!.length === 0) lines.pop();
   return lines.map((line) => (line.length > lineBytesMax ? { tooLong: line.length } : { line }));
 }

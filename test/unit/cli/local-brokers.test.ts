@@ -1,4 +1,5 @@
-// Goal: the decisions behind `broker start --brokers N`. Method: its functions, without processes.
+// Tests the logic behind `broker start --brokers N`, which runs several brokers on one machine. The
+// tests call its functions directly and start no processes.
 import { removeSync } from 'fs-extra/esm';
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -80,14 +81,14 @@ describe('the configuration of the brokers on one machine', () => {
     },
   );
 
-  it('includes the --brokers option in the command that is suggested for restarting them', async () => {
+  it('includes a suggested restart command that keeps the --brokers option', async () => {
     const { restartCommand } = await readBrokerConfig({ data: '/a b', brokers: 4 });
     expect(restartCommand).toMatch(/^npx flotilla broker start --data .\/a b. --brokers 4$/);
   });
 });
 
 describe('the files that --brokers keeps in the data directory', () => {
-  it('remember the default rack name, so that renaming the host does not change the rack', async () => {
+  it('store the host name as the default rack, which then stays the same if the host is renamed', async () => {
     const data = join(root, 'rack');
     mkdirSync(join(data, 'brokers'), { recursive: true });
     await expect(defaultRack(data, 'localhost.localdomain')).rejects.toThrow('cannot serve');
@@ -95,7 +96,7 @@ describe('the files that --brokers keeps in the data directory', () => {
     expect(await defaultRack(data, 'second')).toBe('first');
   });
 
-  it('are checked when the broker count is lowered, and the error for a leftover broker suggests `broker remove`', async () => {
+  it('cause an error that suggests `broker remove` if the broker count is lowered to exclude an existing broker', async () => {
     const data = join(root, 'fewer');
     const third = join(data, 'brokers/3');
     const voters = [{ nodeId: 8, host: 'a', port: 1, directoryId: undefined }];
@@ -130,7 +131,7 @@ describe('the safety checks for running several brokers on one machine', () => {
     expect(joining([inRackA(1), entry(2), entry(3)])).toBeUndefined();
   });
 
-  it('reject a new broker if the cluster is not fully upgraded or the first broker has not registered its rack', () => {
+  it('reject a new broker if a cluster upgrade is unfinished or broker 1 has no registered rack', () => {
     expect(joining([inRackA(1), entry(2)], 0)).toMatch('does not accept new brokers');
     expect(joining([inRackA(1), entry(2, { level: 6 })])).toMatch('Broker 2 runs an older');
     expect(joining([entry(1), entry(2), entry(3)])).toMatch('has not registered its rack');
@@ -153,7 +154,7 @@ describe('the safety checks for running several brokers on one machine', () => {
     expect(at({ ...lost, state: 'removed' })).toBeUndefined();
   });
 
-  it('let a new broker use the address of a registered broker only if it may replace that broker', () => {
+  it("let a new broker reuse a registered broker's address only if that broker is listed as replaceable", () => {
     const list = { level: METADATA_LEVEL, brokers: [entry(4)] };
     const joining = {
       host: 'host-4',

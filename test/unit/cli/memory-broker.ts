@@ -26,37 +26,51 @@ import {
 } from '../../../src/record/batch-header.ts';
 import { iterateRecords } from '../../../src/record/iterate-records.ts';
 
-/** What happens to one produce request, in the order of the requests; `write` when the script is over. */
+/**
+ * The scripted outcome of one produce request. Each request consumes the next step. When no steps
+ * are left, requests are written normally.
+ */
 export type Step =
   | { readonly kind: 'write' }
   /** An error before anything was written. */
   | { readonly kind: 'refuse'; readonly error: ErrorName }
-  /** Written, but the answer is lost. */
+  /** The batch is written, but the response is lost. */
   | { readonly kind: 'write-and-lose-answer' }
-  /** Acknowledged, and then lost with its leader. */
+  /** The write is acknowledged but then lost, as if the leader had failed before replicating it. */
   | { readonly kind: 'write-and-forget' }
-  /** Not written, and the request or its answer is lost. */
+  /** The batch is not written, and the client gets a network error. */
   | { readonly kind: 'lose-request' }
-  /** In the leader's log, committed only after `fetches` more fetches, and the answer is lost. */
+  /**
+   * The leader appends the batch, but the response is lost. The batch is committed only after
+   * `fetches` more fetch requests.
+   */
   | { readonly kind: 'write-late'; readonly fetches: number };
 
-/** The log of a leader that is gone. */
+/**
+ * A dummy partition number. The 'write-and-forget' step appends its batch to this partition, so the
+ * batch is acknowledged but missing from the real partition.
+ */
 const LOST = -1;
 
-/** A broker in memory with one leader, as input for the clients of the command line. */
+/**
+ * A fake in-memory broker for testing the CLI's producer and consumer. It leads every partition.
+ */
 export class MemoryBroker {
   leaderEpoch: Term = term(1);
   readonly requests: ProduceRequest[] = [];
   inFlightMost = 0;
   fetchErrors: ErrorName[] = [];
-  /** Retention has deleted what is below. */
+  /** Records below this offset are treated as deleted by retention. */
   logStartOffset = 0;
 
   private readonly steps: Step[];
   private readonly logs = new Map<number, { batches: Uint8Array[]; highWatermark: number }>();
   private uncommittedFor = 0;
   private readonly inFlight = new Map<number, number>();
-  /** By partition, producer and epoch: the receipts of its batches, and the sequence that comes next. */
+  /**
+   * The state of each idempotent producer: its next expected sequence number and the receipts for
+   * its batches. The key consists of the partition, the producer id and the epoch.
+   */
   private readonly sequences = new Map<
     string,
     { next: number; receipts: Map<number, ProduceReceipt> }
@@ -71,7 +85,7 @@ export class MemoryBroker {
     this.steps = [...(options.steps ?? [])];
   }
 
-  /** The methods that are implemented; the others are not called. */
+  /** Casts this fake broker to `BrokerApi`. It implements only the methods that the tests call. */
   api(): BrokerApi {
     return this as unknown as BrokerApi;
   }
@@ -205,7 +219,10 @@ export class MemoryBroker {
     return [{ name: 'max.message.bytes', value: '2000' }];
   }
 
-  /** A batch with a sequence is written once, and after the one before it. */
+  /**
+   * Appends a batch, with the checks for idempotent producers: a retry gets the original response,
+   * and a batch with an out-of-order sequence number is rejected.
+   */
   private write(request: ProduceRequest): ProduceReceipt {
     const { producerId, producerEpoch, baseSequence, recordsCount } = readBatchHeader(
       request.records,

@@ -21,7 +21,7 @@ const ids = (...numbers: readonly number[]): NodeId[] => numbers.map(nodeId);
 
 const eligibleBrokers = (...numbers: readonly number[]): EligibleBrokers => inRacks({}, ...numbers);
 
-/** `racks`: by node id. */
+/** `racks` maps each broker id to its rack. */
 function inRacks(
   racks: Readonly<Record<number, string>>,
   ...numbers: readonly number[]

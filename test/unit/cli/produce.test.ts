@@ -48,7 +48,10 @@ function connectionTo(broker: MemoryBroker): Connection {
   return Object.assign(broker.api(), { closed: never, close: async () => undefined });
 }
 
-/** As with a broker that hangs: it does not answer the end of a connection either. */
+/**
+ * Returns a config whose sockets never finish closing. This simulates a hung broker, which does not
+ * respond to the close handshake.
+ */
 function neverClosing(config: KafkaConfig): KafkaConfig {
   const createSocket: KafkaConfig['createSocket'] = async (...asked) =>
     Object.assign(await config.createSocket!(...asked), { close: () => undefined });
@@ -287,7 +290,8 @@ test('input chunks can be garbage collected once their records are delivered, so
       read.push(new WeakRef(chunk));
       yield chunk;
     }
-    // A WeakRef keeps what it refers to until the turn in which it was made is over.
+    // Wait for the next event loop turn, because a WeakRef keeps its target alive until the end of
+    // the turn in which it was created.
     await new Promise((resolve) => setImmediate(resolve));
     collect();
     alive = read.filter((one) => one.deref() !== undefined).length;
@@ -397,7 +401,7 @@ test('the command stops reading input when its buffer is full, and reports the n
   await eventually(() => expect(release).toHaveBeenCalled());
   await eventually(() => expect(read).toBeGreaterThan(150));
   await new Promise((resolve) => setTimeout(resolve, 50));
-  // 16 MiB and one chunk of 100 KB more at most.
+  // The command may read at most 16 MiB plus one more chunk. `read` counts chunks of 100 KB.
   expect(read).toBeLessThan(175);
   stop.abort();
   await expect(run).rejects.toMatchObject({

@@ -1,5 +1,5 @@
-// Goal: a new password is read from a private source and never displayed. Method: fake streams that
-// do or do not claim to be a terminal.
+// Goal: a new password can be read from a terminal, a pipe or a file, and is never echoed.
+// Method: fake input and output streams, with and without `isTTY`.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ function terminal(isTTY: boolean, ...typed: readonly string[]) {
   const output = Object.assign(new PassThrough(), { isTTY });
   const shown = (): string => String(output.read() ?? '');
   const answers = [...typed];
-  // Each answer comes after its question, as people do it.
+  // On a terminal, type each line only after its prompt has appeared, as a user would.
   if (isTTY) {
     const seen = output.write.bind(output);
     output.write = ((text: string) => {

@@ -1,4 +1,5 @@
-// Goal: consumed bytes come out as they are, in the form that was asked for. Method: examples, and random bytes.
+// Goal: `flotilla consume` prints records in the requested format without altering their bytes.
+// Method: fixed examples, and property tests with random bytes.
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ByteWriter } from '../../../src/base/byte-writer.ts';

@@ -11,7 +11,7 @@ test.each([
   `{"said":${JSON.stringify(PLANTED)}}`,
   `https://example.org/?x=${encodeURIComponent(PLANTED)}`,
   `Authorization header ${Buffer.from(PLANTED).toString('base64')}`,
-])('a known secret is removed: %s', (text) => {
+])('a known secret is redacted from the text %s', (text) => {
   const clean = redactor.text(text);
   expect(clean).toContain('[removed]');
   expect(clean).not.toMatch(/s3cret|cGw0bnRlZ/);

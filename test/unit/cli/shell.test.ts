@@ -1,4 +1,5 @@
-// Goal: hints can be pasted into the shell of the platform. Method: examples.
+// Goal: the commands that the CLI suggests can be pasted into the user's shell, whether that is a
+// POSIX shell or PowerShell.
 import { expect, test } from 'vitest';
 import { shellWord } from '../../../src/base/shell-quoting.ts';
 import { shellOf } from '../../../src/cli/output/platform-shell-commands.ts';

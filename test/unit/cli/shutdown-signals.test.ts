@@ -1,5 +1,6 @@
-// A command stops when its terminal closes. Method: `script` provides a terminal, and is then
-// killed.
+// Goal: a command stops when its terminal closes.
+// Method: the test runs the command under the Unix program `script`, which provides a terminal, and
+// then kills `script`.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { expect, it } from 'vitest';

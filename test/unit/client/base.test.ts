@@ -60,7 +60,7 @@ describe('retrying', () => {
 });
 
 describe('events', () => {
-  it('reach their listeners, and a listener that throws is only logged', async () => {
+  it('are delivered to the other listeners if one listener throws, and the error is logged', async () => {
     const entries: LogEntry[] = [];
     const logCreator = () => (entry: LogEntry) => void entries.push(entry);
     const logger = createLogger({ level: logLevel.ERROR, logCreator, clock: deps.clock });
@@ -131,7 +131,7 @@ describe('errors', () => {
   });
 });
 
-it('when a signal is aborted, a callback is not called if an earlier abort callback has unregistered it', () => {
+it('an abort callback is not called if an earlier callback for the same signal unregisters it', () => {
   const controller = new AbortController();
   const called: string[] = [];
   listenForAbort(controller.signal, () => {

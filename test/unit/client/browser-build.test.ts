@@ -1,14 +1,18 @@
-// What a page loads of the client. Method: bundle with esbuild, where the `browser` field replaces
-// generated code with tables. Sizes are in bytes, minified and gzipped.
+// Goal: the client's browser bundles stay within their size budgets, and contain no Node code.
+// Method: esbuild builds each bundle. The `browser` field of package.json swaps the generated
+// protobuf code for a smaller, table-driven version. Sizes are measured after minification and
+// gzip.
 import { describe, expect, it } from 'vitest';
 import { type BrowserEntry, modulesForBrowser } from '../../support/browser-bundle.ts';
 
 const KIB = 1024;
 
 /**
- * The first budget is a promise of the project. The others only catch unnoticed growth. Every build
- * contains the authentication and authorization errors, but the login code is loaded on demand. The
- * small builds also load the group messages on demand.
+ * The size limit of each build. The project guarantees the limit for `core`. The other two limits
+ * only catch accidental growth.
+ *
+ * Every build includes the authentication and authorization errors, but loads the login code on
+ * demand. The `core` and `light` builds also load the group protocol messages on demand.
  */
 const BYTES_MAX: Record<BrowserEntry, number> = {
   core: 25 * KIB,
@@ -24,7 +28,8 @@ describe.each(Object.entries(BYTES_MAX))('the %s build', (entry, bytesMax) => {
       inputs.filter((file) => /node_modules|protocol\/generated\/\w+\.js|\/node\//.test(file)),
     ).toEqual([]);
     expect(inputs.length).toBeGreaterThan(20);
-    // The facade only checks options; the worker is loaded with its first call.
+    // The bundle may include only the share consumer's entry module, which validates the options.
+    // The rest of the share consumer is loaded on first use.
     const ofQueues = inputs.filter((file) => /\/share[/-]/.test(file));
     expect(ofQueues).toEqual(entry === 'browser' ? ['src/client/share/consumer.ts'] : []);
     if (entry === 'core')

@@ -51,7 +51,9 @@ afterEach(async () => {
   await gateway.close();
 });
 
-/** Browsers add the origin themselves. */
+/**
+ * Returns a WebSocket class that sends the given Origin header, as a browser does automatically.
+ */
 function socketsOfPage(origin: string): StandardWebSocketClass {
   return class extends WebSocket {
     constructor(url: string, protocol: string) {
@@ -84,7 +86,7 @@ describe('the client in a browser', () => {
     expect(await client.closed).toContain('closed by the client');
   });
 
-  it('treats the connection as alive when the WebSocket send buffer drains, and not merely because send() was called', async () => {
+  it('counts a draining WebSocket send buffer, but not a call to send(), as progress on the connection', async () => {
     let buffered = 0;
     class Socket extends EventTarget {
       binaryType = '';

@@ -16,7 +16,10 @@ export const fromOurs = (kafka: Ours) => {
   return { producer, consumer, admin, logger };
 };
 
-/** A program may annotate its configuration or handlers with the types of kafkajs. */
+/**
+ * Checks at compile time that this client accepts configs and handlers that are declared with
+ * kafkajs's types.
+ */
 export const intoOurs = (
   kafka: Ours,
   given: {
@@ -66,7 +69,7 @@ describe('the kafkajs exports', () => {
     );
   });
 
-  it("have the same event names and methods as this client's producer, consumer and admin", async () => {
+  it('for the producer, consumer and admin have no method or event name that this client lacks', async () => {
     const theirs = await import('kafkajs');
     const config = { brokers: ['localhost:1'], logLevel: 0 };
     const [one, other] = [new flotilla.Kafka(config as never), new theirs.Kafka(config)];

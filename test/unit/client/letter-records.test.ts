@@ -1,4 +1,6 @@
-// Goal: the copy in a dead letter counts as genuine only if the source topic has the same record. Method: a fake partition with gaps.
+// Goal: a dead letter contains a copy of the failed record. That copy is trusted only if it matches
+// the original record in the source topic.
+// Method: a fake partition in which some offsets have been removed.
 import { expect, test, vi } from 'vitest';
 import { LetterRecords } from '../../../src/client/dead-letters/read-dead-letter-records.ts';
 import {
@@ -82,7 +84,7 @@ test.each([
   ['REQUEST_TIMED_OUT', true],
   ['TOPIC_AUTHORIZATION_FAILED', false],
 ] as const)(
-  "looking up a dead letter's original record fails if the broker returns %s (the dead letter contains a copy of the record: %s)",
+  "the lookup of a dead letter's original record rethrows the broker error %s (dead letter includes a copy: %s)",
   async (errorName, hasRecord) => {
     await expect(source(errorName).find(letterOf(recordAt(6), hasRecord))).rejects.toMatchObject({
       errorName,

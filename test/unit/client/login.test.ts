@@ -59,7 +59,8 @@ it('the client calls getToken for each connection, and calls it again to renew t
   for (const asked of [2, 3]) {
     clock.pass(LIFETIME_MS - RENEWED_BEFORE_MS);
     await eventually(() => expect(getToken).toHaveBeenCalledTimes(asked));
-    // This response arrives after the login response.
+    // Send a request in order to wait for the renewal. Its response arrives after the response to
+    // the new login.
     expect(await connection.describeTopics()).toEqual([]);
     await settle();
   }

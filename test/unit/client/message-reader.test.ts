@@ -1,6 +1,7 @@
-// Goal: messages arrive complete and `ws` gets everything else, whatever the broker sends and
-// however the socket splits it. Method: random messages in random frames and random reads, with
-// fixed seeds.
+// Goal: MessageReader reassembles binary WebSocket messages, and passes all other bytes (such as
+// pings) on to the `ws` library. This must work regardless of how the data is split into frames and
+// socket reads.
+// Method: random messages, frame sizes and read sizes, with fixed seeds.
 import { describe, expect, it } from 'vitest';
 import { MessageReader } from '../../../src/client/node/websocket-message-reader.ts';
 import { SimRandom } from '../../../src/sim/sim-random.ts';

@@ -33,7 +33,10 @@ class OpenKafka extends KafkaCore {
   declare readonly context: ClientContext;
 }
 
-/** The options whose defaults were compared with the settings of the same names. */
+/**
+ * Asserts that the documented default of each option equals its actual value in `settings`. Returns
+ * the names of the options that it compared.
+ */
 function checked(interfaceName: string, settings: object): string[] {
   const known = new Map(Object.entries(settings));
   const options = optionsOf(interfaceName).filter(

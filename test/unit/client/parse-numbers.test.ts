@@ -1,4 +1,5 @@
-// Numbers and times from untyped applications: the shared parser, and the options of each client.
+// Tests how the client parses numbers and times from plain JavaScript applications, which can pass
+// a value of any type. Covers both the shared parser and the numeric options of each client.
 import { describe, expect, it } from 'vitest';
 import { KafkaCore } from '../../../src/client/kafka-base-class.ts';
 import { Kafka } from '../../../src/client/kafka.ts';
@@ -113,14 +114,14 @@ describe('numeric options', () => {
   );
 
   it.each(['Kafka', 'producer', 'consumer'] as const)(
-    'under `retry` are validated when they are passed to %s()',
+    'inside the `retry` option of %s() are validated',
     (kind) => {
       expect(() => make[kind]({ retry: { retries: 'many' } })).toThrow("Invalid retries 'many'");
       expect(() => make[kind]({ retry: null })).not.toThrow();
     },
   );
 
-  it('are validated without rejecting a null or undefined ssl, sasl or socketFactory', () => {
+  it('do not cause an error when the ssl, sasl or socketFactory option is null or undefined', () => {
     expect(() => make.Kafka({ ssl: null, sasl: null, socketFactory: undefined })).not.toThrow();
   });
 });

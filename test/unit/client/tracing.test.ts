@@ -1,5 +1,5 @@
-// A trace leads from a producer to a consumer. The tests use OpenTelemetry's real SDK, and read the
-// spans from its in-memory exporter.
+// Tests that a trace propagates from a producer to a consumer. The tests use OpenTelemetry's real
+// SDK, and read the spans from its in-memory exporter.
 import {
   context,
   propagation,
@@ -239,7 +239,7 @@ it('a record is still produced and consumed if its trace header makes the OpenTe
     expect(handled).toEqual(['tea']);
   }));
 
-it('the tracing wrapper preserves consumer.run() options that are getters of a class instance, even if no OpenTelemetry SDK is installed', () =>
+it('the tracing wrapper preserves consumer.run() options that are defined as getters on a class', () =>
   withCluster(async ({ cluster, kafka, producer }) => {
     trace.disable();
     class ManualCommits {

@@ -1,4 +1,5 @@
-// Goal: a new owner of a partition waits only for handlers that could disturb its transactions. Method: examples.
+// Goal: after a rebalance, a partition's new owner waits for the message handlers that its group is
+// still running on that partition, but only if the client uses transactions.
 import { expect, test } from 'vitest';
 import {
   handlersInGroup,
@@ -22,7 +23,7 @@ test.each([
   [true, 'billing', 1, 0],
   [false, 'billing', 0, 0],
 ])(
-  "a partition's new owner waits for its group's running handlers only if transactions are in use (transactions: %s, group: %s, partition: %d, handlers: %d)",
+  "a partition's new owner waits for the group's running handlers only if the client uses transactions (uses transactions: %s, group %s, partition %d: waits for %d handlers)",
   (hasTransactions, groupId, partition, count) => {
     expect(
       handlersInGroup(membersOf(hasTransactions), groupId, { topic: 't', partition }),

@@ -93,6 +93,6 @@ it('the example settings in the systemd unit are valid', () => {
 });
 
 // Compose builds the services at the same time, and fails if two of them produce the same image name.
-it('no service in the Docker Compose file sets an image name', () => {
+it('the services in the Docker Compose file do not have an "image" property', () => {
   for (const service of Object.values(readServices())) expect(service).not.toHaveProperty('image');
 });

@@ -13,7 +13,10 @@ function configOf(settings: Readonly<Record<string, unknown>>) {
   return resolveBrokerConfig([{ origin: 'broker.yaml', settings }]);
 }
 
-/** Formats each listener as `kind NAME://host:port`, after the peer address. */
+/**
+ * Returns the addresses that a broker with these settings advertises. The first element is its
+ * inter-broker host. The others are its client listeners, each as `kind NAME://host:port`.
+ */
 function told(settings: Readonly<Record<string, unknown>>, voterHost = 'broker-1'): string[] {
   const config = configOf(settings);
   const ports = {
@@ -47,7 +50,8 @@ describe('the advertised address', () => {
       'kafka PLAINTEXT://broker-1:9092',
     ]);
     expect(told(settings, '0.0.0.0')[0]).toBe('localhost');
-    // Clients may come from a network in which the brokers do not reach each other.
+    // A listener that is bound to a specific address advertises that address, because clients might
+    // use a different network than the brokers do.
     expect(told({ ...settings, 'http.host': '10.0.0.5' })).toEqual([
       'broker-1',
       'http HTTP://10.0.0.5:8080',
@@ -119,7 +123,7 @@ it.each([
     'of Kafka clients on this machine, beside such a map',
     { 'kafka.port': 9092, 'listener.security.protocol.map': SHARED },
   ],
-])('accepts a listener without TLS or a login: %s', (_, settings) => {
+])('the config accepts a listener that has no TLS or authentication (case: %s)', (_, settings) => {
   expect(told(settings).join()).toContain('kafka');
 });
 

@@ -1,5 +1,6 @@
-// Goal: a user who brings a Kafka broker's settings gets one message that says what to do with
-// each. Method: small files.
+// Goal: if a config file contains Kafka settings that Flotilla does not support, a single error
+// message explains what to do about each of them.
+// Method: the tests parse short config files.
 import { expect, it } from 'vitest';
 import { environmentLayer, parseBrokerConfig } from '../../../src/config/broker-config.ts';
 import { warnOfJoinedSuperUsers } from '../../../src/config/super-users.ts';
@@ -57,7 +58,7 @@ it.each([
   'ssl.keystore.key=-----BEGIN PRIVATE KEY-----\nMIIEsecret==\n-----END PRIVATE KEY-----',
   'sasl.jaas.config=Module required \\ \n  user_ann.secret="x";',
   'ssl.key.password=secret\nlog.retention.hours=secret\nsuper.users=User:secret',
-])('the error for a server.properties file contains no part of any value: %j', (text) => {
+])('the error that rejects a server.properties file does not reveal the secrets in that file: %j', (text) => {
   expect(parse(text)).toThrow(/^f is a Java properties file(?!.*secret)/);
 });
 
@@ -67,7 +68,7 @@ it('gives the same advice for a Kafka setting in an environment variable as in a
   );
 });
 
-it('reads a file whose lines end with a carriage return alone', () => {
+it('a config file is parsed correctly if its lines end with CR instead of LF', () => {
   const config = parse('# ports\rhttp.port: 8081\r')();
   expect([config.httpPort, config.origins['http.port']]).toEqual([8081, 'f:2']);
 });
@@ -99,7 +100,7 @@ it('one error lists all unknown environment variables, and its suggestions use v
   );
 });
 
-it('a properties file is recognized even if it starts with comments, and YAML with an equals sign in a value is not mistaken for one', () => {
+it('a Java properties file is distinguished from YAML, even if it starts with a comment or a YAML value contains "="', () => {
   expect(parse('! Kafka\n\r\nnode.id=1\r\n')).toThrow(
     /^f is a Java properties file; .*same name: node\.id\.$/,
   );

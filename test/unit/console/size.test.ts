@@ -1,4 +1,5 @@
-// The whole console must fit in 180 KB as brokers serve it, and each page loads only its own part.
+// Goal: the console's compressed assets total at most 180 KB, and the initial load is only a small
+// part of that.
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,7 +8,10 @@ import { expect, it } from 'vitest';
 import { bundleConsole } from '../../../config/tooling/bundle-console.mjs';
 
 const BYTES_MAX = 180_000;
-/** What the overview needs at most; the rest comes with its page. */
+/**
+ * The limit on the compressed size of the console's initial load, which is the overview page. The
+ * code for the other pages is loaded on demand.
+ */
 const START_BYTES_MAX = 60_000;
 
 it('the console is at most 180 KB compressed, and its initial load is less than half of that', async () => {

@@ -1,5 +1,6 @@
-// Goal: the fuzzer classifies outcomes as documented, and does find bugs. Method: small targets
-// with one bug each, and the canaries.
+// Goal: the fuzzer classifies outcomes as documented and is able to find bugs. Method: fuzzes small
+// test functions and copies of the real decoders (canaries.ts), each of which contains one
+// deliberate bug.
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import { CANARIES } from '../../fuzz/canaries.ts';
@@ -57,7 +58,7 @@ describe('a fuzzing run', () => {
     ]);
   });
 
-  it('reports only the unexpected errors that an async function under test throws', async () => {
+  it('reports an unexpected error from an async function, but not an error that rejects malformed input', async () => {
     const target = targetOf(async (input) => {
       if (input.length > 4) throw new RangeError('long');
       if (input.length < 4) throw new MalformedBytes('short');
@@ -101,7 +102,7 @@ describe('the helpers that check fuzzing results', () => {
     expect(() => requireSame({ a: 1 }, { a: 2 }, 'a value')).toThrow(Finding);
   });
 
-  it('count the elements of lists and maps, at any depth', () => {
+  it('reject a decoded value that has more list and map elements than its input has bytes', () => {
     expect(elementsIn({ a: [{ b: [1, 2] }], c: new Map([['x', [1]]]), d: new Uint8Array(9) })).toBe(
       5,
     );

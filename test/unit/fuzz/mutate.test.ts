@@ -1,5 +1,6 @@
-// Goal: generated inputs are deterministic for a seed, stay within their size limit, are close to a
-// valid input, and cover every kind of mutation. Method: many samples from small seeds.
+// Goal: the fuzzer's inputs are reproducible from a random seed, stay within the size limit,
+// resemble a valid input, and cover every kind of mutation. Method: mutate a few small inputs many
+// times, and inspect the results.
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import { APIS } from '../../../src/protocol/kafka/api-registry.ts';
@@ -114,7 +115,6 @@ describe('the byte positions that the fuzzer marks for mutation', () => {
   });
 
   it('in a protobuf message include every tag, value and length, even in nested messages', () => {
-    // pass through the target's repair function three times out of four, except for the seeds
     const bytes = Uint8Array.of(0x08, 5, 0x12, 2, 0x18, 7);
     const marks = protobufMarks(bytes).toSorted((a, b) => a.at - b.at);
     expect(marks.map(({ at, end }) => [at, end])).toEqual([

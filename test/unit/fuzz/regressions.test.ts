@@ -8,7 +8,8 @@ import { TARGETS } from '../../fuzz/targets/all.ts';
 const regressions = readRegressions();
 
 beforeAll(async () => {
-  // Some targets make what their inputs need together with their seeds.
+  // Generate each target's seeds first, because some targets do their setup in `seeds()`, such as
+  // installing compression codecs.
   for (const target of TARGETS) await target.seeds();
 });
 

@@ -1,5 +1,5 @@
-// Goal: the console is read-only while console.writes is off. Method: every broker operation, as
-// the console and as another client.
+// Goal: the console is read-only while console.writes is off. Method: call each broker operation
+// once as the console and once as a different client, and check which calls are rejected.
 import { expect, it } from 'vitest';
 import { listMoves, setBrokerState } from '../../../src/broker/admin-operation-registry.ts';
 import type { BrokerApi } from '../../../src/api/broker-api.ts';
@@ -46,7 +46,8 @@ const OPERATIONS: Readonly<Record<string, readonly [boolean, (broker: BrokerApi)
 };
 
 /**
- * The underlying broker responds to everything with UNKNOWN_SERVER_ERROR or with its description.
+ * Returns true if the `console.writes` setting blocks the operation for the client with this name.
+ * Other errors are ignored, because the mock broker fails most requests anyway.
  */
 async function isRefused(ask: (broker: BrokerApi) => unknown, name: string, writes: boolean) {
   try {

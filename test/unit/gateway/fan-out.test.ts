@@ -1,6 +1,7 @@
-// Goal: a record reaches many subscribers in slices, and sharing a fetch and a frame weakens no
-// guarantee that a single subscriber has. Method: one session per subscriber, an in-memory log and
-// a manual clock.
+// Goal: the broker pushes a record to many subscribers without blocking the event loop. The
+// subscribers share one fetch and one encoded frame, but each gets the same guarantees as if it
+// were the only subscriber.
+// Method: one session per subscriber, an in-memory log and a manual clock.
 import { expect, it } from 'vitest';
 import type { Authorizer } from '../../../src/broker/access-control/authorizer-types.ts';
 import type {
@@ -24,8 +25,8 @@ const MANY = 3 * SLICE_PUSHES;
 const ID = 7;
 
 /**
- * As in Node, a timer never fires in the event loop iteration that set it. `spend` simulates CPU
- * time.
+ * A manual clock on which a timer with no delay fires in the next event loop iteration, as in Node.
+ * Tests call `spend` to simulate time spent on the CPU.
  */
 class TurnClock extends ManualClock {
   private spentMs = 0;
@@ -90,7 +91,10 @@ class World {
     return connections;
   }
 
-  /** Resolves after the first slice. */
+  /**
+   * Appends one record. Resolves once the broker has pushed it to as many subscribers as it serves
+   * in one event loop turn.
+   */
   async append(valueBytes?: number): Promise<void> {
     this.log.append(1, valueBytes);
     await settle();
@@ -153,7 +157,7 @@ it('every subscriber receives records in order even if more are appended while e
   expect(world.log.fetched.filter(({ offset }) => offset === 5)).toHaveLength(1);
 });
 
-it('the fan-out sends one push to every subscriber of a partition before any subscriber gets a second push', async () => {
+it('with many subscribers on a partition, each gets its first push before any gets a second', async () => {
   const world = new World();
   const all = await world.subscribe(MANY);
   await world.append();
@@ -172,7 +176,7 @@ it('the fan-out does not let a partition with many subscribers delay the subscri
   expect(served(all)).toBeLessThan(MANY);
 });
 
-it('the fan-out sends no records to a subscriber that loses its read permission or unsubscribes while a push is in progress', async () => {
+it('a subscriber that loses read permission or unsubscribes while a batch is being pushed to many subscribers does not receive that batch', async () => {
   const world = new World();
   await world.subscribe(MANY);
   const [revoked] = await world.subscribe(1, { name: 'revoked' });
@@ -208,7 +212,8 @@ it('pauses only the subscribers that have run out of flow-control credit, quota 
   const [last] = await world.subscribe(1);
   const all = [first!, slow!, poor!, limited!, last!];
   slow!.bufferedBytes = SESSION_LIMITS.pushBytesMax;
-  // Both batches come in one fetch, of which the credit covers only the first.
+  // The first two batches arrive in the same fetch. The subscriber `poor` has credit for only one
+  // record, so it receives only the first batch.
   world.log.append();
   await world.append();
   await world.append();
@@ -235,7 +240,7 @@ it('does not share a fetch between subscribers with different isolation levels',
   expect([offsetsAt(uncommitted!), offsetsAt(committed!)]).toEqual([[0], []]);
 });
 
-it('the fan-out keeps delivering records to all subscribers after a leader change', async () => {
+it('all subscribers of a partition still receive new records after a temporary NOT_LEADER_OR_FOLLOWER error', async () => {
   const world = new World();
   const all = await world.subscribe(MANY);
   world.log.fault = 'NOT_LEADER_OR_FOLLOWER';

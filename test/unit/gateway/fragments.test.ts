@@ -1,5 +1,7 @@
-// Goal: a message is sent in few fragments, and chunks that are adjacent in memory are not copied.
-// Method: random chunks of a buffer, some omitted or copied, with fixed seeds.
+// Goal: a WebSocket message is sent in only a few fragments, and chunks that are adjacent in memory
+// are joined without copying.
+// Method: a buffer is split into random chunks, using fixed seeds. Some chunks are dropped or
+// replaced by copies, so that not all of them are adjacent.
 import { expect, test } from 'vitest';
 import { toFragments } from '../../../src/gateway/ws/ws-connection.ts';
 import { coalesce } from '../../../src/transport/coalesce-chunks.ts';

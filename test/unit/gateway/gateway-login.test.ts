@@ -1,5 +1,6 @@
-// Goal: HTTP and WebSocket logins work by header and by cookie, and unauthenticated clients are
-// kept out. Method: requests to a real port whose authentication knows the test's tokens.
+// Goal: HTTP and WebSocket clients can log in with a header or a cookie, and unauthenticated
+// clients are rejected.
+// Method: sends requests to a real listener that accepts a fixed set of test tokens.
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -18,9 +19,9 @@ const TOKENS = { good: { user: 'alice', lifetimeMs: 3_600_000 }, weak: { user: '
 const FRIEND = 'https://app.example.org';
 
 let gateway: HttpGateway;
-/** The broker does not know its users yet. */
+/** If true, logins fail as they do while a starting broker has not loaded its users yet. */
 let isStarting: boolean;
-/** The logins that were passed to the `kafka` subprotocol. */
+/** The `login` argument of each call to the fake Kafka-over-WebSocket handler. */
 let kafkaLogins: unknown[];
 
 beforeEach(async () => {
@@ -123,7 +124,7 @@ it("a token in the Authorization header is accepted, and its user's permissions 
     expect(await ask('/v1/topics', { authorization })).toMatchObject({ status: 401 });
     expect(await connect({ authorization })).toBe('401');
   }
-  // The listener is not encrypted.
+  // Password authentication is rejected because this listener does not use TLS.
   const password = { authorization: `Basic ${Buffer.from('carol:secret').toString('base64')}` };
   expect(await ask('/v1/topics', password)).toMatchObject({ status: 401 });
 });
@@ -157,7 +158,8 @@ it('a login cookie authenticates requests from the origin that logged in, but no
   expect(await connect(old)).toBe('SASL_AUTHENTICATION_FAILED');
   expect(await connect(old, 'flotilla.v1', 'good')).toBe('alice');
   expect(await ask('/v1/topics', old)).toMatchObject({ status: 401 });
-  // `*` allows the connection, but the client stays unauthenticated.
+  // The allowed origins include `*`, so a page from any origin can connect. But its cookie is
+  // ignored, so the client stays unauthenticated.
   const foreign = 'https://foreign.example';
   expect(await connect({ cookie, origin: foreign })).toBe('SASL_AUTHENTICATION_FAILED');
   expect(await ask('/v1/topics', { cookie, origin: foreign })).toMatchObject({ status: 401 });
@@ -198,7 +200,7 @@ it('an unauthenticated client that sends an oversized WebSocket message is disco
   const socket = new WebSocket(`ws://127.0.0.1:${gateway.address.port}`, 'flotilla.v1');
   const closed = new Promise((resolve) => socket.on('close', resolve));
   socket.on('open', () => {
-    // A message that never ends.
+    // Send the fragments of one message without ever sending the final fragment.
     for (let i = 0; i < 10; i += 1) socket.send(Buffer.alloc(50_000), { fin: false });
   });
   expect(await closed).toBe(1009);
@@ -214,7 +216,8 @@ it('the response to a failed login lists the supported authentication schemes, f
   const basic = 'Basic realm="flotilla", charset="UTF-8"';
   expect(challenges(true)).toEqual(['Bearer', basic]);
   expect(challenges(false)).toEqual(['Bearer']);
-  // Otherwise the browser would show its own password prompt.
+  // A browser, which is recognized by its Accept-Language header, is not offered Basic
+  // authentication. That would make it show its own password prompt.
   expect(challenges(true, { 'accept-language': 'de' })).toEqual(['Bearer']);
 
   const headers = { authorization: 'Bearer bad' };

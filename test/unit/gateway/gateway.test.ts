@@ -155,7 +155,8 @@ describe('a WebSocket upgrade', () => {
     ]) {
       expect(await from(origin)).toMatch(/^403 This broker does not allow web pages of /);
     }
-    // DNS rebinding: the name of a foreign page points here, so its Origin and Host agree.
+    // In a DNS rebinding attack, the attacker's domain resolves to the broker's address. The Origin
+    // header then matches the Host header, but the request must still be rejected.
     expect(await from(`http://evil.example:${port}`, `evil.example:${port}`)).toMatch(/^403 /);
   });
 
@@ -320,7 +321,8 @@ describe('a connection', () => {
 });
 
 describe('closing the listener', () => {
-  // Waiting for a ten-minute limit would make the test time out.
+  // The drain timeout is ten minutes, so this test would time out if `close` waited for the dead
+  // client.
   it('notifies the clients, closes with 1001, and does not wait for dead clients', async () => {
     const gateway = await start({ limits: { closeMsMax: 200, drainMs: 600_000 } });
     const polite = await openGreeted(gateway);
@@ -403,10 +405,12 @@ describe('a subscriber', () => {
     socket.pause();
     await new Promise((resolve) => setTimeout(resolve, 200));
     const { length } = log.fetched;
-    // The kernel buffers more data than the broker does.
+    // The limit is generous because the kernel's socket buffers hold more data than the broker's
+    // own send buffer.
     expect(length).toBeLessThan(90);
     await expectServes(gateway);
-    // The kernel accepted some data during the first 400 ms.
+    // Give the broker time to detect the stalled client. For the first 400 ms, the kernel's socket
+    // buffers still accept some data, so the client appears to be reading.
     await new Promise((resolve) => setTimeout(resolve, 1200));
     expect(log.fetched.length).toBeLessThan(90);
     socket.resume();
@@ -434,7 +438,10 @@ function nextFrame(socket: WebSocket): Promise<ServerFrame> {
   });
 }
 
-/** A client that completes the handshake and then only does what the test writes. */
+/**
+ * Opens a plain TCP socket and completes the WebSocket handshake. After that, the socket sends only
+ * the bytes that the test writes to it.
+ */
 async function openRaw(gateway: HttpGateway): Promise<Socket> {
   const socket = connectTcp(gateway.address.port, '127.0.0.1');
   ends.push(() => socket.destroy());

@@ -89,7 +89,7 @@ describe.each(Object.entries(REQUESTS))('a valid request frame (%s)', (_name, re
     for (const outcome of await outcomes(cuts)) expectCivil(outcome);
   });
 
-  it('is answered or causes a disconnect when any bit is flipped or any byte is replaced by 0x00, 0x7f, 0x80 or 0xff', async () => {
+  it('results in either a response or a protocol-error disconnect when one of its bytes is corrupted', async () => {
     for (let at = 0; at < Math.min(frame.length, 60); at += 1) {
       const flips = Array.from({ length: 8 }, (_, bit) => frame[at]! ^ (1 << bit));
       const changed = [...flips, 0, 0x7f, 0x80, 0xff].map((value) => {
@@ -113,14 +113,15 @@ describe('hostile frames', () => {
   });
 
   it('with protobuf groups nested 5,000 deep are rejected without recursing into them', async () => {
-    // Field 20 of wire type 3 opens a group.
+    // The bytes 0xa3 0x01 are the protobuf tag that starts a group (field number 20, wire type 3).
     const nested = Uint8Array.from({ length: 10_000 }, (_, i) => (i % 2 === 0 ? 0xa3 : 0x01));
     const frame = Buffer.concat([Uint8Array.of(8, 5), nested]);
     const [outcome] = await outcomes([frame]);
     expect(outcome!.connection.closes).toMatchObject([{ code: 1002 }]);
   });
 
-  // Quadratic time in the number of fields would make the test time out.
+  // This test also catches a parser that takes quadratic time, because such a parser would make it
+  // time out.
   it('with millions of repeated fields are scanned without storing the fields', async () => {
     const frame = Buffer.alloc(8 * 1024 * 1024, Uint8Array.of((2 << 3) | 2, 0));
     frame.set([8, 5]);

@@ -377,7 +377,8 @@ describe('HTTP request validation', () => {
 
   it('a page from another origin cannot query an unsecured broker, whatever address the broker listens on', async () => {
     const listeners = [{ host: '0.0.0.0', port: 0 }];
-    // The test server is only reachable from this machine.
+    // The listener is configured as 0.0.0.0, but bind it to loopback, so that the test opens no
+    // port to the network.
     const listen = async (server: Server) => {
       await once(server.listen(0, '127.0.0.1'), 'listening');
       return { host: '127.0.0.1', port: (server.address() as AddressInfo).port };

@@ -167,12 +167,13 @@ describe('the in-flight limits', () => {
     expect(other.take()).toMatchObject([{ correlationId: 2, response: 'describeCluster' }]);
     clock.pass(2000);
     expect(throttled.take()).toMatchObject([{ correlationId: 2, response: 'produce' }]);
-    // The bytes were released only once.
+    // Check that the request's bytes were not released twice. If they had been, taking the full
+    // 1,000 bytes would not exhaust the budget.
     modules.budget.take(1000);
     expect(modules.budget.isExhausted).toBe(true);
   });
 
-  it("do not delay a throttled client's responses during shutdown", async () => {
+  it('are bypassed at shutdown, so a throttled client gets its pending response immediately', async () => {
     const broker = brokerWith({ produce: () => Promise.resolve(RECEIPT) });
     const modules = { ...sessionModules(broker, clock, logger), quotas: byteQuota('test', clock) };
     const session = new Session(modules, connection);
@@ -203,7 +204,7 @@ describe('the in-flight limits', () => {
     expect(fetched).toHaveLength(3);
   });
 
-  it('divide a byte budget among concurrent fetches, and still allow a fetch a minimum size when the budget is used up', async () => {
+  it('make concurrent fetches share a byte budget, but give every fetch at least a minimum number of bytes', async () => {
     const { methods, fetched } = holdingBroker();
     await startGreeted(methods, {
       fetchBytesInFlight: 1000,

@@ -1,5 +1,6 @@
-// Goal: WebSocket sessions restrict unauthenticated clients, apply logins, and end them on time.
-// Method: frames sent through a recording connection, and a manual clock.
+// Goal: a WebSocket session restricts a client until it has logged in, and closes the connection
+// when the login expires.
+// Method: the tests send frames through a mock connection and advance the clock manually.
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Principal } from '../../../src/model/principal.ts';
 import { BrokerError } from '../../../src/model/errors.ts';

@@ -1,6 +1,7 @@
-// Goal: behind a proxy that keeps its path prefix, all kinds of clients work under that prefix, and
-// direct clients are unaffected. Method: a broker with http.path.prefix, and URLs as such a proxy
-// forwards them.
+// Goal: all kinds of clients work through a reverse proxy that forwards requests without stripping
+// its path prefix. Clients that connect directly are unaffected.
+// Method: the test sets http.path.prefix on a broker, and requests the URLs that such a proxy would
+// forward.
 import { Kafka as KafkaJS, logLevel } from 'kafkajs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { connect } from '../../../src/client/connection/connect-from-nodejs.ts';

@@ -1,5 +1,5 @@
-// Goal: a throttled client waits and loses nothing. Method: a quota of 1,000 bytes per second, and
-// a manual clock.
+// Goal: responses to a client that exceeds its quota are delayed, but never dropped.
+// Method: a quota of 1,000 bytes per second, and a manual clock.
 import { beforeEach, expect, it } from 'vitest';
 import { Throttle } from '../../../src/gateway/quota-throttle.ts';
 import { anonymous } from '../../../src/model/principal.ts';

@@ -15,7 +15,7 @@ export class RecordingConnection implements Connection {
   isPaused = false;
   /** Undefined until the session sets it. */
   frameBytesMax: number | undefined;
-  /** The return value of `send`. */
+  /** The value that `send` returns. A test sets it to false to simulate a full send buffer. */
   hasRoom = true;
   private handlers: ConnectionHandlers | undefined;
 

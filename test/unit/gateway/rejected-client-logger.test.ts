@@ -1,5 +1,6 @@
-// Goal: each kind of rejected client is logged, without flooding the log. Method: real handshakes
-// from foreign origins, and then the log alone with a manual clock.
+// Goal: each kind of client rejection is logged, without flooding the log.
+// Method: one test makes real WebSocket handshakes from origins that are not allowed. The other
+// calls RejectionLog directly, with a manual clock.
 import { afterEach, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { systemClock } from '../../../src/client/system-clock.ts';

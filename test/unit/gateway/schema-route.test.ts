@@ -1,4 +1,5 @@
-// Goal: a client reaches a context of the registry only through a topic that it may read. Method: the route with a fake registry.
+// Goal: a client can look up a schema only if it has permission to read the corresponding topic.
+// Method: the tests call the HTTP route with a fake schema registry.
 import { expect, it } from 'vitest';
 import type { RouteModules } from '../../../src/gateway/http/route-types.ts';
 import { findRoute, queryThatCounts } from '../../../src/gateway/http/monitoring-routes.ts';

@@ -1,5 +1,6 @@
-// Goal: the broker's own WebSocket frames are those that `ws` would send, and it pings many clients in slices.
-// Method: real `ws` sockets on streams in memory.
+// Goal: the broker encodes WebSocket frames exactly as the `ws` library does. When it has many
+// clients, it pings them in groups rather than all at once.
+// Method: real `ws` sockets over in-memory streams.
 import type { IncomingMessage } from 'node:http';
 import { Duplex } from 'node:stream';
 import { expect, test } from 'vitest';

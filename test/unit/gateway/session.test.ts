@@ -166,7 +166,7 @@ describe('requests', () => {
     await startGreeted();
     connection.deliver(flotilla.v1.ClientFrame.encode({ correlationId: 5 }).finish());
     ask(6, { describeCluster: {}, clusterHealth: {} });
-    // Field 40, which no request has yet: its tag takes two bytes.
+    // A request of an unknown type: Protobuf field 40, whose tag is encoded as 0xc2 0x02.
     connection.deliver(Uint8Array.of(8, 7, 0xc2, 0x02, 0));
     expect(connection.take()).toMatchObject([
       { correlationId: 5, error: { name: 'INVALID_REQUEST' } },
@@ -177,7 +177,8 @@ describe('requests', () => {
 
   it('with a malformed body get INVALID_REQUEST, and the connection stays open', async () => {
     await startGreeted();
-    // produce (5) whose topic (1) claims 100 bytes of the 1 that is there
+    // A produce request (protobuf field 5) with a truncated topic name (field 1). The name's
+    // declared length is 100 bytes, but only 1 byte follows.
     connection.deliver(Uint8Array.of(8, 9, (5 << 3) | 2, 3, (1 << 3) | 2, 100, 65));
     expect(connection.take()).toMatchObject([
       { correlationId: 9, error: { name: 'INVALID_REQUEST' } },
@@ -187,7 +188,7 @@ describe('requests', () => {
     expect(connection.take()).toMatchObject([{ correlationId: 10, response: 'describeCluster' }]);
   });
 
-  it('that cause an unexpected exception are logged and answered without details', async () => {
+  it("that cause an unexpected exception are logged, and get an error response that hides the exception's message", async () => {
     await startGreeted({ clusterHealth: () => Promise.reject(new TypeError('secret')) });
     ask(2, { clusterHealth: {} });
     await settle();
@@ -289,7 +290,7 @@ describe('a slow reader', () => {
   });
 
   it.each([true, false])(
-    'is told the size of a large response in advance only if its hello message enabled that option (enabled: %s)',
+    'gets advance notice of a large response only if it asked for that in its handshake (asked: %s)',
     async (tellOnTheWay) => {
       const fetch = ({ bytesMax }: FetchRequest) =>
         Promise.resolve(fetchResult([batchOf(bytesMax)]));
@@ -347,7 +348,7 @@ describe('ending a session', () => {
     expect(connection.take()).toEqual([]);
   });
 
-  it("by closing the connection cancels the session's timers and makes the session ignore later frames", async () => {
+  it('by closing its connection leaves no timers running, and later frames get no response', async () => {
     const session = start();
     session.closed('gone');
     ask(1, HELLO);

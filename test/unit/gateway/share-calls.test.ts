@@ -20,7 +20,9 @@ let session: Session;
 let calls: { request: ShareRequest; signal: AbortSignal | undefined }[];
 let lastId: number;
 
-/** A fetch that is allowed to wait never completes. */
+/**
+ * A fake share group API that records its calls. A fetch with `waitMsMax` above 0 never completes.
+ */
 const share: ShareApi['share'] = (request: ShareRequest, options) => {
   calls.push({ request, signal: options?.signal });
   if (request.kind !== 'fetch') return Promise.resolve({ kind: 'release' } as never);

@@ -1,5 +1,6 @@
-// Goal: a client on a slow but live link keeps its connection. Method: raw sockets that trickle in
-// a large message and answer no pings, and an outbox whose reader takes a little at a time.
+// Goal: the broker does not disconnect a client that is slow but still making progress.
+// Method: raw sockets upload a large message slowly and do not respond to pings. For the other
+// direction, a client reads from the broker's send queue a little at a time.
 import { connect, type Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../src/client/system-clock.ts';
@@ -91,11 +92,11 @@ it('a client that does not answer pings stays connected while it uploads a large
   expect(isClosed).toBe(false);
   expect(signs.length).toBeGreaterThan(0);
   expect(new Set(signs)).toEqual(new Set([0]));
-  // The client stops sending.
+  // Once the client stops sending, the broker must close the connection.
   await closed;
 });
 
-it('the broker sends a progress notice while it is receiving a large message that directly follows a small one', async () => {
+it('the broker sends a progress notice for a partly received large request that follows a small request', async () => {
   const clock = new ManualClock();
   const socket = await upgraded(await openGateway(clock));
   let received = Buffer.alloc(0);

@@ -1,6 +1,7 @@
-// Goal: subscriptions whose reads outlast their scheduling turns all make progress, and the
-// connection still buffers little. Method: a slow log and a client that reads at a steady rate, or
-// many leaderless partitions, with a manual clock.
+// Goal: every subscription on a connection receives records even if reads are slow, and the
+// connection's send buffer stays small.
+// Method: a manual clock. Reads are slow because the log responds late, or because many partitions
+// have no leader.
 import { expect, it } from 'vitest';
 import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';
@@ -105,7 +106,7 @@ function halfALog(clock: ManualClock): { readonly log: LogBroker; readonly lose:
 }
 
 it.each(['before', 'after'])(
-  "300 leaderless partitions do not delay other partitions' records or new subscriptions (the leaders are lost %s the client subscribes)",
+  "300 partitions that lose their leader %s a client subscribes to them do not delay that client's other subscriptions",
   async (when) => {
     const clock = new ManualClock();
     const connection = new RecordingConnection();

@@ -1,5 +1,7 @@
-// Goal: whatever happens to the log, the leader, the connection and the credit, a resuming reader sees every record once and in
-// order, or is told which are gone. Method: the real client and the real session over a simulated network; random histories.
+// Goal: a subscriber that resumes after interruptions receives every record once and in order, or
+// is notified of the records that were deleted.
+// Method: runs the real client and the real session over a simulated network, with random sequences
+// of appends, retention, leader outages, disconnects and network stalls.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Simulation } from '../../../src/sim/simulation.ts';

@@ -35,7 +35,10 @@ async function subscribe(): Promise<void> {
   expect(connection.take()).toMatchObject([{ correlationId: ID, subscribe: {} }]);
 }
 
-/** Advances the clock in steps that are small enough for a subscription in backoff. */
+/**
+ * Advances the clock in steps of 100 ms, so that a subscription can retry between steps. Returns
+ * the frames that the broker has sent.
+ */
 async function pass(ms: number): Promise<ServerFrame[]> {
   for (let passed = 0; passed < ms; passed += 100) {
     clock.pass(100);
@@ -97,14 +100,14 @@ describe('a subscription without a leader', () => {
     }
   });
 
-  it('counts the duration of the outage from the loss of the leader, not from the start of its long poll', async () => {
+  it('does not count the time spent in a long poll before the leader was lost toward the stall timeout', async () => {
     await subscribe();
     await pass(4900);
     await stall();
     expect(await pass(1800)).toEqual([]);
   });
 
-  it('reports a stall of 2 seconds when a 5-second long poll times out after 7 seconds', async () => {
+  it('reports a 2-second stall if a poll that should wait at most 5 seconds fails after 7 seconds', async () => {
     const honest = { ...log.api };
     log.api.fetch = async (request) => {
       if (request.waitMsMax === 0) return honest.fetch(request);

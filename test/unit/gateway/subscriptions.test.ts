@@ -46,7 +46,8 @@ async function subscribe(id: number, wanted: Subscribe): Promise<ServerFrame[]> 
 }
 
 async function take(): Promise<ServerFrame[]> {
-  // Many or large pushes go out in several slices.
+  // The gateway yields to the event loop between groups of pushes, so run several iterations to
+  // collect all of them.
   for (let slice = 0; slice < 20; slice += 1) {
     await settle();
     clock.pass(0);
@@ -90,7 +91,7 @@ describe('a new subscription', () => {
     expect(offsets(await take())).toEqual([10]);
   });
 
-  it('can start at the latest record, and gets only later records', async () => {
+  it('that starts at the latest offset receives only the records that are appended afterward', async () => {
     expect(await subscribe(5, { latest: {} })).toMatchObject([{ subscribe: { startOffset: 10 } }]);
     log.append(3);
     expect(offsets(await take())).toEqual([10, 11, 12]);
@@ -114,10 +115,11 @@ describe('a new subscription', () => {
     expect(offsets(frames)).toEqual([4, 5, 6, 7, 8, 9]);
   });
 
-  it('starts at the requested offset even if a deposed leader has already deleted that offset', async () => {
+  it('starts at the requested offset if the current leader still has it, even though a stale leader has deleted it', async () => {
     const honest = { ...log.api };
     log.start = 4;
-    // To confirm its leadership, the broker contacts the others and learns of the current leader.
+    // Simulate a deposed leader whose log starts at offset 4. When the subscription calls
+    // `listOffsets`, the broker discovers the current leader, whose log still starts at offset 0.
     log.api.listOffsets = (request) => {
       log.start = 0;
       return honest.listOffsets(request);
@@ -219,7 +221,7 @@ describe('flow-control credit', () => {
     expect(offsets(await take())).toEqual([3, 4, 5, 6]);
   });
 
-  it('a subscription with zero initial credit starts, but sends no records', async () => {
+  it('of zero lets a subscription start, but no records are sent until credit is added', async () => {
     log.append();
     const nothing = { creditBytes: 0, creditRecords: 0 };
     expect(await subscribe(5, { earliest: {}, ...nothing })).toMatchObject([{ subscribe: {} }]);
@@ -245,7 +247,8 @@ describe('flow-control credit', () => {
       },
       { correlationId: 6, error: { name: 'INVALID_REQUEST' } },
     ]);
-    // The subscription has just ended, and the client may not know yet.
+    // The client might send more requests before it learns that the subscription has ended. These
+    // requests must not cause errors.
     ask(7, { addCredit: { subscription: 5, bytes: 1 } });
     expect(await take()).toEqual([]);
     ask(8, { unsubscribe: { subscription: 5 } });
@@ -266,7 +269,7 @@ describe('the id of a subscription', () => {
     expect(connection.closes).toMatchObject([{ code: 1002 }]);
   });
 
-  it('can be used to unsubscribe before the subscription has started', async () => {
+  it('can be used to cancel a subscription that is still starting', async () => {
     await open();
     ask(5, { subscribe: { ...DEMO, ...PLENTY, latest: {} } });
     ask(6, { unsubscribe: { subscription: 5 } });
@@ -319,7 +322,7 @@ describe('a running subscription', () => {
     expect(asked).toBeLessThan(20);
   });
 
-  it('tells a reader which records retention deleted while the reader had no flow-control credit', async () => {
+  it('notifies a reader of the records that retention deleted while the reader had no flow-control credit', async () => {
     for (let i = 0; i < 10; i += 1) log.append();
     await subscribe(5, { earliest: {}, creditRecords: 2 });
     log.dropBefore(6);
@@ -432,7 +435,7 @@ describe('many subscriptions', () => {
     expect(offsets(await take())).toEqual(Array.from({ length: 50 }, () => 0));
   });
 
-  it('do not read from the log while the client is not reading, and other requests still get responses', async () => {
+  it("pause their log reads while the connection's send buffer is full, without blocking other requests", async () => {
     await open();
     log.appendCopies(100, 100_000);
     connection.bufferedBytes = 2 << 20;
@@ -445,7 +448,7 @@ describe('many subscriptions', () => {
     expect(offsets(await take())).toHaveLength(100);
   });
 
-  it('cause no slow-reader disconnect if the client unsubscribes while its send buffer is full', async () => {
+  it('do not get a client disconnected as a slow reader if it unsubscribes while its send buffer is full', async () => {
     await open();
     connection.bufferedBytes = 2 << 20;
     ask(5, { subscribe: { ...DEMO, ...PLENTY, latest: {} } });

@@ -1,6 +1,8 @@
-// Goal: a client that reads nothing cannot retain much more memory than its limit, however small
-// its responses are. Method: a real WebSocket on a stream that writes only when the test allows it,
-// with other allocations from Node's buffer pool between responses.
+// Goal: if a client stops reading, its unsent responses use little more memory than the configured
+// limit. This includes tiny responses, each of which can keep a whole block of Node's buffer pool
+// alive.
+// Method: run a real WebSocket over a stream whose writes are blocked. Allocate other buffers
+// between responses, so that the responses land in different pool blocks.
 import type { IncomingMessage } from 'node:http';
 import { Duplex } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -21,7 +23,10 @@ const HEADERS = {
 };
 
 class Line extends Duplex {
-  /** The memory that unwritten chunks refer to. */
+  /**
+   * The ArrayBuffers behind the chunks that are queued on this stream. A queued chunk keeps its
+   * whole ArrayBuffer in memory.
+   */
   readonly blocks = new Set<ArrayBufferLike>();
   private isOpen = false;
   private goOn: (() => void) | undefined;

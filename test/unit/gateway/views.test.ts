@@ -1,4 +1,5 @@
-// Goal: equivalent paths have the same view name, so that their watchers share one view.
+// Goal: equivalent HTTP API URLs are normalized to the same string, so that WebSocket clients that
+// watch those URLs share one cached response.
 import { expect, it } from 'vitest';
 import { viewsOf } from '../../../src/gateway/http/serve-json-api-over-websocket.ts';
 

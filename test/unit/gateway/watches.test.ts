@@ -1,5 +1,6 @@
-// Goal: a client that watches a view gets its changes, within limits. Method: frames sent through a
-// recording connection, views whose content the test sets, and a manual clock.
+// Goal: a client that watches an admin view over WebSocket receives the view's changes. Method: the
+// tests set the view's content, advance a manual clock, and check the frames that the session
+// sends.
 import { beforeEach, expect, it } from 'vitest';
 import { applyChange, type Json, type JsonChange } from '../../../src/base/json-diff.ts';
 import type { ClientQuotas } from '../../../src/broker/access-control/quotas/client-quotas.ts';
@@ -77,7 +78,7 @@ it("live updates of a stream's messages count against the client's read quota, b
   expect(Math.floor(bytesRead / 1000)).toBe(2);
 });
 
-it('a client that watches an admin view gets the whole view first, and then only changes', async () => {
+it('a client that watches an HTTP API path gets the whole JSON response first, and then only the changes', async () => {
   const [first] = await ask(5, { watch: { path: '/v1/x?a=1', intervalMs: 500 } });
   let shown = JSON.parse(first!.watch!.json!) as Json;
   expect([first!.correlationId, shown, asked]).toEqual([5, view, ['/v1/x?a=1']]);
@@ -153,7 +154,7 @@ it('the broker limits how many admin views a client can watch, and how often the
   expect(await after(50)).toHaveLength(1);
 });
 
-it('a client that watches an admin view gets updates at the interval that it requested, regardless of the intervals of other clients', async () => {
+it("a client that subscribes to an HTTP API endpoint gets updates at its own interval, regardless of other clients' intervals", async () => {
   const other = new RecordingConnection();
   await open(other);
   await ask(5, { watch: { path: '/v1/x', intervalMs: 3_600_000 } });

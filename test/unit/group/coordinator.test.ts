@@ -1,6 +1,6 @@
-// Goal: Kafka's classic group protocol, rule by rule. Method: a coordinator whose decisions are
-// committed immediately, and members that send what Kafka's clients send. Time advances according
-// to the coordinator's own deadlines.
+// Goal: the coordinator follows each rule of Kafka's classic group protocol.
+// Method: test members send the same requests as Kafka's clients. The coordinator's writes are
+// committed immediately, and its clock is simulated.
 import { describe, expect, it } from 'vitest';
 import {
   bytesOf,
@@ -173,7 +173,8 @@ describe('joining', () => {
     const [first, second] = stableGroup(rig, 2) as [TestMember, TestMember];
     expect(second.join().generationId).toBe(2);
     expect(rig.state()).toBe('Stable 2');
-    // Between join and sync this also applies to the leader, which may have missed the response.
+    // In CompletingRebalance, even the group leader can rejoin without starting a rebalance,
+    // because it might have missed its JoinGroup response.
     joinAll([first, second]);
     expect(rig.state()).toBe('CompletingRebalance 3');
     expect(first.join()).toMatchObject({ generationId: 3, members: [{}, {}] });
@@ -251,7 +252,8 @@ describe('joining', () => {
       tokens.push(member.startJoin());
       rig.advance(2 * SECOND);
     }
-    // 0, 2, 4, 6, 8 s; the steps end at 3, 6, 9, 10 s.
+    // The members joined at 0, 2, 4, 6 and 8 s. The initial delay was therefore extended from 3 s
+    // to 6 s, then to 9 s, and finally to the rebalance timeout of 10 s.
     expect(rig.state()).toBe('CompletingRebalance 1');
     for (const [i, token] of tokens.entries()) {
       expect(members[i]!.joined(token).generationId).toBe(1);
@@ -264,7 +266,7 @@ describe('joining', () => {
 });
 
 describe('syncing', () => {
-  it("followers wait for the leader's assignment, and a member that the leader leaves out gets an empty assignment", () => {
+  it("a member's SyncGroup waits for the group leader, and returns an empty assignment if the leader left that member out", () => {
     const rig = new GroupRig();
     const members = stableGroup(rig, 2) as [TestMember, TestMember];
     joinAll(members);

@@ -1,6 +1,7 @@
-// Goal: what members were told survives a coordinator failover, but uncommitted decisions do not.
-// Exceeding any limit of a coordinator gives a named error. Method: as in coordinator.test.ts, with
-// commits held back where a test says so.
+// Goal: a coordinator failover keeps the decisions that members have received, and discards
+// uncommitted ones. A request that exceeds a coordinator limit gets a specific error code.
+// Method: the same setup as in coordinator.test.ts, except that some tests delay the commit of the
+// coordinator's records.
 import { describe, expect, it } from 'vitest';
 import type { GroupRequestOf } from '../../../src/api/group/requests.ts';
 import {
@@ -51,8 +52,8 @@ describe('a new coordinator', () => {
     expect(rig.state()).toBe('Stable 3');
     rig.advance(60 * SECOND);
     for (const member of members) expect(member.heartbeat()).toEqual({ kind: 'heartbeat' });
-    // The leader rejoins when there is something to assign, but the log no longer records which
-    // member leads.
+    // Normally, only the group leader can start a rebalance by rejoining with an unchanged
+    // subscription. Here the stored group has no leader, so a rejoin by any member must start one.
     for (const member of members) member.startJoin();
     expect(rig.state()).toBe('CompletingRebalance 4');
   });
@@ -281,7 +282,8 @@ describe('the limits of a group coordinator', () => {
   );
 
   it('allow 250 members that each subscribe to 100 topics with long names to join and rejoin', () => {
-    // A quarter of the size for a thousand members.
+    // These limits are a quarter of the defaults, so 250 members here are equivalent to 1,000 with
+    // the default limits.
     const bounds = { groupSizeMax: 250, batchBytesMax: 2 * MIB, stateBytesMax: 4 * MIB };
     const rig = new GroupRig(bounds);
     const topics = Array.from({ length: 100 }, (_, at) => `${at}`.padStart(30, 'topic-'));
@@ -316,7 +318,8 @@ describe('the limits of a group coordinator', () => {
     rig.failOver();
     const kept = rig.describe().members.map(({ metadata }) => metadata.length);
     expect(kept).toEqual([212, 212, ...Array.from({ length: 18 }, () => 0)]);
-    // No rebalance is needed, and at the next one the leader gets all the metadata that it needs.
+    // The missing subscriptions do not trigger a rebalance. When the members do rejoin, the group
+    // leader receives every subscription.
     expect(members[5]!.heartbeat()).toEqual({ kind: 'heartbeat' });
     const tokens = members.slice(2).map((member) => [member, member.startJoin()] as const);
     rig.advance(60 * SECOND);
@@ -339,7 +342,8 @@ describe('the limits of a group coordinator', () => {
       rig.failOver();
       return [rig, members];
     };
-    // The member missed its join response, or was restarted.
+    // Test two reasons for the group leader to rejoin. If `isSynced` is false, the leader missed
+    // its JoinGroup response. If it is true, the leader was restarted and has no member id.
     for (const isSynced of [false, true]) {
       const [rig, [leader, ...others]] = failedOver(isSynced);
       const token = leader!.startJoin(isSynced ? { memberId: '' } : {});

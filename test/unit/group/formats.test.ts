@@ -1,5 +1,5 @@
-// Goal: the records of __consumer_offsets match Kafka's byte for byte, requests and responses
-// survive a round trip, and no input causes anything worse than a named error. Method: bytes
+// Goal: the records of __consumer_offsets match Kafka's byte for byte, and requests and responses
+// survive a round trip. Invalid input throws only MalformedBytes or GroupLogTooNew. Method: bytes
 // written by hand from Kafka's schemas, and property tests over arbitrary requests.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -106,7 +106,7 @@ describe('a __consumer_offsets record', () => {
     expect([...image.groupIds]).toEqual(['\ufeffg']);
   });
 
-  it('is replayed as it was written, and a tombstone deletes it', () => {
+  it('restores the stored offset or group metadata when it is replayed, until a tombstone deletes that key', () => {
     const image = new GroupImage();
     image.replay(encodeOffsetKey(offsetKey), encodeOffsetValue(offset));
     image.replay(encodeGenerationKey('g'), encodeGenerationValue(generation));
@@ -407,12 +407,13 @@ describe('a request and its response', () => {
     expect(() => decodeGroupRequest(encoded)).toThrow(MalformedBytes);
   });
 
-  it('never decode to more than 100,000 items or to invalid Unicode text', () => {
+  it('are rejected if they have more than 100,000 items, and never decode to invalid Unicode', () => {
     const groupIds = Array.from({ length: 100_001 }, () => '');
     expect(() => decodeGroupRequest(encodeGroupRequest({ kind: 'delete', groupIds }))).toThrow(
       MalformedBytes,
     );
-    // The encoding of a lone surrogate, which is not valid UTF-8.
+    // Replace the group id "abc" with the three bytes of a lone surrogate (U+D800), which are not
+    // valid UTF-8.
     const encoded = encodeGroupRequest({ kind: 'delete', groupIds: ['abc'] });
     encoded.set([0xed, 0xa0, 0x80], encoded.length - 3);
     let decoded: unknown;

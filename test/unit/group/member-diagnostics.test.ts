@@ -157,7 +157,6 @@ describe('a coordinator', () => {
     },
   );
 
-  // The heartbeat interval of the second member is not known yet.
   it.each([2, 0])(
     'does not remove a disconnected member early if its heartbeat interval is long or not known yet (%i heartbeats received)',
     (beats) => {

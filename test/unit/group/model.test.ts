@@ -1,7 +1,8 @@
-// Goal: what members are told stays true despite other members, timeouts, lost responses, and
-// coordinators that lose leadership at any moment along with their uncommitted decisions. Method:
-// random schedules over GroupWorld, which checks every response against the committed log. Then all
-// members behave, and the group must stabilize.
+// Goal: the coordinator's responses to group members remain valid despite timeouts, lost responses
+// and the actions of other members. This must hold even if a failover discards the coordinator's
+// uncommitted state.
+// Method: GroupWorld runs random sequences of events and checks every response against the
+// committed log. Then the faults stop, and the group must become stable.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { GroupImage } from '../../../src/group/consumer-offsets-image.ts';
@@ -129,7 +130,8 @@ const settings: fc.Arbitrary<Partial<GroupSettings>> = fc.record({
 });
 
 /**
- * A sync that a consumer sent before it knew its member id is rejected after its join response has
+ * A fixed case that the property test always runs. A consumer sends SyncGroup before it knows its
+ * member id. The error for that request reaches the consumer only after its JoinGroup response has
  * arrived.
  */
 const lateRefusal: [Partial<GroupSettings>, Step[]] = [

@@ -1,7 +1,9 @@
 /**
- * A model in which a schedule drives the consumers of one group, the commits of the log, and
- * coordinator failovers. Every delivered response is checked against the image at that moment: the
- * records of its decision and all earlier ones are committed, and none of a later one.
+ * A test model of one consumer group. The test decides when the consumers send requests, when the
+ * coordinator's log is committed, and when the coordinator fails over.
+ *
+ * Each response is checked on delivery against the committed group state. That state must include
+ * the change that the response reports, and all earlier changes, but no later ones.
  */
 import { expect } from 'vitest';
 import type { GroupRecord } from '../../../src/group/consumer-offsets-record-codec.ts';
@@ -12,7 +14,7 @@ import { type Answer, bytesOf, GroupRig, SECOND, TestMember } from './rig.ts';
 
 const GROUP = 'g';
 export const SLOTS = 5;
-/** These slots are static members. */
+/** How many of the consumers are static members. They occupy the first slots. */
 const STATIC_SLOTS = 2;
 const PARTITIONS = 3;
 
@@ -23,8 +25,8 @@ type Asked =
       readonly slot: number;
       readonly incarnation: number;
       /**
-       * The member id in the request. An earlier response may change the member's id or generation
-       * before this one arrives.
+       * The member id that was sent in the request. By the time the response arrives, an earlier
+       * response might have given the member a new id or generation.
        */
       readonly memberId: string;
       readonly generationId: number;
@@ -42,8 +44,8 @@ export class GroupWorld {
   readonly rig: GroupRig;
   readonly members: TestMember[];
   /**
-   * The incarnation of each slot's process. A new process does not know the ids of the previous
-   * one.
+   * For each entry in `members`, how many times its process has been restarted. A restarted process
+   * must not use the response to a request that was sent before the restart.
    */
   private readonly incarnations: number[];
   private readonly asked = new Map<number, Asked>();
@@ -122,14 +124,17 @@ export class GroupWorld {
     this.send({ kind: 'other' }, { kind: 'delete', groupIds: [GROUP] });
   }
 
-  /** Kills the process of a slot and starts a new one. */
+  /** Simulates a restart of the consumer with the index `slot`. */
   restart(slot: number): void {
     this.incarnations[slot]! += 1;
     this.members[slot] = this.newProcess(slot);
     this.joinsToAnswer.delete(slot);
   }
 
-  /** Breaks the connection of a slot. The broker notices and cancels its waiting requests. */
+  /**
+   * Disconnects the consumer at index `slot`. The broker then cancels that consumer's pending
+   * requests.
+   */
   disconnect(slot: number): void {
     for (const [token, asked] of this.asked) {
       if (!('slot' in asked) || asked.slot !== slot || this.abandoned.has(token)) continue;
@@ -155,7 +160,10 @@ export class GroupWorld {
     this.rig.advance(ms);
   }
 
-  /** Advances time and commits everything, so that every pending request gets a response. */
+  /**
+   * Advances time and commits all pending records, and then asserts that no request is still
+   * waiting for a response.
+   */
   settle(): void {
     for (let i = 0; i < 20; i += 1) {
       this.commitAll();
@@ -315,7 +323,8 @@ export class GroupWorld {
     );
     if (text !== '') expect(owners).toHaveLength(1);
     if (this.isCurrent(asked)) this.step.set(asked.slot, 'read');
-    // A static member that came back keeps the assignment that was made for its earlier id.
+    // Skip this check for static members. A static member that rejoins gets a new member id, but
+    // keeps the assignment that was made for its old id.
     if (asked.slot >= STATIC_SLOTS && text !== '') {
       expect(text).toBe(`${asked.generationId}/${asked.memberId}`);
     }

@@ -1,6 +1,7 @@
-// Goal: an acknowledged commit stays until its group changes it, deletes it, or is inactive for the
-// retention time. A client that may not commit is told why. Method: as in coordinator.test.ts, with
-// fetches served from the image.
+// Goal: a committed offset is kept until the group overwrites it, deletes it, or stays inactive for
+// the retention time. A rejected commit gets an error that gives the reason.
+// Method: the same setup as in coordinator.test.ts. Offsets are fetched from the state that was
+// replayed from the log.
 import { describe, expect, it } from 'vitest';
 import type { GroupRequestOf, OffsetToCommit } from '../../../src/api/group/requests.ts';
 import {
@@ -52,7 +53,7 @@ describe('committed offsets', () => {
     ]);
   });
 
-  it('are rewritten by a commit only if they have changed or are over 30 s old, although every commit writes at least one record', () => {
+  it('are not written again if they are unchanged and less than 30 s old, except that every commit writes at least one record', () => {
     const rig = new GroupRig();
     const [member] = stableGroup(rig, 1) as [TestMember];
     const commit = (offsets: readonly number[]): number => {
@@ -72,7 +73,8 @@ describe('committed offsets', () => {
       return rig.log.length - before;
     };
     expect(commit([1, 2, 3])).toBe(3);
-    // The response waits for a record to be committed, although nothing changed.
+    // No offset has changed, but the coordinator still writes one record. A committed write proves
+    // that this broker is still the coordinator.
     expect(commit([1, 2, 3])).toBe(1);
     expect(commit([1, 5, 3])).toBe(1);
     for (let at = 0; at < 31; at += 1) {
@@ -89,7 +91,7 @@ describe('committed offsets', () => {
     expect(rig.committed()).toBe(6);
   });
 
-  it('keep the time of the latest repeated commit in memory when that commit writes no record', () => {
+  it('an unchanged offset that is committed again without being rewritten has its commit time tracked in memory', () => {
     const rig = new GroupRig();
     const offsets = [{ partition: 0 }, { partition: 1 }];
     const again = (): (number | undefined)[] =>
@@ -98,7 +100,8 @@ describe('committed offsets', () => {
     expect(again()).toEqual([undefined, undefined]);
     rig.advance(5 * SECOND);
     rig.ask(simpleCommit(offsets));
-    // The first commit was written.
+    // Every commit writes at least one record, so the offset of partition 0 was written again. Only
+    // partition 1 has its commit time kept in memory.
     expect(again()).toEqual([undefined, START_MS + 5 * SECOND]);
     rig.ask(simpleCommit([{ partition: 1, offset: 2 }]));
     expect(again()).toEqual([undefined, undefined]);
@@ -304,7 +307,7 @@ describe('deletion', () => {
     expect(rig.ask({ ...remove, groupId: 'other' })).toBe('GROUP_ID_NOT_FOUND');
   });
 
-  it("of committed offsets fails if the coordinator cannot decode the subscriptions of the group's members", () => {
+  it("of committed offsets fails if the group's members have subscriptions that the coordinator cannot decode", () => {
     const rig = new GroupRig();
     const partitions = [{ topic: 't', partition: 0 }];
     const protocols = [{ name: 'mine', metadata: bytesOf('?') }];
@@ -334,13 +337,13 @@ describe('deletion', () => {
     }
   });
 
-  it('of a topic removes the offsets of thousands of groups in small batches, but keeps an offset committed after the topic is recreated', () => {
+  it('of a topic removes its committed offsets in batches, but keeps an offset committed after the topic is recreated', () => {
     const rig = new GroupRig({ groupsMax: 5000 });
     const offsets = [0, 1, 2].map((partition) => ({ partition }));
     for (let i = 0; i < 3000; i += 1) rig.ask(simpleCommit(offsets, `g${i}`));
     const before = rig.log.length;
     expect(rig.topicDeleted('t').records.length).toBeLessThan(1100);
-    // The topic was recreated.
+    // Simulate a commit to the recreated topic while the old offsets are still being removed.
     rig.ask(simpleCommit([{ offset: 7 }], 'g2999'));
     while (rig.coordinator.nextDeadlineMs() === 0) {
       const last = rig.log.length;
@@ -419,7 +422,7 @@ describe('offset expiration', () => {
     expect(rig.committed()).toBe(6);
   });
 
-  it('warns again after a coordinator failover before it deletes the offsets', () => {
+  it('is announced with a second warning after a coordinator failover, before the offsets are deleted', () => {
     const rig = new GroupRig({ offsetsRetentionMs: 3600 * SECOND });
     rig.ask(simpleCommit([{}]));
     rig.advance(1800 * SECOND);

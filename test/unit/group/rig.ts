@@ -61,7 +61,10 @@ export class GroupRig {
   readonly addedAtMs = new Map<string, number>();
   nowMs = START_MS;
   clockAheadMs = 0;
-  /** Past time that does not count toward the age of offsets. */
+  /**
+   * Simulates a forward jump of the wall clock by this much. The skipped time does not count toward
+   * offset expiration.
+   */
   skippedMs = 0;
   holdsCommits = false;
   largestBatchBytes = 0;
@@ -69,7 +72,10 @@ export class GroupRig {
   onAnswer: (token: number, answer: Answer) => void = () => {};
   /** Called after the record is applied to the image. */
   onRecord: (record: GroupRecord) => void = () => {};
-  /** True if the next coordinator starts with possibly stale metadata. */
+  /**
+   * If true, the next coordinator that is created assumes that its broker's topic metadata might be
+   * stale.
+   */
   mayLagBehind = false;
   private readonly consumers: ConsumerGroupContext | undefined;
   private readonly uncommitted: Outcome[] = [];
@@ -83,8 +89,9 @@ export class GroupRig {
   }
 
   /**
-   * Returns the request's token, which is first passed to `willSend`. The response appears in
-   * `answers`.
+   * Sends a request to the coordinator, and returns a token that identifies the request. The
+   * response is stored in `answers` under that token. `willSend` is called with the token before
+   * the coordinator handles the request.
    */
   send(request: CoordinatorRequest, willSend: (token: number) => void = () => {}): number {
     this.tokens += 1;
@@ -299,7 +306,10 @@ export class TestMember {
     return this.joined(this.startJoin(overrides));
   }
 
-  /** Sends a sync and returns its token. Only the group leader passes assignments. */
+  /**
+   * Sends a SyncGroup request, and returns the key under which its response will appear in
+   * `rig.answers`. Only the group leader passes assignments.
+   */
   startSync(assignments: Readonly<Record<string, string>> = {}): number {
     return this.rig.send({
       kind: 'sync',

@@ -1,6 +1,7 @@
-// Goal: partitions added after a group began are read from the beginning, and existing ones are
-// left to the clients' reset policy. Method: a group member assigns itself partitions of known age,
-// and the test checks which offsets the coordinator commits for it.
+// Goal: a group reads a partition from the beginning if the partition was added after the group
+// started. For older partitions, the client's offset reset policy applies.
+// Method: a group member assigns itself older and newer partitions, and the test checks which
+// offsets the coordinator commits for it.
 import { describe, expect, it } from 'vitest';
 import { encodeMemberAssignment } from '../../../src/client/consumer/member-metadata-and-assignment-codec.ts';
 import type { GroupSettings } from '../../../src/group/coordinator-settings.ts';
@@ -114,7 +115,7 @@ describe('a partition that a group is assigned for the first time', () => {
     },
   );
 
-  it('is not mistaken for a newly created partition after the wall clock jumps forward', () => {
+  it('is not mistaken for a newly created partition when the wall clock is days ahead', () => {
     const reader = new Reader();
     reader.rig.clockAheadMs = 3 * DAY;
     reader.rig.addedAtMs.set('b/0', reader.rig.nowMs + 2 * DAY);
@@ -166,7 +167,7 @@ describe('a group that had no members for a while', () => {
     },
   );
 
-  it("starts a partition at offset 0 if it was added after the group's first commit, even a commit by a non-member", () => {
+  it('reads a partition from offset 0 if the partition was added after a non-member first committed offsets for the group', () => {
     const reader = new Reader();
     const offsets = [{ topic: 'a', partition: 0, offset: 7, metadata: '' }];
     const anybody = { groupId: 'g', generationId: -1, memberId: '' };
@@ -195,7 +196,7 @@ describe('a coordinator that takes over', () => {
 });
 
 describe('new partitions', () => {
-  it('get initial committed offsets only for as many partitions as fit into one batch', () => {
+  it("get their initial offsets committed without exceeding the coordinator's batch size limit", () => {
     const reader = new Reader({ batchBytesMax: 10_000 });
     reader.assign({ a: [0] });
     reader.pass(SECOND);

@@ -90,7 +90,8 @@ describe('a restarted static member', () => {
     expect(rig.answers.get(lost)).toBe('FENCED_INSTANCE_ID');
     first.join();
     expect(restarted.joined(token).generationId).toBe(3);
-    // Between join and sync, the leader knows only the old member id, so the rebalance restarts.
+    // The member restarts again, this time between JoinGroup and SyncGroup. The group leader is
+    // computing the assignment with the member's previous id, so the rebalance must start over.
     const sync = restarted.startSync();
     const second = new TestMember(rig, options(1)).startJoin();
     expect(rig.answers.get(sync)).toBe('FENCED_INSTANCE_ID');

@@ -1,5 +1,6 @@
-// Goal: a broker's second replica of a partition is never mistaken for its first. Method: the same
-// responses under both ids.
+// Goal: if a partition moves off a broker and later back, the broker's new replica is never
+// mistaken for its old one.
+// Method: delivers the same Raft responses as if from the old replica and from the new one.
 import { expect, test } from 'vitest';
 import { deliver } from '../../../src/host/deliver-raft-message.ts';
 import { nodeId, term } from '../../../src/model/branded-id-and-offset-types.ts';
@@ -40,7 +41,7 @@ function successor(id: number, generation: number): ReplicaId {
   return { nodeId: nodeId(id), directoryId: replicaOfGeneration(generation) };
 }
 
-test("a Raft response is ignored if the sending replica's generation differs from the one in the Raft configuration", () => {
+test('a Raft response is ignored if it comes from a different incarnation of the replica than the one in the Raft configuration', () => {
   const first: Configuration = { voters: [1, 2, 3].map(replicaIdOf), learners: [] };
   const second: Configuration = { voters: [replicaIdOf(1)], learners: [successor(2, 5)] };
   const leaving: Configuration = {
@@ -60,7 +61,7 @@ test("a Raft response is ignored if the sending replica's generation differs fro
   expect(taken(first, REQUEST, 5)).toBe(true);
 });
 
-test("generationOf returns the generation encoded in a recreated replica's directory id, and 0 for any other directory id", () => {
+test('generationOf extracts the replica generation number from a synthetic directory id, and returns 0 for a real directory id', () => {
   for (const generation of [0, 1, 255, 65_536, 2 ** 32 - 1, 2 ** 32, 2 ** 48 - 1]) {
     expect(generationOf(replicaOfGeneration(generation))).toBe(generation);
   }

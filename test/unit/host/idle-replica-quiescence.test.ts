@@ -1,6 +1,8 @@
-// Goal: any number of idle groups cost one message per broker pair and heartbeat, and still notice
-// immediately when their leader is gone. Method: three simulated hosts with many groups, recording
-// what broker 1 sends.
+// Goal: the heartbeats of all idle Raft groups are combined, so a broker sends each peer only one
+// message per heartbeat interval. The idle groups must still notice immediately when their leader
+// is gone.
+// Method: three simulated brokers run many Raft groups, and the test records the messages that
+// broker 1 sends.
 import { expect, test } from 'vitest';
 import { IDLE_HEARTBEAT_BYTES } from '../../../src/host/wire/idle-raft-group-heartbeat-codec.ts';
 import { Heartbeats } from '../../../src/host/idle-replica-quiescence.ts';
@@ -41,7 +43,10 @@ interface Trio {
   readonly said: PeerItem[];
 }
 
-/** Broker 1 leads every group when the script begins. */
+/**
+ * Starts three simulated brokers, waits until broker 1 leads every Raft group, and then runs
+ * `script`.
+ */
 function play(script: (trio: Trio) => Promise<void>): Promise<void> {
   const { simulation, clock } = simulatedWorld();
   const work = async (): Promise<void> => {
@@ -110,7 +115,7 @@ test('an idle replica receives no Raft clock ticks, and its timers are up to dat
   });
 });
 
-test("a broker acknowledges a peer's idle heartbeat only when it sends its own heartbeat or receives the peer's next one", async () => {
+test("a broker delays its response to an idle heartbeat until its own heartbeat is due or the peer's next heartbeat arrives", async () => {
   const sent: (readonly [number, PeerItem])[] = [];
   const heartbeats = new Heartbeats(
     { heartbeatTicks: HEARTBEAT_TICKS, electionTicksMin: 30 },

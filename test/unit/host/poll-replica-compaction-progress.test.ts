@@ -1,6 +1,7 @@
-// Goal: a replica's clean end is the offset up to which it is compacted. The clean end reported for
-// a partition is never higher than that of any replica that could become leader. Method: three
-// simulated hosts, with the test setting how far each replica is compacted.
+// Goal: the leader determines the offset up to which all replicas are compacted. That offset must
+// never be ahead of any replica that could become leader.
+// Method: three simulated brokers. The test sets how far each replica is compacted (its "clean
+// end").
 import { expect, test } from 'vitest';
 import type { Host } from '../../../src/host/multi-raft-host.ts';
 import type { PeerItem } from '../../../src/host/wire/inter-broker-message-types.ts';
@@ -12,7 +13,7 @@ import { introduce, replicaIdOf, specOf, startHost } from '../../support/host-ri
 import { simulatedWorld, sleep, until } from '../../support/worlds.ts';
 
 const IDS = [1, 2, 3];
-/** How often leaders poll their replicas. */
+/** A leader asks its replicas for their compaction progress every 200 ms. */
 const LIMITS = { cleanEndsMs: 200 };
 /** Long enough for several polling rounds. */
 const SOON_MS = 1000;
@@ -27,8 +28,9 @@ interface Trio {
 }
 
 /**
- * Broker 1 is the leader when the script starts. `voters` are members, and the other brokers have
- * an empty replica.
+ * Runs `script` against a partition on three simulated brokers, once broker 1 is its leader. The
+ * brokers in `voters` form the Raft group. Any other broker has an empty replica that has not
+ * joined the group.
  */
 function play(script: (trio: Trio) => Promise<void>, voters = IDS): Promise<void> {
   const { simulation, clock } = simulatedWorld();
@@ -56,7 +58,10 @@ function play(script: (trio: Trio) => Promise<void>, voters = IDS): Promise<void
   return simulation.run(work(), 90_000);
 }
 
-/** Records the clean-end messages that the host sends from now on. */
+/**
+ * From now on, records each request in which the host asks a peer how far its replica has been
+ * compacted.
+ */
 function listen({ peers }: Host): PeerItem[] {
   const said: PeerItem[] = [];
   const send = peers.send.bind(peers);
@@ -94,7 +99,7 @@ test('the offset up to which all replicas are compacted does not advance while a
   });
 });
 
-test('the minimum compacted offset of all replicas drops if one replica loses compaction progress while the leader is collecting their offsets', async () => {
+test('the offset up to which all replicas are compacted is lowered if one replica loses compaction progress between two polling rounds', async () => {
   await play(async ({ clock, hosts, at, clean, everywhere }) => {
     clean(40, 40, 40);
     const [third] = hosts[2]!.allReplicas();
@@ -111,7 +116,7 @@ test('the minimum compacted offset of all replicas drops if one replica loses co
   });
 });
 
-test("a new learner holds back the replicas' minimum compacted offset until it has compacted its own log", async () => {
+test('the offset up to which all replicas are compacted does not advance until a new learner has compacted its log', async () => {
   await play(
     async ({ clock, hosts, clean, everywhere }) => {
       clean(40, 40);
@@ -131,7 +136,7 @@ test("a new learner holds back the replicas' minimum compacted offset until it h
   );
 });
 
-test("the minimum compacted offset takes a newly assigned replica into account, even if the leader's metadata is stale", async () => {
+test("the offset up to which every replica is compacted is held back by a newly assigned replica, even if the leader's metadata is stale", async () => {
   await play(
     async ({ clock, hosts, clean, everywhere }) => {
       let hasRecentContact = false;
@@ -153,7 +158,7 @@ test("the minimum compacted offset takes a newly assigned replica into account, 
   );
 });
 
-test('the offset up to which all replicas are compacted does not advance while the replica assignment is unknown', async () => {
+test('the offset up to which every replica is compacted does not advance while the leader cannot look up the replica assignment', async () => {
   await play(async ({ clock, hosts, clean, everywhere }) => {
     hosts[0]!.placement = { replicasOf: () => [], caughtUp: () => Promise.reject(new Error()) };
     clean(40, 40, 40);
@@ -162,7 +167,7 @@ test('the offset up to which all replicas are compacted does not advance while t
   });
 });
 
-test('after a leader change, the minimum compacted offset of all replicas stays the same while the old leader is down', async () => {
+test('after a leader change, the offset up to which all replicas are compacted does not advance while the old leader is down', async () => {
   await play(async ({ clock, hosts, at, clean, everywhere }) => {
     clean(40, 40, 40);
     await sleep(clock, SOON_MS);
@@ -176,7 +181,7 @@ test('after a leader change, the minimum compacted offset of all replicas stays 
   });
 });
 
-test("every replica learns which transactions are open at any replica's log start, once all replicas have compacted beyond that offset", async () => {
+test("all replicas learn which transactions were open at each replica's log start, once they have all compacted past that offset", async () => {
   await play(async ({ clock, hosts, at, clean }) => {
     const open = (producerId: number, tableEnd: number) => ({ producerId, tableEnd });
     const bases = [[open(7, 10)], [open(7, 10), open(8, 40)], [open(7, 39)]];

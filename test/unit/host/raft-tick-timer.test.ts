@@ -1,5 +1,6 @@
-// Goal: an idle host wakes up once per heartbeat, and behaves exactly like one that counted every
-// tick. Method: a simulated clock, with `isBusy` set by hand.
+// Goal: while a broker's replicas are idle, its tick timer fires only once per heartbeat interval,
+// but the tick count stays correct.
+// Method: the tests use a simulated clock and set `isBusy` directly.
 import { expect, test } from 'vitest';
 import { Ticker } from '../../../src/host/raft-tick-timer.ts';
 import type { Clock } from '../../../src/platform/clock.ts';

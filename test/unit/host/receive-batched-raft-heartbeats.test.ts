@@ -1,6 +1,6 @@
-// Goal: a replica stays quiesced while its leader's heartbeats stay the same, whatever kind of
-// buffer they arrive in. Method: lists in the middle of a Buffer that is then reused, as can happen
-// with frames from a socket.
+// Goal: an idle replica is not woken up as long as its leader's heartbeats do not change.
+// Method: the heartbeats arrive as slices of one Buffer, which is overwritten after each call. The
+// same can happen to frames that are read from a socket.
 import { expect, test } from 'vitest';
 import { HeartbeatReceiver } from '../../../src/host/receive-batched-raft-heartbeats.ts';
 import { encodeIdleHeartbeat } from '../../../src/host/wire/idle-raft-group-heartbeat-codec.ts';

@@ -1,5 +1,6 @@
-// The hello that requests a tunnel says whether the client's listener requires a login, in a way
-// that brokers without login support reject.
+// A broker can relay (tunnel) a client's connection to another broker. If the client's listener
+// requires a login, the tunnel's handshake uses a different message kind. A broker that does not
+// support logins therefore rejects the tunnel.
 import { expect, it } from 'vitest';
 import {
   decodeHello,

@@ -29,7 +29,7 @@ it("the comparison of Flotilla's and Kafka's responses ignores ids, ports, times
   expect(found.map(({ where }) => where)).toEqual(['Metadata 1, a topic: topics.b']);
 });
 
-it('the report lists only the error code as a difference if Flotilla and Kafka return different error codes', () => {
+it('if Flotilla and Kafka return different error codes, the report lists that difference and ignores the other fields', () => {
   const found = compare(
     answers({ errorCode: 3, leaderId: -1 }),
     answers({ errorCode: 0, leaderId: 1 }),

@@ -1,5 +1,6 @@
-// Goal: a topic can get a policy that older brokers would treat as "delete by age" only once no
-// such brokers are left, and contradictory compaction lags are rejected.
+// Goal: a topic cannot use a cleanup.policy other than `delete` until all brokers are upgraded,
+// because older brokers would still delete its records by age. Also, max.compaction.lag.ms must not
+// be below min.compaction.lag.ms.
 import { describe, expect, it } from 'vitest';
 import { Metadata } from './samples.ts';
 
@@ -11,7 +12,7 @@ const REFUSED = {
 
 describe('cleanup.policy', () => {
   it.each(['compact', 'compact,delete', 'delete, compact', ''])(
-    'rejects any value other than "delete", such as "%s", until the cluster upgrade is finalized',
+    'cannot be set to "%s" until the cluster upgrade is finalized',
     (policy) => {
       const configs = { 'cleanup.policy': policy };
       const older = new Metadata(3);

@@ -1,6 +1,7 @@
-// Goal: metadata requests are decided as Kafka decides them, are rejected with a one-sentence
-// message, and are atomic. Method: a single-node metadata partition that commits and replays each
-// decision. The tests check what it wrote and what it rejected.
+// Goal: the controller accepts and rejects the same metadata requests as Kafka. Each request is
+// atomic, and each rejection has a one-sentence message.
+// Method: the controller runs on a single-node metadata partition. The tests check which records it
+// wrote and which requests it rejected.
 import { describe, expect, it } from 'vitest';
 import { InvariantViolation } from '../../../src/base/invariant.ts';
 import { MetadataImage } from '../../../src/metadata/image.ts';
@@ -30,7 +31,7 @@ describe('registering a broker', () => {
     expect(metadata.image.broker(nodeId(1))).toEqual(brokerOf(1));
   });
 
-  it('again with a different address replaces the stored address', () => {
+  it('that is already registered at a different address updates its address', () => {
     const metadata = new Metadata(1);
     const moved = { ...brokerOf(1), host: 'elsewhere', kafkaPort: 9092 };
     metadata.handle({ kind: 'register-broker', broker: moved });
@@ -451,7 +452,7 @@ describe('a topic that is recreated under the same name', () => {
     expect(resumed.topic('a')).toEqual(metadata.image.topic('a'));
   });
 
-  it('is treated as having a name that was never used if 1,000 other topics were deleted in between', () => {
+  it('counts as a brand-new topic if 1,000 other topics were deleted after the original', () => {
     const metadata = new Metadata(1);
     for (let n = 0; n <= 1000; n += 1) {
       metadata.create(`t${n}`, 1, 1);
@@ -479,7 +480,7 @@ describe('producer ids', () => {
     expect(resumed.nextProducerId).toBe(3000);
   });
 
-  it('are never allocated twice: replaying an allocation record a second time throws an error', () => {
+  it('cannot be allocated twice by replaying the same allocation record', () => {
     const ids = { brokerId: nodeId(1), first: 0, count: 1000 };
     const record = encodeRecord({ kind: 'producer-ids-allocated', ids });
     const { image } = new Metadata(1);

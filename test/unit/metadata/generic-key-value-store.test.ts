@@ -1,6 +1,8 @@
-// Goal: metadata entries are the same on every broker and after each snapshot, and have limits.
-// Method: a single-node metadata partition, whose image is compared with one restored from its
-// snapshot.
+// Goal: the key-value entries in the cluster metadata survive a snapshot, and their size and number
+// are limited.
+//
+// Method: change entries on a single-node metadata partition, and compare its state with the state
+// restored from its snapshot.
 import { describe, expect, it } from 'vitest';
 import { MetadataImage } from '../../../src/metadata/image.ts';
 import {
@@ -92,7 +94,7 @@ describe('key-value entries in the metadata (ACLs, users, quotas and group confi
     expect(metadata.handle(change({ 'acl/a': '1' }))).toEqual({ kind: 'done' });
   });
 
-  it('have a separate version for each kind, so that a change to a group config does not make brokers reload the ACLs', () => {
+  it('are versioned by type, so changing a group config leaves the version of the ACLs unchanged', () => {
     const metadata = Metadata.upgraded(1);
     const versions = [metadata.image.entriesVersion('acl')];
     for (const request of [

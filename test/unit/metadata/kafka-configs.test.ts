@@ -1,5 +1,7 @@
-// Goal: every topic and group config of Kafka 3 and 4 is accepted, in Java's number formats, and stored so that older brokers
-// read it too. Method: the names, defaults and limits in the config definitions of Kafka 3.9 and 4.4.
+// Goal: Flotilla accepts every topic and group config of Kafka 3 and 4, with numbers in any format
+// that Java accepts. It stores the values in a form that older Flotilla brokers can read.
+// Method: the tests use the names, defaults and limits from the config definitions of Kafka 3.9 and
+// 4.4.
 import { describe, expect, it } from 'vitest';
 import {
   checkedGroupConfigs,
@@ -15,7 +17,10 @@ import { configOf, Metadata } from './samples.ts';
 const LONG_MAX = '9223372036854775807';
 const INT_MAX = '2147483647';
 
-/** The lowest value, the default and the highest value; for other types, values that Kafka accepts. */
+/**
+ * Sample values that Kafka accepts for each topic config. For numeric configs, these are typically
+ * the minimum, the default and the maximum.
+ */
 const TOPIC_CONFIGS: Readonly<Record<string, readonly string[]>> = {
   'cleanup.policy': ['delete', ' delete , delete '],
   'compression.gzip.level': ['-1', '9'],
@@ -79,7 +84,8 @@ describe('a topic config', () => {
     },
   );
 
-  // An older broker uses its default in place of a value that it cannot read, and might then delete records.
+  // Values are normalized before they are stored, so that older brokers can parse them. A broker
+  // that cannot parse a value uses its default instead, which might make it delete records.
   it.each([
     ['min.cleanable.dirty.ratio', '1.0E-4', '0.0001'],
     ['min.cleanable.dirty.ratio', '2.5e-7', '0.00000025'],

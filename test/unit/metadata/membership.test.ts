@@ -1,6 +1,7 @@
-// Goal: replicas move and brokers leave only if the whole cluster understands the change and
-// nothing is lost. Method: a single-node metadata partition. The tests check what each request
-// wrote, the resulting image, and what was rejected.
+// Goal: the controller accepts a partition reassignment or a broker removal only if every broker
+// supports that feature and no data would be lost.
+// Method: the tests send requests to a single-node metadata partition. They check the records
+// written, the resulting metadata image, and the errors.
 import { describe, expect, it } from 'vitest';
 import { MetadataImage } from '../../../src/metadata/image.ts';
 import { METADATA_LEVEL } from '../../../src/metadata/metadata-feature-level.ts';
@@ -114,7 +115,7 @@ describe('the metadata level (feature version)', () => {
     expect(metadata.refusal({ kind: 'register-broker', broker: brokerOf(1) }).error).toBe(error);
   });
 
-  it('that a broker supports is updated when the broker registers again with a different level', () => {
+  it("is updated in a broker's registration when the broker registers again with a different level", () => {
     const metadata = new Metadata(1);
     metadata.handle(register(1));
     metadata.handle(register(1));
@@ -122,7 +123,7 @@ describe('the metadata level (feature version)', () => {
     expect(metadata.image.broker(nodeId(1))?.level).toBe(METADATA_LEVEL);
   });
 
-  it('at level 0 makes the controller reject partition moves and broker draining with UNSUPPORTED_VERSION', () => {
+  it('must be above 0, or the controller rejects partition moves and broker draining with UNSUPPORTED_VERSION', () => {
     const metadata = new Metadata(3);
     metadata.create('demo', 1, 1);
     for (const request of [
@@ -164,7 +165,8 @@ describe('moving a partition', () => {
     expect(move0.target.map((replica) => replica.nodeId)).toEqual([4, 2, 1]);
     expect(move0.before.map((replica) => replica.nodeId)).toEqual([1, 2, 3]);
     const first = { nodeId: 3, directoryId: brokerOf(3).directoryId };
-    // The broker never had a replica, but the controller cannot know that.
+    // The new replica on broker 4 gets a fresh directory id. Broker 4 has never hosted this
+    // partition, but the controller cannot know that.
     const second = { nodeId: 4, directoryId: replicaOfGeneration(1) };
     const at = { topicId: idOf(1), partition: 0 };
     expect(metadata.changes.at(-1)).toEqual({
@@ -264,7 +266,8 @@ describe('moving a partition', () => {
     const metadata = withDemo();
     metadata.handle(move(to(0, 4)));
     metadata.handle(move(to(0, 3)));
-    // The Raft group may already have moved to broker 4.
+    // Broker 4 must stay in the list, because the first reassignment might already have moved the
+    // partition there.
     expect(replicasOf(metadata, 0)).toEqual([3, 4, 1, 2]);
     metadata.handle(move(back(0)));
     expect(replicasOf(metadata, 0)).toEqual([1, 2, 3, 4]);
@@ -278,7 +281,9 @@ describe('moving a partition', () => {
     metadata.handle(move(to(0, 3)));
     metadata.handle(move(to(0, 4)));
     const written = metadata.log.length;
-    // Report 1 is stale: the Raft group may since have moved to broker 3 alone.
+    // None of these reports matches the third reassignment. `reached(0, 1, 4)` names the right
+    // broker, but it reports on the first reassignment. Since then, the second one might have moved
+    // the partition to broker 3.
     for (const late of [
       reached(0, 1, 4),
       reached(0, 3, 4, 1),
@@ -325,7 +330,7 @@ describe('moving a partition', () => {
     },
   );
 
-  it('writes nothing if validateOnly is set, and fails if it exceeds the reason length limit or broker.partitions.max', () => {
+  it('writes nothing with validateOnly, and is rejected if its reason text is too long or a broker would exceed broker.partitions.max', () => {
     const metadata = withDemo();
     const request = { kind: 'move-partitions', moves: [to(0, 4)], reason: 'r' } as const;
     const written = metadata.log.length;
@@ -342,7 +347,8 @@ describe('moving a partition', () => {
     const metadata = withDemo();
     metadata.handle(move(to(0, 4, 2), to(1, 3)));
     metadata.handle({ kind: 'add-partitions', name: 'demo', partitionCount: 4 });
-    // The replica count of demo/0 after its move, not the temporary count during it.
+    // The new partition gets two replicas, like the target of demo/0's reassignment. The extra
+    // replicas that demo/0 has during the reassignment do not count.
     expect(replicasOf(metadata, 3)).toHaveLength(2);
     expect(metadata.image.move(idOf(1), 1)?.round).toBe(1);
     metadata.handle({ kind: 'delete-topic', name: 'demo' });
@@ -366,7 +372,7 @@ describe('a broker', () => {
       encodeMetadataRequest({ kind: 'set-broker-state', nodeId: nodeId(id), state }),
     );
 
-  it('that is draining keeps its replicas, but gets new ones only if there are too few others', () => {
+  it('that is draining gets replicas of a new topic only if there are not enough other brokers', () => {
     const metadata = withDemo();
     metadata.handle(set(3, 'draining'));
     expect(metadata.image.brokerState(nodeId(3))).toBe('draining');
@@ -381,7 +387,8 @@ describe('a broker', () => {
     expect(create('b', 1, 4)).toMatchObject({
       topic: { warnings: [expect.stringMatching(/^Broker 3 is draining, but got replicas/)] },
     });
-    // If that broker already has a replica, the other replicas may still change.
+    // Partition 0 already has a replica on draining broker 3. So a reassignment that keeps that
+    // replica and changes only the others is allowed.
     metadata.handle(move(to(0, 3, 4)));
     metadata.handle(set(3, 'active'));
     metadata.handle(move(to(0, 3, 1)));
@@ -407,7 +414,7 @@ describe('a broker', () => {
     expect(metadata.refusal(() => metadata.create('a', 1, 4)).message).toMatch(/are 3 brokers/);
   });
 
-  it('removal lowers the replication factor of new topics if too few brokers remain for the default', () => {
+  it('removal that leaves too few brokers for default.replication.factor gives new topics a lower replication factor', () => {
     const metadata = Metadata.upgraded(3);
     metadata.handle(set(3, 'removed'));
     expect(metadata.create('a')).toMatchObject({
@@ -422,7 +429,7 @@ describe('a broker', () => {
 });
 
 describe('the metadata records of feature version 1', () => {
-  it('are encoded to the same bytes as the stored snapshot', () => {
+  it('are encoded to the expected bytes', () => {
     const metadata = withDemo();
     const before = metadata.log.length;
     metadata.handle(move(to(0, 4, 2), to(2, 3)));

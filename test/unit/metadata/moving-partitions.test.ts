@@ -1,7 +1,7 @@
-// Goal: no order of requests makes a broker delete a replica that its partition still relies on,
-// and a rejected request leaves nothing behind. Method: random requests, compared with a simple
-// model that tracks the last requested target, and partitions that reach their target and report it
-// late.
+// Goal: a broker never deletes a replica that its partition still needs, whatever the order of the
+// reassignment requests. A rejected request changes nothing.
+// Method: send random requests, and compare the result with a simple model of each partition's
+// requested replicas. Reports that a reassignment has finished can arrive late or twice.
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { METADATA_LEVEL } from '../../../src/metadata/metadata-feature-level.ts';
@@ -20,13 +20,18 @@ type Step =
   | { readonly kind: 'ask'; readonly request: MetadataRequest }
   /** The nth moving partition reaches its target. Its report is sent but not yet delivered. */
   | { readonly kind: 'arrive'; readonly which: number }
-  /** Delivers a report, possibly a duplicate. */
+  /**
+   * Delivers a partition's report that its move is complete to the controller. The same report can
+   * be delivered more than once.
+   */
   | { readonly kind: 'deliver'; readonly which: number };
 
 const anyBroker = fc.integer({ min: 1, max: 6 });
 const anyTopic = fc.constantFrom('a', 'b');
 /**
- * Few targets, most of them valid, so that the same target recurs and a late report can match it.
+ * Reassignments are drawn from only a few partitions and replica lists, most of them valid. The
+ * same reassignment is therefore often requested again, which tests whether a late completion
+ * report for the earlier request is mistaken for the later one.
  */
 const somePartition = {
   topic: fc.constantFrom('a', 'a', 'a', 'b'),
@@ -81,9 +86,12 @@ const anyStep: fc.Arbitrary<Step> = fc.oneof(
 
 class World {
   readonly metadata = Metadata.upgraded(4);
-  /** The members of each partition. */
+  /** The broker ids of the Raft voters of each partition. */
   private readonly voters = new Map<string, readonly number[]>();
-  /** The most recently requested target, and the replicas that a cancelled move returns to. */
+  /**
+   * For each partition, `target` is the replica list that was last requested. `before` is the
+   * replica list to restore if the reassignment is canceled.
+   */
   private readonly wanted = new Map<string, { target: number[]; before: number[] }>();
   private readonly reports: ReachedTarget[] = [];
 
@@ -166,7 +174,7 @@ class World {
 }
 
 describe('moving partitions', () => {
-  it('in random steps never drops a current Raft voter from the replica list, and always follows the latest reassignment request', () => {
+  it('never drops a Raft voter from the replica list and always targets the latest reassignment, in random sequences of operations', () => {
     fc.assert(
       fc.property(fc.array(anyStep, { minLength: 20, maxLength: 80 }), (steps) => {
         const world = new World();

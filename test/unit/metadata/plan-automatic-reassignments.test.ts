@@ -46,7 +46,7 @@ it('automatic moves can be distinguished from manual moves by their reason text'
 });
 
 describe('an unreachable broker that is the target of a partition move', () => {
-  it('is removed from the target replicas of an automatic move, unless it already hosts that partition', () => {
+  it("is dropped from an automatic move's target replicas unless it already has a replica of the partition", () => {
     const metadata = placedOn([1, 2, 3], [4, 2, 3]);
     move(metadata, leaveReason(nodeId(1)), [4, 2, 3], [4, 2, 5]);
     const request = planWithout(metadata.image, nodeId(4), ids(4))!;

@@ -1,6 +1,7 @@
-// Goal: every broker builds the same image from the same log, starting from any snapshot, and halts
-// on records that it does not know. Method: random requests, with the log replayed from each
-// snapshot, and every record and request truncated and bit-flipped.
+// Goal: replaying the metadata log produces the same image, whichever snapshot the replay starts
+// from. A broker halts if it finds an unknown record.
+// Method: the tests build a log from random requests and replay it from each snapshot. They also
+// truncate records and requests, and flip bits in them.
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
@@ -139,7 +140,7 @@ describe('the metadata image', () => {
     );
   });
 
-  it('records the time at which each partition was added, and restores those times from a snapshot', () => {
+  it('keeps the creation time of each partition when it is restored from a snapshot', () => {
     const created = afterRequests([{ kind: 'create-topic', topicId: idOf(1), name: 'a' }]);
     created.handle({ kind: 'add-partitions', name: 'a', partitionCount: 3 });
     const image = new MetadataImage();
@@ -216,7 +217,7 @@ describe('a record of the metadata log', () => {
     }
   });
 
-  it('that is read from a truncated or corrupted snapshot either decodes or throws a known error type', () => {
+  it('in a truncated or corrupted snapshot is either decoded or rejected with a known error type', () => {
     const image = new MetadataImage();
     for (const record of fullLog()) image.replay(record);
     const snapshot = image.snapshot();

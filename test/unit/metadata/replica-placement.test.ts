@@ -89,7 +89,8 @@ describe('placement', () => {
         const cluster: PartitionReplicas[] = [];
         const shape = { partitions: 1, replicas: Math.min(3, brokers) };
         for (let i = 0; i < n; i += 1) cluster.push(...place(brokers, shape, cluster));
-        // Earlier topics keep their leaders, so a later topic cannot always restore the balance.
+        // With more than three brokers, the leader counts can differ by 2, because placing a new
+        // topic never moves the leaders of existing topics.
         expect(spread(brokers, leadersOf(cluster))).toBeLessThanOrEqual(brokers <= 3 ? 1 : 2);
       }),
     );
@@ -137,8 +138,9 @@ describe('placement', () => {
 });
 
 /**
- * The best possible replica count per broker: each partition in turn picks the racks with the most
- * capacity left.
+ * Returns the smallest achievable difference in replica count between the most loaded and the least
+ * loaded broker. `sizes` is the number of brokers in each rack. A rack can hold at most one replica
+ * of each partition.
  */
 function evenSpread(sizes: readonly number[], partitions: number, replicas: number): number {
   const shares = sizes.map(() => 0);

@@ -1,6 +1,6 @@
-// Goal: a topic's effective config is its own value, then the broker's, then the default, and
-// describing it reports the source. Method: one topic, on brokers with and without settings of
-// their own.
+// Goal: a topic-level config overrides the broker's setting, which overrides the default.
+// Describing a config also reports which of the three its value came from.
+// Method: one topic is checked both with and without broker-level settings.
 import { describe, expect, it } from 'vitest';
 import {
   describeTopicConfig,
@@ -78,7 +78,7 @@ describe('the config of a topic', () => {
     expect(entries.every(({ documentation }) => /^[A-Z].*\.$/s.test(documentation))).toBe(true);
   });
 
-  it('has the same effective values when it is copied from the output of describing another topic', () => {
+  it('can be described and copied to a new topic without changing any effective value', () => {
     const copied = Object.fromEntries(
       describeTopicConfig(topicWith({}).image, 'demo', BROKER).map((e) => [e.name, e.value]),
     );

@@ -1,5 +1,5 @@
-// Goal: no new topic gets a name that metrics cannot distinguish from another, and existing pairs
-// keep working.
+// Goal: topic names such as `a.b` and `a_b` collide, because they look the same in metric names. A
+// new topic with a colliding name is rejected, but existing topics that collide keep working.
 import { expect, it } from 'vitest';
 import { MetadataImage } from '../../../src/metadata/image.ts';
 import { encodeRecord } from '../../../src/metadata/records.ts';

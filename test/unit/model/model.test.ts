@@ -51,7 +51,7 @@ describe('log positions', () => {
     expect(isBefore(position(3, 0), position(3, 1))).toBe(true);
   });
 
-  it('increase with every record batch and every Raft control entry', () => {
+  it('advance after each record batch, and also after each Raft control entry', () => {
     fc.assert(
       fc.property(positions, fc.integer({ min: 1, max: 9 }), (start, count) => {
         expect(isBefore(start, afterBatch(start, count))).toBe(true);
@@ -64,7 +64,7 @@ describe('log positions', () => {
     expect(showPosition(afterMarker(ORIGIN))).toBe('(0,1)');
   });
 
-  it('reject a negative offset, and an ordinal (a count of Raft control entries) that is negative or fractional', () => {
+  it('cannot have a negative offset, or a negative or fractional count of Raft control entries', () => {
     expect(() => position(-1, 0)).toThrow('not negative');
     expect(() => position(0, -1)).toThrow('ordinal');
     expect(() => position(0, 0.5)).toThrow('ordinal');
@@ -73,7 +73,7 @@ describe('log positions', () => {
 });
 
 describe('ids', () => {
-  it('accept every value in their valid range, and reject values outside it', () => {
+  it('accept values at the limits of their valid range, and reject values outside it', () => {
     expect(nodeId(0)).toBe(0);
     expect(nodeId(0x7fff_ffff)).toBe(0x7fff_ffff);
     expect(term(0x7fff_ffff)).toBe(0x7fff_ffff);

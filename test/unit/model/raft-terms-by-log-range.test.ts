@@ -1,5 +1,6 @@
-// Goal: term runs give the same results as the entries themselves. Method: random operations,
-// compared with a plain list of entries.
+// Goal: `TermRuns`, which stores one term per range of log entries, returns the right term for
+// every entry. Method: apply random operations to both `TermRuns` and a plain list of entries, and
+// compare the results.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { term } from '../../../src/model/branded-id-and-offset-types.ts';
@@ -89,7 +90,10 @@ function compare(runs: TermRuns, model: Model): void {
   expect(runs.termAt(position(nextOffset, ordinal + 1))).toBe(undefined);
 }
 
-/** A brute-force implementation of rule 9 that checks every entry. */
+/**
+ * Returns the last entry that ends at or before `at` and whose term is at most `maxTerm`. This
+ * linear search is the reference for testing `lastRunAtOrBelow`.
+ */
 function greatest(model: Model, at: Position, maxTerm: number): PositionAndTerm | undefined {
   return model.ends.findLast((end) => isAtOrBefore(end.position, at) && end.term <= maxTerm);
 }
@@ -109,7 +113,7 @@ describe('TermRuns', () => {
     );
   });
 
-  it('finds the last range of entries that is at or before a given position and does not exceed a given term', () => {
+  it('finds the last range of same-term entries within a given maximum position and maximum term', () => {
     fc.assert(
       fc.property(
         operations,
@@ -124,7 +128,9 @@ describe('TermRuns', () => {
           const wanted = greatest(model, at, maxTerm);
           const run = runs.lastRunAtOrBelow(at, term(maxTerm));
           if (wanted === undefined) return;
-          // The run is the wanted entry's, or begins where that entry ends: then none of its own boundaries is low enough.
+          // Two results are correct. Usually the returned range contains the `wanted` entry. But if
+          // `at` is inside the entry that follows `wanted`, the returned range can be the one that
+          // starts with that following entry.
           const isIts = run?.term === wanted.term && isBefore(run.from, wanted.position);
           const isNext = run !== undefined && isSamePosition(run.from, wanted.position);
           expect(isIts || isNext).toBe(true);

@@ -1,5 +1,5 @@
-// Goal: a grant allows exactly what it specifies. Method: tables of grants, operations and
-// resources.
+// Goal: a grant (a permission listed in an access token) allows exactly what it specifies. Method:
+// check a table of grants, operations and resources against the expected decisions.
 import { expect, it } from 'vitest';
 import type { AclOperation } from '../../../src/model/acl.ts';
 import { allowedKeysOf, isGranted } from '../../../src/model/token-permission-restrictions.ts';
@@ -56,7 +56,7 @@ it('a token grants access only to the transactional ids that it lists', () => {
   expect(isGranted(grants!.slice(1), 'write', { kind: 'topic', name: 'pay-1' })).toBe(false);
 });
 
-it('a token may access only the record keys that its grants name, unless one of the grants has no key restriction', () => {
+it('a token is limited to the keys that its grants specify, but one unrestricted grant allows all keys', () => {
   const some = [
     { ...READ_ORDERS, keyPrefix: 'a/' },
     { ...READ_ORDERS, key: 'c' },

@@ -130,7 +130,7 @@ async function locker(path: string): Promise<{ child: ChildProcess; said: string
 }
 
 describe('a lock between processes', () => {
-  it('is denied while its holder is alive, even if suspended, and is free after kill -9', async () => {
+  it('stays held while the owning process is suspended, and is released when that process is killed', async () => {
     const path = `${root}/lock-a`;
     const { child, said } = await locker(path);
     expect(said).toBe('got it');
@@ -148,7 +148,7 @@ describe('a lock between processes', () => {
   });
 
   it.runIf(process.platform !== 'win32')(
-    'identifies its holder, so that the holder can be stopped',
+    'records the pid of its holder, which stopBroker uses to terminate that process',
     async () => {
       const directory = `${root}/stopped`;
       const path = `${directory}/lock`;
@@ -202,7 +202,8 @@ describe('a lock between processes', () => {
       const pid = Number(line.toString());
       writeFileSync(`${path}/${pid}.unknown.1`, '');
       await expect(disk.lock(path)).rejects.toMatchObject({ kind: 'locked' });
-      // Until the exec, the shell would still reap the child.
+      // Wait until the shell has replaced itself with `sleep`. If the child were killed earlier,
+      // the shell would reap it and there would be no zombie.
       await until(clock, () => readFileSync(`/proc/${parent.pid}/comm`, 'utf8') === 'sleep\n');
       process.kill(pid, 'SIGKILL');
       await until(clock, () => readFileSync(`/proc/${pid}/stat`, 'utf8').includes(') Z '));
@@ -213,7 +214,10 @@ describe('a lock between processes', () => {
 });
 
 describe('a lock on systems where only "ps" reports process start times', () => {
-  /** As on macOS, prints the time in the caller's time zone and locale. */
+  /**
+   * A fake `ps` that prints a fixed start time in the caller's time zone and locale, as the real
+   * one does on macOS.
+   */
   const psIn =
     (environment: NodeJS.ProcessEnv): RunPs =>
     (_, env) => {
@@ -234,7 +238,7 @@ describe('a lock on systems where only "ps" reports process start times', () => 
     await (await lockByAnnouncement(path, inParis)).release();
   });
 
-  it('is compatible with the lock files of an older Flotilla version', async () => {
+  it('cannot be acquired while an older Flotilla version holds it', async () => {
     const path = `${root}/lock-f`;
     mkdirSync(path);
     const older = `${process.pid}.Sun_Sep_9_10_46_40_2001.1`;

@@ -1,5 +1,6 @@
-// Goal: a broker frees batch memory after a burst of load, and never collects needlessly. Method:
-// checks on fake memory figures, and one real collection.
+// Goal: a broker forces a garbage collection after a burst of load to free the memory of its
+// batches, but only when that is worthwhile. Method: most tests use fake memory readings, and one
+// runs a real garbage collection.
 import { expect, test } from 'vitest';
 import { collectGarbage, IdleGc } from '../../../src/nodejs/idle-gc.ts';
 import { realWorld, until } from '../../support/worlds.ts';
@@ -37,7 +38,7 @@ test('does not force a garbage collection while the broker is busy, or if there 
   expect(checksThatCollect([0, 50, 50, 50, 50, 49, 49, 49, 49, 49, 49])).toEqual([4]);
 });
 
-test('does not collect garbage when the heap is so large that the pause would be too long', () => {
+test('idle garbage collection is skipped if the heap is so large that the pause would be too long', () => {
   expect(checksThatCollect([0, 90, 90, 90, 90, 90, 90], 300)).toEqual([]);
 });
 

@@ -1,4 +1,5 @@
-// Goal: a broker gets a large thread pool and a matching flush.concurrency, unless the user decides otherwise. Method: tables.
+// Goal: by default, a broker gets a large libuv thread pool and a matching flush.concurrency. The
+// user can override both.
 import { afterEach, expect, it, vi } from 'vitest';
 import { readBrokerConfig } from '../../../src/cli/broker/read-broker-config.ts';
 import { resolveBrokerConfig } from '../../../src/config/broker-config.ts';
@@ -38,7 +39,7 @@ it.each([
   },
 );
 
-it('the default flush.concurrency is derived from UV_THREADPOOL_SIZE only for a broker started by the CLI, and an explicit setting overrides it', async () => {
+it('the CLI derives flush.concurrency from UV_THREADPOOL_SIZE unless flush.concurrency is set explicitly', async () => {
   vi.stubEnv('UV_THREADPOOL_SIZE', '32');
   expect((await readBrokerConfig({})).flushConcurrency).toBe(28);
   expect(resolveBrokerConfig([]).flushConcurrency).toBe(4);

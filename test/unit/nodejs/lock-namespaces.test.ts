@@ -1,6 +1,7 @@
-// Goal: a lock works between processes that cannot look each other up by pid, and a process knows
-// when it has lost the lock. Method: this process posing as several namespaces, and real namespaces
-// where the system allows it.
+// Goal: a directory lock works between processes in different pid namespaces, and a process notices
+// when it has lost the lock.
+// Method: the test process simulates several namespaces. Real namespaces are tested too, if the
+// system allows it.
 import { removeSync } from 'fs-extra/esm';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -52,8 +53,8 @@ it('the data directory lock cannot be acquired while its holder is alive in anot
 it('the data directory lock can be acquired when its former holders are dead and send no heartbeats', async () => {
   const path = `${root}/dead`;
   mkdirSync(path);
-  // Left by a killed container, by another one with the same pid, and by a process from before a
-  // power failure.
+  // The lock files of three dead processes. The first two had the same pid in different containers,
+  // which were killed. The third ran before a power failure.
   const dead = ['1.12345678-5.14026532175', '1.12345678-9.14026532176', '7.00000000-5.10000000002'];
   for (const name of dead) writeFileSync(`${path}/${name}`, '');
   const lock = await lockFrom(path, processesIn(2));
@@ -72,7 +73,8 @@ it("the data directory lock can be acquired immediately when its holder's last h
     await touch(`${path}/${name}`);
   }
   await sleep(200);
-  // The default observation period is too long for a test.
+  // Treat a lock holder as dead after only 100 ms without a heartbeat. The default would make the
+  // test too slow.
   const times = { silentMs: 100, beatMs: 1e9 };
   const lock = await lockByAnnouncement(path, processesIn(2), times);
   expect(readdirSync(path)).toHaveLength(1);
@@ -92,7 +94,7 @@ describe('the heartbeat of a lock holder', () => {
   it.each([
     ['came long ago', at(1e12 - 20_000, 1e12 - 20_000, 30_000), limits],
     ['is from before a restart', at(1e12 - 20_000, 1e12 - 20_000, 9e9), elsewhere],
-  ])('counts as expired once it is older than the time limit (case: it %s)', (_, last, known) => {
+  ])('counts as expired if it is older than the time limit (case: the heartbeat %s)', (_, last, known) => {
     expect(isLongBefore(last, now, known)).toBe(true);
   });
 
@@ -122,7 +124,8 @@ it('the lock holder recreates its deleted lock file, unless another process has 
   const path = `${root}/lost`;
   const reasons: string[] = [];
   const lost = (reason: string): void => void reasons.push(reason);
-  // The heartbeat is slow enough that an overloaded machine does not look like a stopped one.
+  // Use the default interval for the lock's heartbeat. With the short `BEAT_MS`, a delay on a busy
+  // machine could make the holder think that its process had been suspended.
   const lock = await lockByAnnouncement(path, processesIn(1), { lost });
   const [own] = readdirSync(path);
   removeSync(path);

@@ -1,6 +1,7 @@
-// Goal: after a pause, nothing changes in a directory before its lock is checked, whichever timer
-// or callback runs first. Method: the monotonic clock jumps, and the change is requested in the
-// same turn of the event loop.
+// Goal: a process that was paused for a long time checks that it still holds the directory lock
+// before it changes any file.
+// Method: the test simulates a pause by advancing the monotonic clock. It then starts a disk
+// operation immediately, before any timer can run.
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { afterEach, beforeEach, expect, it, describe, vi } from 'vitest';
@@ -61,7 +62,7 @@ describe.skipIf(process.platform === 'win32').each(Object.entries(CHANGES))(
       expect([reasons.length, contents()]).toEqual([1, before]);
     });
 
-    it('proceeds after a pause in which no other process took the directory lock', async () => {
+    it('succeeds after the process was paused, if no other process has taken the directory lock', async () => {
       pause();
       const before = contents();
       await change();

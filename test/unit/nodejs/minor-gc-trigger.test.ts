@@ -1,6 +1,8 @@
-// Goal: large batches are freed without full collections, and an idle broker is left alone. Method:
-// fake memory figures for the decisions, and a child process that counts V8's collections for the
-// effect.
+// Goal: the memory of large batches is freed without full garbage collections, and an idle broker
+// triggers no extra collections.
+//
+// Method: fake memory readings test when a collection is triggered. A child process measures the
+// real effect by counting V8's collections.
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
@@ -41,7 +43,10 @@ test('checks memory use often while it is growing quickly, and rarely once it ha
   expect([waitsMs[0], waitsMs[3], waitsMs.at(-1)]).toEqual([500, 5, 500]);
 });
 
-/** No real timer or V8 thread is involved, so the result does not depend on the machine's speed. */
+/**
+ * This test replaces `setTimeout` and makes V8 collect garbage on the main thread, so the result
+ * does not depend on the machine's speed.
+ */
 test('allocating 600 buffers of 1 MiB triggers a minor GC about every 16 buffers, and almost no full GCs', async () => {
   const program = `
     import { constants, PerformanceObserver } from 'node:perf_hooks';
@@ -69,8 +74,8 @@ test('allocating 600 buffers of 1 MiB triggers a minor GC about every 16 buffers
 });
 
 /**
- * Retained batches make V8 mark the heap, which is large enough that marking spans several turns of
- * the event loop.
+ * The test keeps allocating and retaining buffers until V8 starts a major GC. The heap also holds a
+ * million objects, so that the marking phase lasts for several turns of the event loop.
  */
 test('detects when V8 starts and finishes the marking phase of a major GC', async () => {
   const program = `

@@ -1,5 +1,6 @@
-// Goal: the last lines of a log reach an active reader. Method: a process that writes more than a
-// pipe holds, and exits.
+// Goal: a process does not lose its last log lines when it exits, as long as its output is being
+// read.
+// Method: a child process writes more than fits in a pipe, and then exits.
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { promisify } from 'node:util';
@@ -21,7 +22,8 @@ const SCRIPT = `
 `;
 
 it('a process that exits neither drops nor truncates log lines', async () => {
-  // Use a shell pipe, because Node would connect the two processes with a socket.
+  // This test needs stdout to be a real pipe, so let the shell create one. Node's `stdio: 'pipe'`
+  // option would create a socket instead.
   const command = '"$NODE" --import tsx --input-type=module -e "$SCRIPT" | cat';
   const env = { ...process.env, NODE: process.execPath, SCRIPT };
   const { stdout } = await run('sh', ['-c', command], { env, maxBuffer: 1e7 });
@@ -29,7 +31,8 @@ it('a process that exits neither drops nor truncates log lines', async () => {
   expect(stdout.split('\n').map((line) => line.trim())).toEqual([...expected, 'last', '']);
 });
 
-// systemd treats SIGTERM as a clean stop, and does not restart the service.
+// After a crash, the process must end with SIGKILL. systemd would treat SIGTERM as a clean stop,
+// and would not restart the service.
 it.each([
   ['process.exit(0)', 'SIGTERM'],
   ['process.exit(1)', 'SIGKILL'],

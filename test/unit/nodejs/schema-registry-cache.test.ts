@@ -107,7 +107,7 @@ it('the schema registry cache rejects lookups beyond its concurrency limit', asy
   expect(names.filter((name) => name === 'THROTTLING_QUOTA_EXCEEDED')).toHaveLength(4);
 });
 
-it("a schema is fetched even if the registry's response has null fields and the password in its URL contains a percent sign", async () => {
+it('fetching a schema tolerates a percent sign in the registry password and null fields in the response', async () => {
   answers.set('/schemas/ids/1', { schema: '"A"', schemaType: null, references: null });
   const registry = registryAt({ url: `http://me:100%@${base}` });
   expect(await registry.schema({ id: 1 })).toEqual({ type: 'AVRO', schemas: ['A'] });

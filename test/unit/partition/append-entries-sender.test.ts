@@ -1,6 +1,6 @@
-// Goal: a follower gets a term's messages in the core's order, whether their entries come from
-// memory or from disk, and none from a term that has ended. Method: a log whose reads the test
-// completes by hand.
+// Goal: a follower receives messages in the order in which the Raft core produced them, even if
+// some entries must first be read from disk. It receives no message from a term that has ended.
+// Method: a fake log whose reads stay pending until the test completes them.
 import { describe, expect, test } from 'vitest';
 import { nodeId, term, type Term } from '../../../src/model/branded-id-and-offset-types.ts';
 import type { LogEntry } from '../../../src/model/log-entry.ts';
@@ -105,7 +105,7 @@ describe('log entries that must be read from disk for a follower', () => {
     expect(sent.at(-1)).toBe('2 5+1');
   });
 
-  test('are read sequentially for each follower', async () => {
+  test('are read one range at a time and sent in order', async () => {
     const { log, sent, sendEntries } = rig();
     log.isCold = true;
     sendEntries(0, 3);
@@ -159,7 +159,7 @@ describe('log entries that must be read from disk for a follower', () => {
     expect(sent).toEqual(['2 3+2']);
   });
 
-  test('are reported as corrupt if their checksum is wrong, and make the replica fail if the read has an I/O error', async () => {
+  test('are reported as corrupt on a checksum error, whereas an I/O error fails the replica', async () => {
     const { log, sent, damages, sendEntries } = rig();
     log.isCold = true;
     sendEntries(0, 3);

@@ -1,4 +1,5 @@
-// Goal: a log is compacted only when that is useful. Method: hand-built segment views.
+// Goal: a log is compacted only when that is useful. Method: pass hand-written segment descriptions
+// to `needOf`, and check its decision.
 import { expect, it } from 'vitest';
 import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
 import { position } from '../../../src/model/log-position.ts';
@@ -53,7 +54,7 @@ it('a compaction pass that is needed only to remove tombstones skips the segment
 });
 
 it.each([{ minCleanableDirtyRatio: 0.3 }, { maxCompactionLagMs: 4999 }])(
-  'a compaction pass for expired tombstones includes the uncompacted segments if they are also due (settings: %j)',
+  'a compaction pass that removes expired tombstones also includes new segments that are due for compaction (settings: %j)',
   (changes) => {
     const closed = [0, 10, 20].map((from) => segment(from, from + 10, NOW_MS - 5000));
     const passed = { passedTo: offset(20), cleanEnd: offset(20), lastPassMs: NOW_MS - 1000 };

@@ -1,4 +1,5 @@
-// Goal: a replica that gets old records back never reports that range as compacted after a restart.
+// Goal: if a replica receives uncompacted records for a range that it had already compacted, it
+// stops reporting that range as compacted, even after a restart.
 // Method: a log on a simulated disk that is temporarily full.
 import { expect, it } from 'vitest';
 import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
@@ -14,7 +15,7 @@ const COMPACTED = {
   horizonMs: 0,
 };
 
-it("moving a log's compaction progress back fails while the disk is full, and is persisted when it is retried", async () => {
+it("rewinding a log's compaction progress fails on a full disk, and a later retry persists the change", async () => {
   const rig = await new LogRig(new SimDisk({ seed: 3 })).open();
   rig.append(rig.maker.batches(20, { records: 1 }));
   await rig.recorder.synced();

@@ -1,9 +1,13 @@
-// Goal: compaction holds the thread only briefly, and is not slowed down further by waiting for the disk.
-// Method: a clock that the test advances.
+// Goal: compaction blocks the event loop only briefly, and time that it spends waiting for the disk
+// counts toward its throttling pauses.
+// Method: a fake clock that the test advances.
 import { expect, it } from 'vitest';
 import { CopyRate } from '../../../src/partition/compaction/compaction-throttle.ts';
 
-/** Does 1,000 steps of 0.125 ms, with a read before every fourth. */
+/**
+ * Simulates a throttled compaction pass of 1,000 steps, each of which works for 0.125 ms. Every
+ * fourth step first waits `readMs` for a disk read.
+ */
 async function pass(
   readMs: number,
   hasAppendsAt = (_nowMs: number): boolean => false,
@@ -39,7 +43,7 @@ async function pass(
   return { totalMs: nowMs, longestSliceMs, stepsDuringAppends };
 }
 
-it('compaction is throttled to a quarter of the elapsed time, in slices of at most half a millisecond', async () => {
+it('compaction runs for only a quarter of the time, and for at most half a millisecond at once', async () => {
   const { totalMs, longestSliceMs } = await pass(0);
   expect(longestSliceMs).toBeLessThanOrEqual(0.5);
   expect(125 / totalMs).toBeCloseTo(0.25, 2);
@@ -54,7 +58,7 @@ it.each([
   ['for as long as its bytes require', Infinity, 2000],
   ['only briefly once the pass is cancelled', 250, 300],
 ])(
-  'compaction that has exceeded its I/O rate limit pauses %s',
+  'compaction pauses after it exceeds its I/O rate limit (%s)',
   async (_what, cancelledAtMs, expectedMs) => {
     let nowMs = 0;
     const rate = new CopyRate(1000, {

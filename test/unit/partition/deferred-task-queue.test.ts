@@ -1,5 +1,5 @@
-// Goal: each task of a turn runs once and in order, even when one throws or adds another. Method:
-// tasks that record their names.
+// Goal: each deferred task runs exactly once and in order, even if a task throws or queues another
+// task. Method: each task records its name when it runs.
 import { afterEach, expect, it, vi } from 'vitest';
 import { EndOfTurnQueue } from '../../../src/partition/deferred-task-queue.ts';
 import { settle } from '../../support/settle.ts';
@@ -23,8 +23,8 @@ it('the deferred task queue runs the remaining tasks when one task throws, and d
   const turn = new EndOfTurnQueue();
   const ran: string[] = [];
   const errors: unknown[] = [];
-  // Nothing awaits the queue's promise, and the test runner would report its rejection as a
-  // failure.
+  // The task's error rejects a promise inside the queue, and the test runner would fail on that
+  // unhandled rejection. Intercept the promise to collect the error.
   const start = Promise.resolve();
   const then = start.then.bind(start);
   vi.spyOn(start, 'then').mockImplementation((run) =>

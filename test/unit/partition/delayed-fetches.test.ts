@@ -6,7 +6,10 @@ import { simulatedWorld, sleep } from '../../support/worlds.ts';
 
 const COUNT = 1000;
 
-/** Waiter `n` waits for offset `n % 2`. */
+/**
+ * Creates `COUNT` waiting fetches. The even-numbered ones wait for the record at offset 0, and the
+ * odd-numbered ones for the record at offset 1.
+ */
 function waitingReaders() {
   const { simulation, clock } = simulatedWorld();
   const waiters = new HighWatermarkWaiters(clock, COUNT);

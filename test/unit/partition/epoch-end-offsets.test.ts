@@ -28,15 +28,18 @@ const steps: fc.Arbitrary<Step[]> = fc.array(
 class EpochList {
   private began: { epoch: number; startOffset: number }[] = [];
 
-  /** An earlier epoch with the same start offset has no records, and is dropped. */
+  /**
+   * Starts a new epoch at the log end. If the previous epoch started at the same offset, it has no
+   * records and is dropped.
+   */
   elected(epoch: number, logEnd: number): void {
     this.began = this.began.filter(({ startOffset }) => startOffset < logEnd);
     this.began.push({ epoch, startOffset: logEnd });
   }
 
   /**
-   * Of the epochs that began at or before the new log start, only the last remains, and it now
-   * begins there.
+   * Advances the log start to `startOffset`. The epoch that contains this offset is shortened to
+   * begin there, and all earlier epochs are dropped.
    */
   removedBefore(startOffset: number): void {
     const last = this.began.findLast((one) => one.startOffset <= startOffset);
@@ -55,7 +58,10 @@ class EpochList {
   }
 }
 
-/** Reelects this replica after `others` terms with other leaders. */
+/**
+ * Advances the term by `others`, as if other replicas had been the leader in those terms. Then
+ * elects this replica again, and returns its new term.
+ */
 async function elect({ replica, sync }: SingleReplica, others: number): Promise<number> {
   const later = term(replica.raft.currentTerm + others);
   const message: Message = {
@@ -110,7 +116,7 @@ describe('a reader that started at the log end reported by a new leader', () => 
   const LIMITS = { fetchBytesMax: 1 << 20, waitMsMax: 0, timeoutMsMax: 0 };
   const READ = { topic: 'orders', partition: 0, bytesMin: 0, bytesMax: 1 << 20, waitMsMax: 0 };
 
-  test('can fetch from that offset before the new leader has written any records', async () => {
+  test('can fetch from that offset even if the leader has not written any records yet', async () => {
     const rig = await singleReplica();
     const service = new PartitionService(rig.clock, LIMITS, { fetched: () => undefined }, () =>
       expect.unreachable(),
@@ -131,7 +137,7 @@ describe('a reader that started at the log end reported by a new leader', () => 
     expect(await readOn()).toEqual([3]);
   });
 
-  test("keeps a valid fetch offset if that leader's term ends without any records", async () => {
+  test("can still fetch from that offset after the leader's term ends without any new records", async () => {
     const rig = await singleReplica();
     const service = new PartitionService(rig.clock, LIMITS, { fetched: () => undefined }, () =>
       expect.unreachable(),

@@ -1,6 +1,7 @@
-// Goal: the table's decision on every batch matches the log, regardless of truncations, checkpoints
-// and replays. Method: Kafka's rules one by one, then random runs compared with a model that
-// searches the whole log.
+// Goal: the producer state table correctly classifies each batch as new, duplicate or invalid, even
+// after log truncations, checkpoints and replays.
+// Method: each of Kafka's rules has its own test. Randomized tests then compare the table with a
+// model that searches the whole log.
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { BrokerError } from '../../../src/model/errors.ts';
@@ -46,7 +47,10 @@ class Rig {
     return this;
   }
 
-  /** 'new', the base offset of the first attempt, or the name of the error. */
+  /**
+   * Checks a batch against the producer table. Returns 'new' if the batch can be appended, the
+   * original base offset if it is a duplicate, or the error name if it is rejected.
+   */
   judge({ id = 7, epoch = 0, sequence, count = 1 }: Shape): string | number {
     try {
       const wanted = { producerId: id, producerEpoch: epoch, baseSequence: sequence, count };
@@ -58,7 +62,7 @@ class Rig {
 }
 
 describe('a batch of an idempotent producer', () => {
-  test('starts at sequence 0 and continues without gaps', () => {
+  test('is rejected as out of order unless it has the next sequence number, starting from 0', () => {
     const rig = new Rig();
     expect(rig.judge({ sequence: 0 })).toBe('new');
     expect(rig.judge({ sequence: 1 })).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER');
@@ -67,7 +71,7 @@ describe('a batch of an idempotent producer', () => {
     expect(rig.judge({ sequence: 4 })).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER');
   });
 
-  test('is answered with its original offset if it repeats one of the last five batches, and with DUPLICATE_SEQUENCE_NUMBER if it repeats an older one', () => {
+  test('gets its original offset if it repeats one of the last five batches, and DUPLICATE_SEQUENCE_NUMBER if it repeats an older one', () => {
     const rig = new Rig().appendEach(0, 7).commit();
     expect(rig.judge({ sequence: 2 })).toBe(2);
     expect(rig.judge({ sequence: 6 })).toBe(6);
@@ -226,7 +230,10 @@ interface Written extends Required<Shape> {
   readonly base: number;
 }
 
-/** A reference model that only searches the log. */
+/**
+ * A simple reference model for the producer state table. It keeps the whole log, and works out each
+ * expected result by searching that log.
+ */
 class Model {
   log: Written[] = [];
   committed = 0;
@@ -262,13 +269,16 @@ class Model {
     if (at < 0) return 'OUT_OF_ORDER_SEQUENCE_NUMBER';
     const committed = mine.filter(({ base }) => base < this.committed).length;
     if (at >= committed - 5) return mine[at]!.base;
-    // Some of the five remembered batches may belong to a later epoch. Older batches of this epoch
-    // are then never looked up.
+    // The batch is a duplicate, but its offset is no longer known. Of a producer's committed
+    // batches, the table remembers only the last five.
     return 'DUPLICATE_SEQUENCE_NUMBER';
   }
 }
 
-/** Returns a batch boundary at the given fraction of the range. */
+/**
+ * Picks a batch boundary between `from` and the end of the log. `share` ranges from 0, which picks
+ * `from`, to 10, which picks the end of the log.
+ */
 function boundary(model: Model, from: number, share: number): number {
   const ends = [
     from,
@@ -280,7 +290,10 @@ function boundary(model: Model, from: number, share: number): number {
 function play(steps: readonly Step[]): void {
   const model = new Model();
   const rig = new Rig();
-  /** The checkpoints from which the log can be replayed. */
+  /**
+   * Snapshots of the producer state, one per commit. A simulated restart loads one of them and
+   * replays the log.
+   */
   const checkpoints: Uint8Array[] = [new Uint8Array()];
   const offer = (wanted: Required<Shape>): void => {
     const expected = model.judge(wanted);
@@ -314,8 +327,8 @@ function play(steps: readonly Step[]): void {
       rig.table.truncate(offset(to));
       rig.end = to;
     } else {
-      // Any checkpoint works, however old, because the rest is replayed from the log, even after a
-      // truncation.
+      // Simulate a restart: load a random checkpoint and replay the log. Every checkpoint must give
+      // the same result, even one that was taken before a truncation.
       const state = checkpoints[Math.floor(((checkpoints.length - 1) * step.share) / 10)]!;
       rig.table = decodeProducerTable(state, EXPIRATION_MS);
       rig.end = 0;

@@ -134,11 +134,12 @@ describe('if the producer state checkpoint cannot be stored', () => {
     return { rig, entry: entries[0]! };
   }
 
-  test('a log repair cannot restore a transactional batch until writing the checkpoint succeeds', async () => {
+  test('a log repair fails to restore a transactional batch, and succeeds once the checkpoint can be written', async () => {
     const { rig, entry } = await withTransaction();
     const restore = (committed: number): Promise<void> =>
       rig.producers.restoring([entry], position(committed, 0));
-    // The table is ahead of the known commit position.
+    // The checkpoint is rejected at commit position 1, because the producer state already treats
+    // both batches as committed.
     await expect(restore(1)).rejects.toThrow('cannot be stored');
     rig.disk.failNext('write', CHECKPOINT, 'no-space');
     await expect(restore(2)).rejects.toThrow('cannot be stored');
@@ -162,7 +163,7 @@ describe('loading the producer state at startup', () => {
     const rig = await new Rig().open();
     fill(rig).commit();
     await rig.stop();
-    // Corruption goes unnoticed in a part of the log that is never read.
+    // Corrupt the log to prove that startup does not read it.
     rig.disk.corrupt(`${DIRECTORY}/00000000000000000000.log`, 300);
     await rig.open();
     expectFilled(rig);
@@ -224,13 +225,14 @@ describe('loading the producer state at startup', () => {
     expect([rig.judge(0), rig.judge(1)]).toEqual([0, 'new']);
   });
 
-  test('assumes that old batches are committed if there is no checkpoint, so truncating them throws', async () => {
+  test('without a checkpoint treats old batches as committed, and throws if they are later truncated', async () => {
     const rig = await new Rig().open();
     fill(rig).commit();
     await rig.log.close();
     rig.uncommittedMaxAtLoad = 5;
     await rig.open();
-    // The deletion is not announced until this replica has received it.
+    // Shut down with a commit index of only 10. The loaded state assumes that more than that is
+    // committed, so no checkpoint must be written.
     await rig.stop(10);
     await rig.open();
     expect(rig.log.checkpoint).toBeUndefined();
@@ -305,7 +307,7 @@ describe("a follower that resets its log to the leader's snapshot", () => {
   });
 });
 
-test('retention does not delete committed records beyond the log position that the caller passes as a limit', async () => {
+test('retention does not advance the log start offset past the limit that the caller specifies', async () => {
   const rig = await new Rig().open(0);
   await fill(rig).commit().recorder.synced();
   const limit = position(36, 0);
@@ -353,7 +355,7 @@ describe('a batch that repeats the sequence numbers of an earlier transaction', 
     ['abort', {}, 'TRANSACTION_ABORTABLE'],
     ['abort', { reusesSequences: true }, 'appended'],
   ] as const)(
-    'is treated as a duplicate only if that transaction is known to be open or committed (transaction: %s, options: %j, expected: %s)',
+    'is a duplicate only if that transaction is known to be open or committed (transaction state: %s, options: %j, expected result: %s)',
     async (outcome, options, expected) => {
       expect(await judged(outcome, options)).toBe(expected);
     },

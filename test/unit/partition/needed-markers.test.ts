@@ -1,4 +1,6 @@
-// Goal: compaction keeps each marker without which a transaction would stay open on some replica, and no others. Method: examples.
+// Goal: compaction keeps a transaction marker only as long as some replica might need it to end a
+// transaction.
+// Method: examples.
 import { expect, test } from 'vitest';
 import { neededMarkers } from '../../../src/partition/transactions/keep-markers-during-compaction.ts';
 import type { TransactionTable } from '../../../src/partition/transactions/transaction-table.ts';
@@ -23,19 +25,19 @@ test.each([
     [20, 30, 50],
   ],
 ])(
-  "compaction keeps the markers that end transactions still open in a replica's snapshot (snapshots at offsets %j, markers kept at %j)",
+  "compaction keeps a producer's latest transaction marker and the first marker after each replica snapshot with an open transaction (snapshots %j, kept %j)",
   (ends, kept) => {
     const isNeeded = neededMarkers(
       CURRENT,
       ends.map((tableEnd) => ({ producerId: 7, tableEnd })),
     );
-    // A pass can ask about a marker again when it repeats a copy.
+    // Check twice, because the results must be the same when compaction copies a segment again.
     for (let round = 0; round < 2; round += 1)
       expect(MARKERS.filter((offset) => isNeeded(7, offset))).toEqual(kept);
   },
 );
 
-test('compaction keeps an old transaction marker only if its transaction is still open at the log start', () => {
+test("compaction keeps the marker of a transaction that began before the log start, but drops another producer's old marker", () => {
   const isNeeded = neededMarkers(CURRENT, [{ producerId: 7, tableEnd: 0 }]);
   expect([isNeeded(8, 5), isNeeded(7, 10)]).toEqual([false, true]);
 });

@@ -1,5 +1,6 @@
-// Goal: any membership can be changed to any other, in steps that are legal for any leader. Method:
-// apply the steps.
+// Goal: a partition can get from any Raft membership to any other, through a series of valid
+// membership changes.
+// Method: apply the result of `nextMembership` repeatedly until the target is reached.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
@@ -9,7 +10,10 @@ import { nextMembership } from '../../../src/partition/next-membership-change.ts
 import { isSameReplica } from '../../../src/raft/quorum.ts';
 import { replicaIdOf } from '../../support/host-rig.ts';
 
-/** Replicas on a dead broker never catch up. */
+/**
+ * Returns the sequence of Raft configurations that leads from `from` to `to`. Replicas on the
+ * brokers in `dead` never catch up, so the sequence can end early.
+ */
 function steps(
   from: readonly ReplicaId[],
   to: readonly ReplicaId[],
@@ -96,7 +100,8 @@ describe('a membership change', () => {
     );
     fc.assert(
       fc.property(replicas, replicas, (from, to) => {
-        // The only replica cannot be copied from itself.
+        // Skip the case where the only replica would be replaced by a new one on the same broker.
+        // The old replica must be removed first, which would leave no replica to copy the log from.
         fc.pre(from.length > 1 || to.length > 1 || from[0]!.nodeId !== to[0]!.nodeId);
         const taken = steps(from, to);
         expect(taken.at(-1)).toEqual({ voters: to, learners: [] });

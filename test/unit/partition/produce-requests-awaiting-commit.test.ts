@@ -1,6 +1,6 @@
-// Goal: a waiting producer always gets the correct outcome: committed, never written, or unknown.
-// Method: pending acknowledgments checked against the committed logs that a leader change may leave
-// behind.
+// Tests that a produce request that is waiting for a commit gets the correct outcome: committed,
+// never written, or unknown. The tests build the different logs that can result from a leader
+// change, and check the response for each.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { BrokerError } from '../../../src/model/errors.ts';
@@ -106,7 +106,7 @@ describe('a produce request that waits for its batch to be committed', () => {
   });
 
   test.each([true, false])(
-    'fails with an unknown outcome after two election timeouts without a commit, but only if it is retriable (retriable: %s)',
+    'times out after two election timeouts without commit progress only if its batch is idempotent (idempotent: %s)',
     (mayRepeat) => {
       const { acks, outcomes } = waiting(END, { mayRepeat });
       const before = position(9, 0);
@@ -165,7 +165,7 @@ describe('many waiting producers', () => {
     { maxLength: 6 },
   );
 
-  test('each receive the same result as if they were the only waiting producer, regardless of arrival order', () => {
+  test('each get the same produce result as they would if no other producer were waiting', () => {
     fc.assert(
       fc.property(steps, (moves) => {
         const together = new PendingAcks(ELECTION_TICKS_MAX);
@@ -177,8 +177,8 @@ describe('many waiting producers', () => {
           for (const { end, term: own, replicasMin } of added) {
             const at = alone.length;
             const told = (outcomes: string[]) => ({
-              // Only a retry waits for an entry of an earlier term, and that entry is already
-              // committed.
+              // An uncommitted entry always gets the current term. Only a retried request can wait
+              // for an entry of an earlier term, and such an entry is already committed.
               end: position(end, 0),
               term: term(end > commit ? latest : own),
               replicasMin,

@@ -1,6 +1,7 @@
-// Goal: a checkpoint is read back completely, by this version and the next, and invalid data is
-// rejected with a typed error. Method: golden bytes, round trips, every bit flip and every
-// truncation.
+// Goal: a checkpoint of the producer state decodes to the state that was encoded, and its format
+// stays stable across releases. Invalid data causes no error other than MalformedBytes.
+// Method: a golden file, round trips, and decoding with each bit flipped and at each truncated
+// length.
 import { describe, expect, test } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import { offset } from '../../../src/model/branded-id-and-offset-types.ts';

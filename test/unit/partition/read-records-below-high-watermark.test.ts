@@ -152,7 +152,7 @@ describe('a long poll', () => {
     expect(ended.result!.batches).toHaveLength(1);
   });
 
-  test('returns the available records at the moment it times out', async () => {
+  test('that times out before it has enough bytes returns the records that are available', async () => {
     const rig = await singleReplica();
     void rig.append(1);
     await rig.sync();

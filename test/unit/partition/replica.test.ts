@@ -20,7 +20,7 @@ const JOURNAL = {
 };
 
 describe('a caller of a replica', () => {
-  test('that waits for a batch to commit is notified only after the batch is synced to disk', async () => {
+  test('that waits for a commit is not notified until its batch is synced to disk', async () => {
     const rig = await singleReplica();
     const deadlineMs = rig.clock.monotonic() + 1000;
     let outcome = 'none yet';
@@ -55,7 +55,7 @@ describe('a caller of a replica', () => {
     expect(isApplied).toBe(true);
   });
 
-  test('that appends beyond the limit on uncommitted bytes gets an error, and nothing is appended to the log', async () => {
+  test('gets an error if its append would exceed the limit on uncommitted bytes', async () => {
     const rig = await singleReplica();
     const append = (): void => void rig.append(100);
     expect(() => {

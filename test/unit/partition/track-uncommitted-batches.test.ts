@@ -1,4 +1,5 @@
-// Goal: the phases of a batch are consecutive and add up, whichever replica is the slowest.
+// Goal: a batch's queue, sync and replication times add up to its commit latency, whether the
+// leader or the followers sync first.
 import { expect, test } from 'vitest';
 import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
 import { position } from '../../../src/model/log-position.ts';
@@ -46,7 +47,8 @@ test('the queue, sync and replication times of a batch add up to its commit late
     { queue: 2, sync: 1, replicate: 0, total: 3 },
     { queue: 3, sync: 0, replicate: 0, total: 3 },
   ]);
-  // A late sync of these batches must not be attributed to other batches.
+  // The leader syncs the first two batches only after they are committed. That sync must not affect
+  // the times reported for the third batch.
   batches.synced(at(2));
   batches.add(at(3), 10);
   clock.nowMs = 4000;

@@ -1,6 +1,8 @@
-// Goal: a read-committed reader gets exactly the records of committed transactions, however few
-// aborted ones the partition lists. Method: random logs of interleaved producers, compared with
-// their markers.
+// Tests that a read_committed consumer gets exactly the records of committed transactions. This
+// must hold even after the partition has dropped old entries from its list of aborted transactions.
+//
+// The tests generate random logs with interleaved producers, and derive the expected records from
+// the commit and abort markers.
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
@@ -27,7 +29,7 @@ const ANY_STEP = fc.record({
 const ANY_LOG = fc.array(ANY_STEP, { maxLength: 60, size: 'max' });
 type Steps = typeof ANY_LOG extends fc.Arbitrary<infer T> ? T : never;
 
-/** Each step takes one offset. */
+/** Builds one batch per step. Each batch takes one offset, so a step's index is also its offset. */
 function batchesOf(steps: Steps): Uint8Array[] {
   return steps.map(({ producer, does }, at) => {
     const batch =
@@ -158,7 +160,7 @@ test.each([
   [{ before: 5, spanMax: 20 }, { before: 10, spanMax: 20 }, true],
   [{ before: 10, spanMax: 10 }, { before: 10, spanMax: 10 }, false],
 ])(
-  'distrustBefore(10) records that aborted transactions below offset 10 might be missing (state before: %j, state after: %j)',
+  'the list of aborted transactions can be marked as incomplete below offset 10 (state before: %j, state after: %j)',
   (forgotten, expected, isNew) => {
     const aborted = new AbortedTransactions(100, forgotten);
     expect(aborted.distrustBefore(10)).toBe(isNew);

@@ -1,5 +1,5 @@
-// Goal: hand-encoded flotilla.v1 frames with records match the generated code, and the envelope
-// agrees with the full decoder. Method: compare the two over sizes and kinds.
+// Goal: the hand-written code for flotilla.v1 frames agrees with the generated protobuf code.
+// Method: the tests compare the two for various record sizes and request types.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';

@@ -1,5 +1,6 @@
-// Goal: the table-driven codec for browsers matches the generated code, byte for byte where both
-// encode. Method: random messages of every type, written by one and read by the other.
+// Goal: the table-driven protobuf codec for browsers behaves like the generated protobuf code, and
+// encodes messages to identical bytes.
+// Method: each codec encodes random messages of every type, and the other codec decodes them.
 import fc from 'fast-check';
 import path from 'node:path';
 import protobuf from 'protobufjs';
@@ -100,7 +101,7 @@ describe.each(FILES)('%s.proto', (file, namespace, tables, generated) => {
   const messages = types.filter((type) => type instanceof protobuf.Type);
 
   it.each(messages.map((type) => [type.name, type] as const))(
-    'the table-driven codec for %s matches the generated code',
+    'message %s is encoded and decoded the same way by the table-driven codec and by the generated code',
     (name, type) => {
       const table = tables[name]!;
       const code = (generated as unknown as Record<string, CompactMessage>)[name]!;
@@ -118,7 +119,7 @@ describe.each(FILES)('%s.proto', (file, namespace, tables, generated) => {
 });
 
 describe('when the table-driven decoder gets invalid or unusual input', () => {
-  it('random bytes either decode or cause a RangeError, never another kind of error', () => {
+  it('it either decodes random bytes or throws a RangeError, and never throws any other error', () => {
     const table = compactFlotilla.v1['ServerFrame']!;
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {

@@ -54,7 +54,7 @@ describe('a fragmented message', () => {
     expect(reading(messageInPieces([]))).toEqual(reading(wholeMessage(new Uint8Array())));
   });
 
-  it('decodes the same way as the unfragmented message when a byte before its records is corrupted', () => {
+  it('with a corrupted byte before its records gives the same decoding result as the unfragmented message with that corruption', () => {
     for (let at = 0; at < HEAD_BYTES; at += 1) {
       for (const value of [0, 1, 2, 5, 0x2a, 0x7a, 0x7f, 0x80, 0xff, FRAME[at]! + 1]) {
         const changed = FRAME.slice();

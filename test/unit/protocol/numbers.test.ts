@@ -1,5 +1,7 @@
-// Goal: 64-bit fields are numbers, exact up to 2^53 - 1 and an error beyond. Method: round trips of
-// boundary values and random safe integers through the generated code, and hand-written varints.
+// Goal: 64-bit protobuf fields are decoded to exact JavaScript numbers up to 2^53 - 1, and larger
+// values cause an error.
+// Method: encode and decode boundary values and random safe integers with the generated code, and
+// decode hand-written varints.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { flotilla } from '../../../src/protocol/generated/flotilla.js';
@@ -58,7 +60,7 @@ describe('64-bit fields', () => {
   });
 
   it('a number beyond the safe integer range is an error, never a wrong value', () => {
-    // 2^53, and the greatest and least of 64 bits.
+    // The varint encodings of 2^53, the largest uint64, and the smallest int64.
     const tooGreat = [128, 128, 128, 128, 128, 128, 128, 16];
     const allOnes = [255, 255, 255, 255, 255, 255, 255, 255, 255, 1];
     const least = [128, 128, 128, 128, 128, 128, 128, 128, 128, 1];

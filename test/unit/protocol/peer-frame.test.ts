@@ -1,5 +1,7 @@
-// Goal: frames between brokers are joined and split without copying, and any other input is
-// MalformedBytes. Method: round trips, and exhaustive truncation and corruption of one frame.
+// Goal: inter-broker frames are encoded and decoded without copying their payloads, and decoding an
+// invalid frame throws MalformedBytes.
+// Method: round trips, and a sample frame that is truncated or corrupted at every byte of its
+// header.
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import { crc32c } from '../../../src/base/crc32c.ts';

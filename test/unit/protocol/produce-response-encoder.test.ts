@@ -1,5 +1,5 @@
-// Goal: a produce receipt has the same bytes as the generated code would write, whatever its
-// contents.
+// Tests that the hand-written encoder for produce responses writes the same bytes as the generated
+// Protobuf code.
 import { expect, test } from 'vitest';
 import { encodeResponse } from '../../../src/protocol/client-frame.ts';
 import { encodeProduceReceipt } from '../../../src/protocol/produce-response-encoder.ts';

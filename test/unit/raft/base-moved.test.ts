@@ -1,5 +1,5 @@
-// Goal: retention can race with a reset: the storage moves the base just after the core has started
-// to reset the log.
+// Goal: a follower handles a race between retention and InstallSnapshot. In this race, retention
+// advances the log start just after the follower has begun to replace its log with the snapshot.
 import { describe, expect, test } from 'vitest';
 import { nodeId, term, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
 import type { Configuration, LogBase } from '../../../src/model/log-entry.ts';

@@ -1,5 +1,6 @@
-// Goal: a follower that is receiving entries gets no extra heartbeat unless something depends on
-// one. Method: three servers whose messages are delivered by hand.
+// Goal: the leader skips a heartbeat to a follower that is already receiving entries, except when
+// the heartbeat is needed, for example for a ReadIndex request.
+// Method: three servers, with the test controlling the delivery of each message.
 import { expect, test } from 'vitest';
 import type { RaftOptions } from '../../../src/raft/options.ts';
 import { RaftWorld } from '../../support/raft-world.ts';
@@ -22,7 +23,7 @@ function heartbeatsOf(world: RaftWorld): number {
   return world.pool.length;
 }
 
-test('the leader skips one heartbeat to a follower that is receiving entries, and the next heartbeat carries the commit index', () => {
+test('the leader skips one heartbeat to a follower that has just received entries, and sends the commit index in the next one', () => {
   const world = worldAfter(2);
   expect(heartbeatsOf(world)).toBe(0);
   expect(world.raft(2).commitIndex).not.toEqual(world.raft(1).commitIndex);

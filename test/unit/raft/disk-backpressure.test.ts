@@ -37,7 +37,7 @@ function confirmedReads(world: RaftWorld): number[] {
     .effects.flatMap((effect) => (effect.kind === 'read-confirmed' ? effect.ids : []));
 }
 
-test('while all disks are full, the leader keeps leading and confirms reads, even with a write in flight', () => {
+test("while every replica's disk is full, the leader stays in its term and confirms reads, even with an uncommitted write", () => {
   const world = servingWorld();
   for (const id of [1, 2, 3]) world.fill(id);
   world.propose(1);
@@ -86,7 +86,7 @@ describe('a follower whose disk is full', () => {
     expect(showPosition(world.raft(2).commitIndex)).toBe(showPosition(world.raft(1).commitIndex));
   });
 
-  test('rejects a single idle heartbeat after each change between a full disk and a disk with free space', () => {
+  test('rejects one heartbeat from an idle leader when the disk fills up, and another when space is freed', () => {
     const world = servingWorld({ usesIdleHeartbeats: true });
     const beat = (): boolean => {
       const { currentTerm, commitIndex } = world.raft(1);

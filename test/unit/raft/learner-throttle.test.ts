@@ -1,14 +1,15 @@
-// Goal: a learner is sent no more than its allowance and still catches up under writes, and voters
-// are never throttled. Method: a leader whose messages to a learner are counted, with allowances
-// granted by hand.
+// Goal: replication to a learner stays within its throttle, and the learner still catches up while
+// new entries are being written. Voters are never throttled.
+// Method: the test tells the leader how many bytes it is allowed to send (the allowance), and
+// checks how much the learner receives.
 import { describe, expect, it } from 'vitest';
 import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
 import { showPosition } from '../../../src/model/log-position.ts';
 import { RaftWorld, replicaOf } from '../../support/raft-world.ts';
 
 /**
- * Server 1 leads voters 1, 2 and 3 and has ten entries of ten bytes. Server 4 is a learner with no
- * allowance yet.
+ * Creates a group with voters 1, 2 and 3. Server 1 is the leader and has ten entries of ten bytes
+ * each. Server 4 is a learner whose replication is throttled to zero bytes.
  */
 function copying(): RaftWorld {
   const voters = [1, 2, 3].map(replicaOf);
@@ -40,7 +41,8 @@ describe('a learner whose replication is throttled to a byte allowance', () => {
   it('is sent only as many bytes as the allowance permits, and catches up once the throttle is removed', () => {
     const world = copying();
     expect(endOf(world, 4)).toBe('(0,0)');
-    // The term-start marker is sent first.
+    // Allow 64 bytes for the leader's initial no-op entry, which is sent first, plus 30 bytes for
+    // records.
     allow(world, 64 + 30);
     settle(world);
     const after = world.raft(4).lastPosition.nextOffset;

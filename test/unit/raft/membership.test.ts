@@ -140,7 +140,8 @@ describe('a leader does not start a membership change', () => {
     expect(blocker(world, '1,2,4')).toBeUndefined();
     for (let i = 0; i < 2; i += 1) tick();
     expect(blocker(world, '1,2,4')).toBe('not-caught-up');
-    // An old voter may be dead, which is often why it is being replaced.
+    // Replacing the unresponsive learner 4 with a new learner 5 is still allowed, because the
+    // voters do not change.
     expect(blocker(world, '1,2,3+5')).toBeUndefined();
   });
 
@@ -188,7 +189,7 @@ describe('while the membership changes', () => {
     ).toEqual([2, 3]);
   });
 
-  it('a learner that lost its log can be replaced by a new replica on the same broker, which must catch up from the start of the log before it is promoted', () => {
+  it('a new replica that replaces a learner on the same broker must catch up from the start of the log before it is promoted', () => {
     const world = ledBy1('1,2,3+4');
     const fresh = { ...replicaOf(4), directoryId: uuid('AAAAAAAAAAAAAAAAAAAzAg') };
     const { voters: now } = voters(1, 2, 3);

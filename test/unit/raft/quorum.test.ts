@@ -1,5 +1,5 @@
-// Goal: simple and joint majorities. Method: small cases by hand, and all subsets of five voters
-// checked by counting.
+// Goal: majorities are computed correctly, both for a single set of voters and during joint
+// consensus. Method: check small examples, and every subset of five voters.
 import { describe, expect, it } from 'vitest';
 import { position, showPosition } from '../../../src/model/log-position.ts';
 import { countVotes, isQuorum, membersOf, quorumPosition } from '../../../src/raft/quorum.ts';
@@ -31,7 +31,7 @@ describe('majorities', () => {
     expect(isQuorum(voters(), () => true)).toBe(false);
   });
 
-  it('decide an election: it is won once a majority grants its votes, and lost once that is impossible', () => {
+  it('decide an election, which is won when a majority votes yes and lost when a majority can no longer do so', () => {
     const ballot = (answers: Record<number, boolean>): string =>
       countVotes(voters(1, 2, 3, 4), ({ nodeId }) => answers[nodeId]);
     expect(ballot({ 1: true, 2: true })).toBe('open');

@@ -1,5 +1,6 @@
-// Goal: the core's view of its log is always correct, including entries that the host has not taken
-// over yet. Method: the log of a RaftDisk as the index, with a delayed handover.
+// Goal: lookups in RaftLog are correct, even for entries that have not been passed to the storage
+// layer yet.
+// Method: the tests use a RaftDisk as the storage layer, and control when it receives new entries.
 import { describe, expect, it } from 'vitest';
 import { showPosition } from '../../../src/model/log-position.ts';
 import { RaftLog } from '../../../src/raft/raft-log.ts';
@@ -26,7 +27,7 @@ describe('RaftLog', () => {
     { at: '(2,0)^3', found: '(0,0)^0' },
     { at: '(9,0)^0', found: '(0,0)^0' },
   ])(
-    'returns $found as the last entry boundary whose position and term are at most $at',
+    'greatestBoundary() returns $found as the last entry boundary that exceeds neither the position nor the term in $at',
     ({ at, found }) => {
       const { log } = logOf('1*3 s4 4*2 4*3');
       const { position, term } = log.greatestBoundary(pointFrom(at))!;
@@ -34,7 +35,7 @@ describe('RaftLog', () => {
     },
   );
 
-  it('greatestBoundary returns undefined if the given position or term is earlier than the start of the log', () => {
+  it('finds no entry boundary for a position or term that is earlier than the start of the log', () => {
     const { log } = logOf('2', '(3,0)^2');
     expect(log.greatestBoundary(pointFrom('(3,0)^1'))).toBe(undefined);
     expect(log.greatestBoundary(pointFrom('(2,0)^2'))).toBe(undefined);

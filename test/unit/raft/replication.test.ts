@@ -1,5 +1,5 @@
-// Goal: the cost of replication in messages, round trips and bytes in flight. Method: simulated
-// groups whose messages are counted.
+// Tests the cost of Raft replication by counting the messages, round trips and bytes in flight in
+// simulated Raft groups.
 import { describe, expect, it } from 'vitest';
 import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
 import { isSamePosition, showPosition } from '../../../src/model/log-position.ts';
@@ -24,7 +24,10 @@ function roundTrips(world: RaftWorld): number {
   return count;
 }
 
-/** `count` terms with a few batches each; `parity` tells the two sides of a split apart. */
+/**
+ * Returns the text notation of a log with `count` terms and a few batches in each. `parity` selects
+ * even (0) or odd (1) term numbers, so that two logs can conflict in every term.
+ */
 function terms(count: number, parity: number): string {
   const items: string[] = [];
   for (let i = 1; i <= count; i += 1) {
@@ -171,8 +174,8 @@ describe("a leader's view of its followers", () => {
     server.propose();
     server.tick(10);
     expect(view()).toEqual({ ticksSinceContact: 10, ticksSinceCaughtUp: 10 });
-    // The follower reaches the log end of ten ticks ago while the leader has moved on, so it is ten
-    // ticks behind.
+    // The leader appends a second entry. The follower then acknowledges the two entries one at a
+    // time, and is caught up once it has acknowledged both.
     server.propose();
     server.receive(2, success(1, '(1,0)'));
     expect(view()).toMatchObject({ ticksSinceContact: 0 });

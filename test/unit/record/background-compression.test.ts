@@ -1,5 +1,6 @@
-// Goal: compaction reads and writes the same records, within the same bound, when a codec runs on another thread.
-// Method: data that is large enough to be handed to that thread.
+// Goal: compressing and decompressing records on a background thread, as compaction does, preserves
+// the records and enforces the limit on the decompressed size.
+// Method: data that is large enough to be sent to the background thread.
 import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';

@@ -1,5 +1,6 @@
-// Goal: each header field is read and patched at the offset that the format specifies. Method:
-// hand-written golden bytes at an odd offset of a larger buffer, and reading back patched fields.
+// Goal: each header field is read and written at the byte position that the format specifies.
+// Method: parse a hand-written batch, both on its own and in the middle of a larger buffer. Then
+// change fields and read them back.
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';

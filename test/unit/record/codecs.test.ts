@@ -1,6 +1,8 @@
-// Goal: a broker can decompress any client's batches within its size limit, and corrupt data only
-// causes an error. Method: recorded batches of three clients, frames with every feature of their
-// formats, and frames that misstate their size.
+// Goal: a broker can decompress any client's batches without exceeding its size limit, and corrupt
+// data causes nothing worse than an error.
+//
+// Method: decompress batches recorded from three clients, frames that use every feature of each
+// compression format, and frames that declare a wrong size.
 import * as fc from 'fast-check';
 import { compressFrameSync, decompressFrameSync } from 'lz4-napi';
 import { compressSync, uncompressSync } from 'snappy';
@@ -79,7 +81,8 @@ describe.each(CODECS)('the $name codec', ({ name, compress, decompress }) => {
     const batch = goldenBytes(`compressed/${client}-${name}`);
     const expected = Array.from({ length: 40 }, (_, i) => `value of record ${i}`);
     expect([...iterateRecords(batch)].map(({ value }) => textOf(value))).toEqual(expected);
-    // The broker may use Node's built-in decoder instead.
+    // Also call this codec's decoder directly, because `iterateRecords` might have used Node's
+    // built-in decoder.
     const plain = decompress(batch.subarray(BATCH_HEADER_BYTES), MIB);
     expect(Buffer.from(plain).includes('value of record 39')).toBe(true);
   });

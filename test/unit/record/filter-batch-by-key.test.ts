@@ -17,7 +17,7 @@ import { anyRecords, batchOf, simpleBatch } from './samples.ts';
 
 installRecordCodecs();
 
-it('the records that remain after a batch is filtered have their original offsets', () => {
+it('filtering a batch by key preserves the offsets of the remaining records', () => {
   fc.assert(
     fc.property(
       anyRecords,

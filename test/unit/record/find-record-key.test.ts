@@ -1,4 +1,5 @@
-// Goal: compaction treats a record as superseded only if readers can read the newer one.
+// Goal: the key scan that compaction uses returns the keys of a valid batch, ignores a truncated
+// batch, and yields regularly to other work.
 import { expect, it } from 'vitest';
 import { findKey } from '../../../src/record/find-record-key.ts';
 import { batchOf, bytesOf, T, textOf } from './samples.ts';

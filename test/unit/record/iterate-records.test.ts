@@ -154,7 +154,7 @@ describe('a corrupt batch', () => {
     expect([...iterateRecords(bomb, 1000)]).toHaveLength(2);
   });
 
-  it('is rejected if its codec is unknown or cannot read it', () => {
+  it('is rejected if its compression type is unknown or its records cannot be decompressed', () => {
     for (const codec of [1, 2, 3, 4, 5, 7]) {
       expect(() => valuesOf(batchAround(new Uint8Array(20), 1, codec))).toThrow(MalformedBytes);
     }

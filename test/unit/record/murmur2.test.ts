@@ -1,4 +1,5 @@
-// Goal: keys land where a Java client puts them. Method: the vectors of Kafka's own UtilsTest.
+// Goal: a key maps to the same partition as in the Java client.
+// Method: the hashes are compared with the test vectors from Kafka's UtilsTest.
 import { expect, test } from 'vitest';
 import { murmur2, partitionForKey } from '../../../src/record/murmur2.ts';
 import { PartitionChooser } from '../../../src/cli/produce/partition-chooser.ts';
@@ -25,7 +26,7 @@ test('a negative hash maps to a valid partition', () => {
   expect(partitionForKey(encode('21'), 3)).toBe((-973932308 & 0x7fff_ffff) % 3);
 });
 
-test('a partitioner that is fixed to one partition ignores both the key and the partition set on a record', () => {
+test("a partitioner with a fixed partition ignores the record's key and the partition that the record specifies", () => {
   const chooser = new PartitionChooser(3, { fixed: 2, first: 0 });
   expect(chooser.choose(encode('21'), 1)).toBe(2);
 });

@@ -1,6 +1,7 @@
-// Goal: markers are stored as control batches that no client sees, and decode to the original
-// entry. Method: golden bytes, round trips of random configurations, every bit flip and every
-// truncation.
+// Goal: Raft's internal log entries are stored as control batches that no client sees, and each
+// batch decodes to the original entry.
+// Method: comparisons with golden files, round trips of random configurations, and decoding after
+// every possible bit flip and truncation.
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
@@ -105,7 +106,7 @@ describe('a Raft control batch (marker)', () => {
     expect(() => decodeMarker(goldenBytes('marker-joint'), position(6, 0))).toThrow(MalformedBytes);
   });
 
-  it('is rejected if it describes an empty or negative range of offsets', () => {
+  it('is rejected if it marks an offset gap that does not end after its start offset', () => {
     for (const start of [5_000_000_012, 5_000_000_013]) {
       const bytes = goldenBytes('marker-gap');
       stampBatch(bytes, start, 3);

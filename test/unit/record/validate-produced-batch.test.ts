@@ -98,7 +98,8 @@ describe('a batch for a compacted topic', () => {
       const producer = (nowMs / 100) % written.length;
       if (errorOf(large, { ...KEYED, allowance }) === undefined) written[producer]! += 1;
     }
-    // Two per second.
+    // The decompression budget refills at 16 MiB per second, which allows about two of these 8 MiB
+    // batches per second.
     expect(written.reduce((sum, batches) => sum + batches)).toBeGreaterThanOrEqual(10);
     expect(Math.min(...written)).toBeGreaterThan(0);
   });
@@ -265,7 +266,10 @@ describe('a batch is rejected', () => {
     },
   );
 
-  /** `change` edits the header of a batch whose three records are compressed. */
+  /**
+   * Builds a batch that is marked as gzip-compressed and has `records` as its payload. Its header
+   * declares three records, unless `change` edits the header.
+   */
   function compressed(records: Uint8Array, change?: (view: DataView) => void): Uint8Array {
     return replaceRecords(changed(change ?? (() => undefined)), records, 1);
   }

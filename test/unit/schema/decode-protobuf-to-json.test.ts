@@ -6,7 +6,10 @@ import { expect, it } from 'vitest';
 import { protobufSchema } from '../../../src/nodejs/parse-proto-files.ts';
 import { showRegistered } from '../../../src/schema/decode-with-schema.ts';
 
-/** `hex` starts with the message indexes. */
+/**
+ * Decodes a value with the Protobuf schema `text`. `hex` is the part of the value that follows the
+ * magic byte and schema id in Confluent's wire format: the message indexes, and then the payload.
+ */
 function shown(text: string, hex: string): unknown {
   const file = /^(syntax|edition)/.test(text) ? text : `syntax = "proto3"; ${text}`;
   const bytes = Buffer.from(`0000000007${hex.replaceAll(' ', '')}`, 'hex');

@@ -1,4 +1,5 @@
-// Goal: fetching a schema asks for the right subject, and leaves no view open on the connection. Method: a fake connection.
+// Tests that `fetchSchema` requests the right schema and always closes its subscription afterward.
+// The tests use a fake connection.
 import { expect, it, vi } from 'vitest';
 import { fetchSchema } from '../../../src/schema/fetch-schema.ts';
 

@@ -16,7 +16,7 @@ it('the last of several schema id headers is used, as with Headers.lastHeader in
   expect(idHeaderOf(record('ff', '0000000001', null), 'value')).toBeUndefined();
 });
 
-it('the schema id header for the value is not used for the key', () => {
+it('a `__value_schema_id` header does not apply to the record key', () => {
   expect(mayHaveSchema(record('ff', '0000000001'), 'key')).toBe(false);
 });
 

@@ -84,7 +84,7 @@ describe('a token is rejected', () => {
     ['of another issuer', { iss: 'https://x.org' }, 'The issuer (iss) of the token does not match'],
     ['that never ends', { exp: undefined }, 'The token has no claim "exp".'],
     ['without a subject', { sub: undefined }, 'The token has no claim "sub".'],
-  ])('if a claim is invalid or missing (here a token %s)', async (_, change, sentence) => {
+  ])('if one of its claims is invalid or missing (case: a token %s)', async (_, change, sentence) => {
     await expect(check(await sign({ ...GOOD, ...change } as JWTPayload))).rejects.toThrow(sentence);
   });
 
@@ -144,7 +144,7 @@ describe('a JWKS endpoint', () => {
   });
   afterAll(() => void server.close());
 
-  it('is queried for the token signing keys', async () => {
+  it("provides the public key that is used to verify a token's signature", async () => {
     const first = { ...(await exportJWK(keys.first.publicKey)), kid: 'first' };
     answer = { status: 200, body: JSON.stringify({ keys: [first] }) };
     expect((await open(url())(await sign(GOOD))).name).toBe('alice');

@@ -1,5 +1,6 @@
-// Goal: OAUTHBEARER accepts what clients send (RFC 7628), and only one token. Method: raw messages,
-// and a validator that knows one token.
+// Goal: the OAUTHBEARER server accepts a well-formed client message (RFC 7628) with a valid token,
+// and rejects all other messages.
+// Method: the tests send raw SASL messages, and use a stub validator that accepts one fixed token.
 import { describe, expect, it } from 'vitest';
 import { BearerExchange } from '../../../src/security/sasl-oauthbearer-server.ts';
 import { refused } from '../../../src/security/sasl-exchange.ts';

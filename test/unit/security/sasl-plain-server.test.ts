@@ -1,5 +1,5 @@
-// Goal: PLAIN accepts only the user's password, does the same hashing for a nonexistent user, and
-// leaves threads free for disk I/O. Method: users in memory.
+// Goal: SASL/PLAIN accepts only the correct password, caches verified passwords, and limits the
+// number of pending password checks. Method: the tests log in against an in-memory user store.
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { ScramCredential, Users } from '../../../src/model/scram-user-credentials.ts';
 import { PasswordChecks } from '../../../src/security/password-check-queue.ts';

@@ -1,5 +1,7 @@
-// Goal: SCRAM follows RFC 7677, and does not reveal whether a user exists. Method: the RFC's own
-// exchange for SHA-256, a published one for SHA-512, and a minimal client for everything else.
+// Goal: SCRAM follows RFC 7677, and does not reveal whether a user exists.
+//
+// Method: replay published example logins for SHA-256 (from the RFC) and SHA-512. The other tests
+// use a minimal SCRAM client.
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type {
@@ -28,8 +30,8 @@ const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 const textOf = ({ reply }: Step): string => Buffer.from(reply).toString();
 
 /**
- * Builds the final message of a client that knows the password. `repeated` is the text before the
- * nonce.
+ * Builds the SCRAM client-final message, with a valid proof for `password`. A test can pass
+ * `repeated` to insert extra text in front of the nonce.
  */
 function finalOf(
   mechanism: ScramMechanism,

@@ -1,5 +1,6 @@
-// Goal: stored credentials match what other SCRAM implementations compute. Method: RFC 7677's user
-// and password, and RFC 5802's formulas on Node's own crypto.
+// Goal: stored credentials match what other SCRAM implementations compute.
+// Method: computes the expected keys from the formulas in RFC 5802, using node:crypto and the
+// example password from RFC 7677.
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { credentialOf } from '../../../src/security/scram-password-hashing.ts';

@@ -1,5 +1,7 @@
-// Goal: a delivery follows the rules for each record in any order of events, even after it has been
-// stored and reopened. Method: random steps, compared with a model that has one state per offset.
+// Goal: a share group's delivery tracker keeps the correct state for every record, in any order of
+// events, and even after its state has been stored and reloaded.
+// Method: apply random operations to the tracker and to a simple model with one state per offset,
+// and compare the results.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BrokerError } from '../../../src/model/errors.ts';

@@ -1,6 +1,7 @@
-// Goal: any corruption that the swarm may inject is either detected on startup or harmless, so
-// durable data is never mistaken for a torn write. Method: a real log and a real votes file on a
-// simulated disk, with the eligible bytes corrupted one at a time.
+// Goal: any corruption that the randomized simulation can inject is either detected or harmless.
+// Recovery must never mistake corrupted durable data for a torn write.
+// Method: writes a real log and a real Raft term-and-vote file to a simulated disk, and corrupts
+// one byte at a time.
 import { describe, expect, test } from 'vitest';
 import { nodeId, term } from '../../../src/model/branded-id-and-offset-types.ts';
 import { ORIGIN, position, type Position } from '../../../src/model/log-position.ts';
@@ -20,7 +21,7 @@ import { FAKE_CLOCK, SMALL } from '../../support/log-rig.ts';
 import { settle } from '../../support/settle.ts';
 
 const GROUPS_WRITTEN = 9;
-/** Four of them fill a segment of 1200 bytes. */
+/** The size on disk of one appended batch. Four batches fill a 1,200-byte segment. */
 const GROUP_BYTES = 300;
 const HARD_STATE = '/data/hard-state';
 
@@ -67,7 +68,7 @@ const bytesIn = (targets: readonly DamageTarget[]): number =>
   targets.reduce((sum, { end }) => sum + end, 0);
 
 describe('in a log', () => {
-  test('a bit flip at any position that the simulator may corrupt is detected after a power failure', async () => {
+  test('a flipped bit in any range that the simulator is allowed to corrupt is detected when the log is reopened and read', async () => {
     const disk = await diskWithLog();
     const targets = segmentsOf(disk, position(GROUPS_WRITTEN, 0));
     expect(targets.length).toBeGreaterThan(1);
@@ -86,7 +87,7 @@ describe('in a log', () => {
     await log.readEntries(ORIGIN, log.lastPosition);
   }
 
-  test('the simulator never damages the last two writes, because recovery relies on a later write to tell corruption from a torn write', async () => {
+  test('the simulator never corrupts the last two writes', async () => {
     const disk = await diskWithLog();
     const all = segmentsOf(disk, position(GROUPS_WRITTEN, 0));
     expect(all.map(({ path, end, node }) => [path, end, node.durableSize])).toEqual([
@@ -96,7 +97,7 @@ describe('in a log', () => {
     expect(disk.fileAt('/data/log-3/00000000000000000008.log')!.durableSize).toBe(GROUP_BYTES);
   });
 
-  test('the simulator corrupts a write only if a later write has been committed', async () => {
+  test('the simulator corrupts only writes that are followed by a committed write', async () => {
     const disk = await diskWithLog();
     const whole = bytesIn(segmentsOf(disk, position(GROUPS_WRITTEN, 0)));
     const half = bytesIn(segmentsOf(disk, position(5, 0)));
@@ -107,7 +108,7 @@ describe('in a log', () => {
 });
 
 describe('in the file that stores Raft terms and votes', () => {
-  test('a corrupted byte is either detected or does not change the stored term', async () => {
+  test('corrupting one byte either makes the file fail to open or leaves the stored term unchanged', async () => {
     const disk = await newDisk();
     const options = { path: HARD_STATE, logger: SILENT };
     const store = await openHardStateStore({ ...options, disk, create: true });
@@ -129,7 +130,10 @@ describe('in the file that stores Raft terms and votes', () => {
     }
   });
 
-  /** Skips the zeros between the pages, which are numerous and all equivalent. */
+  /**
+   * Returns the byte positions to corrupt. To save time, most zero bytes are skipped, because they
+   * are mainly padding between pages.
+   */
   function placesIn({ node, end }: DamageTarget): number[] {
     const places = Array.from({ length: end }, (_, at) => at);
     const bytes = node.readDurable(0, end);

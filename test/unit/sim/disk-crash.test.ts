@@ -1,6 +1,7 @@
-// Goal: a simulated crash can leave every state that a real one can, and no other. Method: crash
-// images of one situation under many seeds. Each rule is checked on every image, and each possible
-// outcome must appear in at least one.
+// Goal: a simulated crash can leave the disk in any state that a real crash can, but never in an
+// impossible state.
+// Method: the same crash is simulated with many seeds. Every resulting disk state must be valid,
+// and each possible outcome must occur at least once.
 import { describe, expect, it } from 'vitest';
 import type { Disk, DiskFile } from '../../../src/platform/disk.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
@@ -223,7 +224,7 @@ describe('injected faults', () => {
     expect(lengths.size).toBeGreaterThan(20);
   });
 
-  it('that are persistent continue until they are cleared', async () => {
+  it('that are set with failAll make the operation fail repeatedly until clearFaults is called', async () => {
     const { disk, file } = await makeDisk();
     disk.failAll('truncate', '', 'io');
     await expect(file.truncate(1)).rejects.toMatchObject({ kind: 'io' });
@@ -348,7 +349,7 @@ describe('a clone of a simulated disk', () => {
 });
 
 describe('bytes passed to a write', () => {
-  it('must not change before the write completes', async () => {
+  it('cause the write to fail if the caller modifies them before the write completes', async () => {
     const simulation = new Simulation({ seed: 1, settle });
     const file = await simulation.run(simulation.disk('n1').open('/log', 'write'));
     const bytes = filled(10, 1);

@@ -1,6 +1,7 @@
-// Goal: an interrupted range resumes where it stopped, seeds that ran on other code do not count,
-// and the statistics sum up the journal. Method: journals with made-up results in a temporary
-// directory.
+// Goal: the simulator's results file (the journal) records which seeds have run, so that an
+// interrupted run can resume. Results from another version of the code are ignored, and the summary
+// reports the correct totals.
+// Method: journals with made-up results in a temporary directory.
 import { appendFileSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

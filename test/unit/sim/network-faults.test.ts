@@ -8,7 +8,7 @@ import { simulatedWorld } from '../../support/worlds.ts';
 
 interface Setting {
   readonly simulation: Simulation;
-  /** The `client` end. */
+  /** The client's end of the connection. */
   readonly near: Ear;
   /** The `server` end. */
   readonly far: Ear;
@@ -146,7 +146,7 @@ describe('a killed node', () => {
     expect(far.closings).toEqual([]);
   });
 
-  it('no longer listens: it refuses connections if the machine is up, and is otherwise unreachable', async () => {
+  it('causes "connection refused" if only its process died, and "unreachable" if its machine lost power', async () => {
     for (const [how, kind] of [
       ['process', 'refused'],
       ['power', 'unreachable'],

@@ -1,4 +1,5 @@
-// The simulator recognizes health reasons by their text, so this test uses the broker's own wording.
+// The simulator recognizes expected health problems by their message text. This test generates the
+// messages with the broker's real code, so that it fails if the two get out of sync.
 import { expect, test } from 'vitest';
 import { underReplicated } from '../../../src/broker/diagnostics/health/unhealthy-partitions.ts';
 import { toleratedProblemsOf } from '../../../src/sim/randomized-runs/expected-errors-after-corruption.ts';

@@ -1,6 +1,7 @@
-// Goal: damage to or loss of acknowledged data is detected, including the last write of an idle
-// log, its newest file, and all of its files. Method: logs on a simulated disk lose power, bytes
-// and files, and are then reopened.
+// Goal: a log detects when acknowledged data has been corrupted or lost. The cases include a
+// damaged last write in an idle log, a missing newest file, and the loss of all files.
+// Method: simulates power failures, corrupts bytes and deletes files on a simulated disk, and then
+// reopens the log.
 import { beforeEach, describe, expect, it, test } from 'vitest';
 import { position } from '../../../src/model/log-position.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
@@ -52,7 +53,7 @@ describe('a log that flushes its entries from the shared journal to its segment 
     return disk.clone('power', { data: 'synced' });
   }
 
-  it('reports a corrupt byte in that write when it is reopened, except in the last entry', async () => {
+  it('fails to reopen if a byte of that write is corrupt, unless the byte is in the last entry', async () => {
     const after = await quietLog();
     const path = `/data/log-0/${FIRST}`;
     const size = await sizeOf(after, path);
@@ -87,14 +88,15 @@ describe('a log that flushes its entries from the shared journal to its segment 
     }
   });
 
-  it('loses no entries if a failed fsync of the segment file is followed by a power failure', async () => {
+  it("loses no entries if that file's fsync fails and the machine later loses power", async () => {
     const running = await new Process(disk).start();
     const makers = Array.from({ length: LOGS }, () => new EntryMaker());
     for (let round = 0; round < 5; round += 1) await running.appendToEach(makers);
     disk.failNext('sync', FIRST, 'io');
     running.later(20_000);
     await settle();
-    // The pages of the failed sync look clean to the next process.
+    // After a failed fsync, the kernel marks the pages as clean. So the restarted process can read
+    // that data, even though it never reached the disk.
     const killed = await new Process(disk.clone('process')).start();
     await settle();
     const after = killed.disk.clone('power', { data: 'synced' });
@@ -147,7 +149,7 @@ describe('a missing segment', () => {
     for (const image of images) await openLog(image);
   });
 
-  it('is not tracked with a `newest-` marker file while the broker can still be downgraded', async () => {
+  it("is not tracked while a downgrade is possible: no `newest-` file records the log's newest segment", async () => {
     const { rig } = await severalSegments({ mayBeOlder: true });
     expect((await namesIn(rig.disk)).filter((name) => name.startsWith('newest-'))).toEqual([]);
   });

@@ -1,6 +1,7 @@
-// Goal: state that the layer above derives from a log is kept for the next start, is removed by a
-// reset, and is only a cache. Method: a log on a simulated disk, with shutdowns, power failures and
-// byte-by-byte changes to its checkpoint.
+// Goal: a log's checkpoint file, which caches state such as the producer state, survives a restart.
+// It is deleted when the log is reset, and ignored if it is corrupt.
+// Method: a log on a simulated disk goes through shutdowns and power failures, and each byte of its
+// checkpoint is corrupted in turn.
 import { describe, expect, test } from 'vitest';
 import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
@@ -8,7 +9,7 @@ import { dumpLog } from '../../../src/storage/dump/dump-log-files.ts';
 import { BOOTSTRAP, DIRECTORY, LogRig, openLog } from '../../support/log-rig.ts';
 
 const PATH = `${DIRECTORY}/producer-state`;
-/** Version 1, below offset 5, no producers. */
+/** An encoded producer state: format version 1, end offset 5, and no producers. */
 const STATE = Uint8Array.of(0, 1, 0, 0, 0, 0, 0, 0, 0, 5, 0, 0, 0, 0);
 
 async function rigWithCheckpoint(): Promise<LogRig> {

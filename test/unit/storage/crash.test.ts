@@ -1,7 +1,8 @@
 // Goal: after a crash at any point, the log recovers to a prefix that includes everything it had
-// reported as durable. Method: run a script on a simulated disk. At every operation that changes
-// the disk, take images of what a crash would leave, in every extreme case and some torn mixtures.
-// Open each image, also with a second crash during recovery.
+// reported as durable.
+// Method: run a script on a simulated disk. At every operation that changes the disk, copy the disk
+// as a crash would leave it. The copies keep all, none or a random part of the unsynced changes.
+// Then recover the log from each copy. Some recoveries are interrupted by a second crash.
 import { describe, expect, it } from 'vitest';
 import { offset, term } from '../../../src/model/branded-id-and-offset-types.ts';
 import { position } from '../../../src/model/log-position.ts';
@@ -36,7 +37,11 @@ const CUTS: readonly PowerCut[] = [
 const IS_DEEP = process.env['STORAGE_TESTS'] === 'deep';
 const TORN_DRAWS = IS_DEEP ? 8 : 2;
 const RECOVERY_CRASHES_EVERY = IS_DEEP ? 5 : 71;
-/** Must not divide the number of images per operation, so that every kind of image gets sampled. */
+/**
+ * With the journal enabled, only every n-th disk image is checked. Each disk operation yields the
+ * same sequence of crash types, seven by default. Choose an n that has no common factor with that
+ * count, so that every crash type gets checked.
+ */
 const JOURNAL_IMAGES_EVERY = IS_DEEP ? 1 : 4;
 const RECOVERY_REPEATED_EVERY = IS_DEEP ? 1 : 4;
 
@@ -175,7 +180,7 @@ describe(
       });
     });
 
-    it('during a truncation that is requested while appends are still in flight', async () => {
+    it('when the log is truncated while appends are still in flight', async () => {
       await checkAll(async (rig) => {
         rig.append(rig.maker.batches(4));
         await Promise.resolve();
@@ -226,7 +231,8 @@ describe(
         }
       };
       await appendOneByOne();
-      // The second segment, [2, 4), has an index, which the kernel writes back sooner or later.
+      // Sync the index files of the second segment (offsets 2 and 3), as the kernel would
+      // eventually do. The old index then survives the power failure below.
       for (const ending of ['index', 'timeindex']) {
         const file = await rig.disk.open(`${DIRECTORY}/00000000000000000002.${ending}`, 'write');
         await file.sync();

@@ -39,7 +39,10 @@ async function cutFile(disk: SimDisk, path: string, size: number): Promise<void>
   await file.close();
 }
 
-/** Three group writes in one segment: (0,0) to (0,1)..(2,0), to (4,0), to (7,0). */
+/**
+ * Builds a log with one segment in three synced writes, which end at offsets 2, 4 and 7. Returns
+ * the log's end position and the file size after each write.
+ */
 async function smallLog(): Promise<{ rig: LogRig; ends: Position[]; sizes: number[] }> {
   const rig = await new LogRig(new SimDisk()).open();
   const ends: Position[] = [];
@@ -171,7 +174,8 @@ describe('a flipped bit', () => {
     await rig.log.close();
     const outcomes = new Map<string, Set<string>>();
     for (const { name } of await rig.disk.list(DIRECTORY)) {
-      // For that file, only the name matters.
+      // Skip the segments, which the tests above cover. Skip the `newest-*` marker file too,
+      // because all of its information is in its name.
       if (name.endsWith('.log') || name.startsWith('newest-')) continue;
       const seen = new Set<string>();
       outcomes.set(name, seen);
@@ -190,7 +194,7 @@ describe('a flipped bit', () => {
     });
   });
 
-  it('in the uncached part of an open log fails only the read that hits it', async () => {
+  it('on disk fails only the reads that include the damaged batch, while the log is open', async () => {
     const rig = await new LogRig(new SimDisk()).open();
     await rig.log.close();
     await rig.reopen({ tailCacheBytes: 0 });

@@ -1,4 +1,5 @@
-// Goal: a history keeps what fits, reads past damage, and affects nothing else when its disk fails.
+// Goal: the broker's event history files stay within their size limit, and readers skip damaged
+// lines. A disk error loses only the events that were being written.
 import { expect, test } from 'vitest';
 import { SimDisk } from '../../../src/sim/disk.ts';
 import { dumpLog, type DumpLine } from '../../../src/storage/dump/dump-log-files.ts';

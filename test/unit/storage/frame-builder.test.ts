@@ -1,5 +1,8 @@
-// Goal: a journal write matches its format, whichever entries are copied into the buffer. Method:
-// random writes through one builder, compared with the encoders of runs, cuts and headers.
+// Goal: FrameBuilder produces a correctly formatted journal write, both for small batches, which it
+// copies into its buffer, and for large batches, which it does not copy.
+//
+// Method: build random writes with one FrameBuilder, and compare the bytes with the result of
+// encoding each part of the write separately.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { term, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
@@ -21,7 +24,10 @@ const START = position(2 ** 40, 3);
 const PLACE = { sequence: 9, salt: 77, needed: 5 };
 const WRITTEN_MS = 1_800_000_000_000;
 
-/** 0 stands for a marker. */
+/**
+ * Builds one log entry per size: a batch with a value of that size, or a `term-start` entry if the
+ * size is 0.
+ */
 function entriesOf(sizes: readonly number[]): LogEntry[] {
   let end = START;
   return sizes.map((size) => {

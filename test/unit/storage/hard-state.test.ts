@@ -1,5 +1,8 @@
-// Goal: a durable vote is never forgotten, and a store that has lost one reports it and does not
-// open. Method: change and truncate the file at every byte, and crash at every operation.
+// Goal: the store never silently loses a durable Raft vote. If its file has lost one, the store
+// fails to open.
+//
+// Method: corrupt and truncate the file at every byte, and simulate a crash at every disk
+// operation.
 import { describe, expect, it } from 'vitest';
 import { nodeId, term, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
 import type { HardState } from '../../../src/model/log-entry.ts';
@@ -132,7 +135,10 @@ describe('the hard-state store', () => {
   });
 });
 
-/** The header, the sync mark, and the blocks followed by a few of the trailing zeros. */
+/**
+ * The byte positions that the tests corrupt or truncate at. They cover the header, the sync mark,
+ * the data blocks, and the start of the zero padding.
+ */
 const USED = [
   ...Array.from({ length: 24 }, (_, i) => i),
   ...Array.from({ length: 20 }, (_, i) => 4090 + i),
@@ -161,7 +167,7 @@ describe('a damaged hard-state file', () => {
     }
   }
 
-  it('with any bit flipped is either rejected or returns the last written term and vote', async () => {
+  it('with a flipped bit is either rejected or still yields the last written term and vote', async () => {
     const { disk } = await written();
     let refused = 0;
     for (const at of USED) {
@@ -202,7 +208,8 @@ describe('a damaged hard-state file', () => {
         if (seen !== undefined) expect(seen, `lost at ${at}`).toEqual([vote(4, 1), vote(9)]);
       }
     }
-    // The header, the sync mark, the blocks, and the page after them.
+    // The file is rejected if the header (page 0) or the data blocks (page 2) are overwritten. It
+    // is still readable if the sync mark (page 1) or the unused page 3 is overwritten.
     expect(outcomes.slice(0, 4)).toEqual([false, true, false, true]);
   });
 });

@@ -1,6 +1,7 @@
-// Goal: files with impossible values but valid checksums are reported as damage, and removing an
-// empty leftover never removes a valid segment. Method: a log on a simulated disk, with one file
-// changed or added (all cases were found by fuzzing).
+// Goal: a file that has a valid checksum but impossible values is reported as corrupt. When
+// recovery deletes an empty leftover file, it must not delete a valid segment.
+//
+// Method: change or add one file in a log on a simulated disk. All cases were found by fuzzing.
 import { describe, expect, it } from 'vitest';
 import { crc32c } from '../../../src/base/crc32c.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
@@ -25,7 +26,10 @@ import { DIRECTORY, openLog, SMALL } from '../../support/log-rig.ts';
 
 const IDENTITY = encodePartitionIdentity(GROUP);
 
-/** A seal with one field overwritten and a valid checksum. */
+/**
+ * Builds a segment block header (`Seal`), overwrites the field at byte `at` with `value`, and
+ * recomputes the checksum.
+ */
 function sealWith(at: number, value: number): Uint8Array {
   const bytes = new Uint8Array(SEAL_BYTES);
   const place = { prev: ORIGIN, prevTerm: term(1), synced: ORIGIN, writtenMs: 5 };
@@ -46,7 +50,7 @@ describe('the header that precedes a group of entries in a segment file', () => 
     expect(() => decodeSeal(sealWith(at, value), 0, IDENTITY)).toThrow(LogDamage);
   });
 
-  it('with valid values is decoded', () => {
+  it('is decoded successfully if all of its values are valid', () => {
     expect(decodeSeal(sealWith(40, 7), 0, IDENTITY)).toMatchObject({ prevTerm: 7 });
   });
 });
@@ -101,7 +105,7 @@ describe('a segment file outside the offset range of the log', () => {
     expect(names).not.toContain('00000000000000000000.log');
   });
 
-  it('makes opening the log fail if the file is below the log start offset and is not empty', async () => {
+  it('causes a corruption error on open if the file is not empty and precedes the log start offset', async () => {
     const { disk } = await retainedLog();
     await put(disk, '00000000000000000000.log', new Uint8Array(300));
     await expect(openLog(disk)).rejects.toThrow(LogDamage);

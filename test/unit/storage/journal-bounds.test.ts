@@ -1,6 +1,7 @@
-// Goal: a restart detects missing journal files, and never rejects a state that a crash could
-// leave. Method: several logs share a journal with small files and a maintained `journal-files`.
-// The test crashes at every operation and removes files afterward.
+// Goal: on restart, the broker detects missing journal (write-ahead log) files, but still recovers
+// from any ordinary crash.
+// Method: several logs share one journal, and the file `journal-files` records which journal writes
+// must exist. The tests delete journal files or simulate a power failure, and then restart.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { SimDisk } from '../../../src/sim/disk.ts';
 import { replaceFile } from '../../../src/storage/disk/checksummed-binary-file.ts';
@@ -31,7 +32,10 @@ describe('a journal that records the range of its files in a bounds file', () =>
     for (let round = 0; round < rounds; round += 1) await running.appendToEach(makers);
   }
 
-  /** Starts after deleting the journal files that match `isLost`. */
+  /**
+   * Simulates a power failure, deletes the journal files that match `isLost`, and then restarts the
+   * process.
+   */
   async function startWithout(isLost: (name: string, i: number) => boolean): Promise<Process> {
     const after = disk.clone('power', { data: 'synced', entries: 'synced' });
     const names = await filesIn(after, JOURNAL);
@@ -45,9 +49,10 @@ describe('a journal that records the range of its files in a bounds file', () =>
     ['all its files', () => true],
     ['its newest file', (_name: string, i: number) => i === 1],
     ['its oldest file', (_name: string, i: number) => i === 0],
-  ])('refuses to start after losing %s', async (_what, isLost) => {
+  ])('fails to start if it has lost %s', async (_what, isLost) => {
     const running = await new Process(disk).start(BOUNDED);
-    // Both journal files are needed while no log can write to its own files.
+    // Block writes to the segment files, so that the records exist only in the journal and neither
+    // journal file can be deleted.
     holdWrites(disk, '.log');
     while ((await filesIn(disk, JOURNAL)).length < 2) await running.appendToEach(makers);
     await expect(startWithout(isLost)).rejects.toThrow(StorageRefused);
@@ -85,8 +90,9 @@ describe('a journal that records the range of its files in a bounds file', () =>
     }
   });
 
-  it('overwrites an outdated bounds file after a downgrade, so that no records are lost in a later power cut', async () => {
-    // Simulate an older version having run in between.
+  it('loses no records in a power failure, even if an older release had left the bounds file out of date', async () => {
+    // Write an outdated bounds file. This is what an older broker version leaves behind, because it
+    // does not update the file.
     await replaceFile(disk, '/data', JOURNAL_FILES, encodeBounds({ from: 70, to: 80 }));
     const running = await new Process(disk).start({ fileBytes: 2000 });
     await appendTo(running, 5);
@@ -98,7 +104,7 @@ describe('a journal that records the range of its files in a bounds file', () =>
     expect(last.logs.map((log) => log.lastPosition.nextOffset)).toEqual([20, 20, 20, 20, 20]);
   });
 
-  it('recovers after a power failure if the bounds file was created during the removal of an old journal file', async () => {
+  it('can be reopened after a power failure that follows creating the bounds file while an old journal file is being removed', async () => {
     const running = await new Process(disk).start({ fileBytes: 2000 });
     const kept = new Promise<SimDisk>((resolve) => {
       disk.onOperation(({ operation, path }) => {

@@ -41,7 +41,8 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
         synced: running.logs.map((log) => log.syncedPosition.nextOffset),
       });
     });
-    // The entries have equal sizes, so that old ones lie exactly where new ones are expected.
+    // All entries have the same size. The stale entries in a reused journal file therefore start
+    // exactly where new entries would, so recovery could mistake them for new ones.
     while (images.length < 60) await running.appendToEach(makers, { batches: 1 });
     for (const image of images) {
       const next = await new Process(image.disk).start();
@@ -94,7 +95,7 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
       return new Process(after).start();
     }
 
-    it('still opens if its entries were flushed to segment files well before the restart', async () => {
+    it("can still be opened if all its entries had already been copied to the partitions' segment files", async () => {
       const running = await new Process(disk).start();
       for (let round = 0; round < 5; round += 1) await running.appendToEach(makers);
       running.later(10_000);
@@ -159,7 +160,7 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
     expect(next.logs[0]!.lastPosition).toEqual(running.logs[0]!.lastPosition);
   });
 
-  it("flushes a partition's entries to its segments even if a new journal file was started while the partition was opening", async () => {
+  it("copies a partition's entries to its segment files even if the journal rolled while the partition was being opened", async () => {
     const running = await new Process(disk).start({ count: 1 });
     const list = disk.list.bind(disk);
     let release = (): void => {};
@@ -203,7 +204,8 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
     const [name] = await filesIn(disk, JOURNAL);
     const path = `${JOURNAL}/${name}`;
     const node = disk.fileAt(path)!;
-    // Zeros follow the cut, which is the last write.
+    // Corrupt the last nonzero byte of the journal file. It belongs to the deletion record, which
+    // was the last write.
     disk.corrupt(
       path,
       node.read(0, node.size).findLastIndex((byte) => byte !== 0),
@@ -258,11 +260,11 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
     expect(warnings).toEqual([]);
   });
 
-  it("prevents retention from moving a log's start offset while that log is waiting to be reset", async () => {
+  it('keeps retention from advancing the log start offset while a reset of that log is pending', async () => {
     const running = await new Process(disk).start({ fileBytes: 2000, count: 1 });
     const log = running.logs[0]!;
     const recorder = running.recorders[0]!;
-    // This is too large for the journal.
+    // This batch is too large for the journal, so it is written directly to a segment file.
     log.append(makers[0]!.batches(1, { valueBytes: 40_000 }));
     await recorder.synced();
     log.configure({ ...SETTINGS, segmentBytes: 1000, retentionBytes: 0 });
@@ -295,8 +297,9 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
 
   describe('with a large backlog of entries for logs that are not open yet', () => {
     /**
-     * A restart after a crash, with only the first log open. The last log has little data in the
-     * journal, and the others have a lot.
+     * Simulates a crash and a restart, after which only the first log is opened. The journal still
+     * holds a large backlog for the other logs, except for the last log, which has only a few
+     * entries.
      */
     async function startWithMuch(): Promise<{ running: Process; writes: () => number }> {
       await (await new Process(disk).start()).appendToEach(makers);
@@ -312,7 +315,7 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
       return { running, writes: () => writes };
     }
 
-    it('keeps those entries across a restart without copying them to new journal files', async () => {
+    it('still has the backlog after a restart, and does not copy it to new journal files', async () => {
       const { running, writes } = await startWithMuch();
       expect(writes()).toBeLessThan(100);
       await running.stop();

@@ -1,6 +1,6 @@
-// Goal: whatever happens to a log between enlisting and the journal taking its entries, the right
-// entries end up on disk and nothing hangs. Method: one log's write is held up so that another log
-// has to wait.
+// Goal: a log can be changed while it waits for its turn to write to the shared journal
+// (write-ahead log). The correct entries must still reach the disk, and nothing may hang.
+// Method: the test blocks one log's journal write, so that a second log has to wait.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { offset, term } from '../../../src/model/branded-id-and-offset-types.ts';
 import { ORIGIN, position } from '../../../src/model/log-position.ts';

@@ -109,7 +109,10 @@ describe('the journal (the write-ahead log that all partitions share)', () => {
   });
 
   describe('while a partition log is writing journaled entries to its segment files', () => {
-    /** Writes to the log's own files are held up, while small writes go to the journal. */
+    /**
+     * Starts a log and appends small batches, which go to the journal. Writes to the log's segment
+     * files are blocked until the test calls `go`.
+     */
     async function writeBeside(): Promise<{ running: Process; writes: number[]; go: () => void }> {
       const running = await new Process(disk).start({ fileBytes: 40_000, count: 1 });
       let go = (): void => {};
@@ -192,7 +195,7 @@ describe('the journal (the write-ahead log that all partitions share)', () => {
     for (const log of next.logs) expect(log.lastPosition).toEqual(position(18, 0));
   });
 
-  it('is reported as damaged by `log dump` only after one of its bytes is corrupted', async () => {
+  it('passes the `log dump` check while it is intact, and fails it once a byte is corrupted', async () => {
     const running = await new Process(disk).start({ fileBytes: 20_000 });
     for (let round = 0; round < 30; round += 1) await running.appendToEach(makers);
     const lines: string[] = [];
@@ -257,7 +260,8 @@ describe('the journal (the write-ahead log that all partitions share)', () => {
 
   it("detects a gap at startup between the end of a partition's segment files and the partition's first entry in the journal", async () => {
     const running = await new Process(disk).start({ fileBytes: 1400 });
-    // These fill a journal file, which is deleted once the logs have written their own files.
+    // Fill the first journal file. It is deleted below, once its entries have been copied to the
+    // partitions' segment files.
     for (let round = 0; round < 2; round += 1) await running.appendToEach(makers);
     running.later(10_000);
     for (const log of running.logs) await log.storeCheckpoint(new Uint8Array(1));

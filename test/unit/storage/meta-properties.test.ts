@@ -1,5 +1,5 @@
-// Goal: a data directory is formatted once and identifies its broker, and anything else is rejected
-// with a one-sentence reason.
+// Goal: a data directory can be formatted only once, and then identifies its broker. An invalid
+// directory is rejected with a one-sentence reason.
 import { describe, expect, it } from 'vitest';
 import { nodeId, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';

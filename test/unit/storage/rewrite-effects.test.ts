@@ -1,5 +1,6 @@
-// Goal: a rewrite does no more I/O than it needs, delays neither appends nor reads, and leaves a segment whose damage is detected.
-// Method: logs on a simulated disk that counts reads and can hold up renames.
+// Goal: a segment rewrite does no unnecessary I/O, and does not delay appends or reads. If the
+// rewritten segment is corrupted later, the corruption is detected.
+// Method: logs on a simulated disk that counts reads and can delay renames.
 import { describe, expect, it } from 'vitest';
 import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
 import { ORIGIN, type Position } from '../../../src/model/log-position.ts';
@@ -64,7 +65,7 @@ describe('a segment rewrite during compaction', () => {
   it('neither writes nor syncs a segment from which no record is removed', async () => {
     const { disk, rig, log } = await filled(1 << 21, 40, 10_000);
     await log.rewriter.closeOpen();
-    // The index files follow in the background.
+    // Wait for the closed segment's index files, which are written in the background.
     await turnsOfTimers(1);
     const operations: string[] = [];
     disk.onOperation(({ operation }) => operations.push(operation));

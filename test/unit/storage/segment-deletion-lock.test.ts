@@ -1,4 +1,6 @@
-// Goal: changes to the files of a log never overlap, and none builds on one that is half done. Method: changes that the test controls.
+// Goal: operations on a log's files run one at a time, and no operation runs on files that a failed
+// operation left half changed. Method: pass the lock fake operations that succeed or fail as the
+// test chooses.
 import { expect, it, vi } from 'vitest';
 import { DiskFault } from '../../../src/platform/disk.ts';
 import { LayoutLock } from '../../../src/storage/segment-deletion-lock.ts';

@@ -1,5 +1,5 @@
-// Goal: how the log uses its disk: what goes into one write, when segments are rolled and deleted,
-// what a failure does, and that reads racing with changes get correct data or none.
+// Goal: the log batches its writes, rolls and deletes segments at the right time, and handles disk
+// failures. A read that races with a change to the log never returns wrong data.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
@@ -71,7 +71,7 @@ describe('when a log is written', () => {
     expect(recorder.persistedCalls).toEqual([{ position: position(256, 0), term: 1 }]);
   });
 
-  it('entries that arrive during a sync are batched into the next one', async () => {
+  it('entries that arrive during a disk sync are written together and share the next sync', async () => {
     const disk = new SimDisk();
     const { log, recorder, maker } = await open(disk);
     log.append(maker.batches(1));
@@ -188,7 +188,8 @@ describe('the newest entries', () => {
       const onlyTheFirst = [true, ...Array.from({ length: 7 }, () => false)];
       await write(opened);
       expect(await write(opened, read)).toEqual(onlyTheFirst);
-      // A briefly slow reader still counts as active.
+      // The reader pauses for a few writes. The log keeps caching new entries, so the next reads do
+      // not need the disk.
       await write(opened);
       expect(await write(opened, read)).not.toContain(true);
       for (let count = 0; count < 8; count += 1) await write(opened);
@@ -230,7 +231,8 @@ describe('a disk that fails', () => {
     await rig.recorder.synced();
     expect(rig.recorder.failures.length).toBe(1);
     rig.disk.crash('process');
-    // The two batches are still in the page cache, so recovery finds them and calls them synced.
+    // The two unsynced batches are still in the page cache, so recovery finds them and reports them
+    // as durable. They must then survive a power loss.
     await rig.reopen();
     expect(rig.log.lastPosition).toEqual(position(5, 0));
     const after = rig.disk.clone('power', { data: 'synced', entries: 'synced' });
@@ -252,7 +254,7 @@ describe('a disk that fails', () => {
     }
   });
 
-  it('during a truncation makes the log report a failure, and the log can still be reopened after a crash', async () => {
+  it('during a truncation causes a log failure, but the log can be reopened after a crash', async () => {
     const rig = await new LogRig(new SimDisk()).open();
     for (let n = 0; n < 2; n += 1) {
       rig.append(rig.maker.batches(1));
@@ -350,7 +352,7 @@ describe('retention', () => {
     return rig;
   }
 
-  it('by time deletes the segments whose newest record is older than retention.ms, and leaves the later segments readable', async () => {
+  it('deletes only the segments whose newest record is older than retention.ms', async () => {
     const rig = await sixSegments();
     rig.log.configure({ ...SMALL, retentionMs: 200 });
     await rig.log.enforceRetention(502, position(12, 0), () => rig.log.baseState);
@@ -361,7 +363,7 @@ describe('retention', () => {
     expect(await rig.log.readBatches(offset(6), offset(12), 1)).toHaveLength(1);
   });
 
-  it('by size keeps at least retention.bytes of data', async () => {
+  it('keeps at least retention.bytes of data when it deletes segments by size', async () => {
     const rig = await sixSegments();
     rig.log.configure({ ...SMALL, retentionBytes: rig.log.sizeBytes / 2 });
     await rig.log.enforceRetention(0, position(12, 0), () => rig.log.baseState);

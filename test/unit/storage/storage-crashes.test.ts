@@ -1,6 +1,7 @@
-// Goal: no crash, fault or damage makes the storage lose data that it reported as durable, or serve
-// data that was not written. Method: a few runs of each subject in test/storage-crashes. `npm run
-// storage-crashes` runs any number of them.
+// Goal: despite crashes, disk faults and corruption, the storage layer never loses data that it
+// reported as durable, and never serves data that was not written.
+// Method: a few runs of each scenario in test/storage-crashes. For more runs, use `npm run suite --
+// storage-crashes`.
 import { beforeAll, describe, expect, it } from 'vitest';
 import { useNativeCrc32c } from '../../../src/nodejs/native-crc32c.ts';
 import { Figures } from '../../storage-crashes/statistics.ts';

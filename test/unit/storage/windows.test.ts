@@ -1,5 +1,6 @@
-// Goal: a log works under Windows' rules for open files, also while it is being read or compacted.
-// Method: a simulated disk that enforces the rules, and whose reads take several timer turns.
+// Goal: a log works on Windows, where open files cannot be deleted or replaced, even while the log
+// is being read or compacted.
+// Method: a simulated disk that enforces these restrictions and has slow reads.
 import { describe, expect, it } from 'vitest';
 import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
 import { ORIGIN, position } from '../../../src/model/log-position.ts';

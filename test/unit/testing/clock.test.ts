@@ -1,5 +1,5 @@
-// Goal: the application under test runs on its cluster's clock. Method: an application sends a
-// delayed reminder, in both kinds of cluster.
+// Goal: the application under test can use the test cluster's clock. Method: an application sends a
+// delayed reminder, both in a `startCluster` cluster and in a `simulate` cluster.
 import { afterEach, expect, it, vi } from 'vitest';
 import { simulate, startCluster, type ClusterClock } from '../../../src/testing/index.ts';
 

@@ -1,5 +1,6 @@
-// Goal: the faults and the clock that flotilla/testing offers to users work as documented. Method:
-// apply each to a startCluster cluster, and test the driven clock on its own.
+// Goal: the fault injection and the adjustable clock of flotilla/testing work as documented.
+// Method: inject each fault into a cluster from `startCluster`, and test `DrivenClock` in
+// isolation.
 import { describe, expect, it } from 'vitest';
 import { DrivenClock } from '../../../src/testing/advanceable-clock.ts';
 import { millisecondsOf, type Duration } from '../../../src/testing/parse-duration.ts';
@@ -35,7 +36,8 @@ describe('crashing a broker in a test cluster', () => {
     await using cluster = await startCluster({ topics: { orders: 1 } });
     const leader = await cluster.leaderOf('orders');
     cluster.slowDisk(leader, HOUR_MS);
-    // The other two are a majority without the leader's disk.
+    // The write is acknowledged although the leader's disk is stalled, because the two followers
+    // form a majority.
     await write(cluster, 'kept by the others');
     await cluster.crash(leader);
     cluster.slowDisk(leader, 0);

@@ -67,7 +67,7 @@ describe('a network link that is cut', () => {
     expect(far.texts).toEqual(['a', 'b']);
   });
 
-  it('keeps a server from noticing that its client was killed until the link is restored', async () => {
+  it('prevents a server from noticing that its client was killed until the link is restored', async () => {
     const links = makeLinks();
     const { near, far } = await makePair(links);
     links.network.cut(CLIENT, SERVER);

@@ -34,7 +34,7 @@ async function readAll(cluster: SimulatedCluster): Promise<string[]> {
 const ONE_TOPIC = { topics: { orders: 1 } } as const;
 
 describe('simulate', () => {
-  it('the same seed gives the same run, and another seed a different one', async () => {
+  it('produces the same trace for the same seed, and a different trace for a different seed', async () => {
     const incarnation = async (seed: number): Promise<string> => {
       let trace = '';
       await simulate({ ...ONE_TOPIC, seed }, async (cluster) => {
@@ -58,7 +58,7 @@ describe('simulate', () => {
     expect(other).not.toBe(first);
   });
 
-  it('an isolated leader is replaced, and acknowledged records survive crashes with torn writes', async () => {
+  it('a test can isolate a leader and crash all brokers with torn writes, and no acknowledged record is lost', async () => {
     await simulate({ ...ONE_TOPIC, seed: 1, runs: 5 }, async (cluster) => {
       await send(cluster, 'before');
       const isolated = await cluster.isolateLeader('orders');
@@ -159,7 +159,7 @@ describe('a failing test', () => {
     await expect(forever).rejects.toThrow(/had not finished after 2s of virtual time; wait with/);
   });
 
-  it('fails with a TestingError if it uses the cluster after the simulation has ended', async () => {
+  it('gets a TestingError if it uses the cluster after the simulation has ended', async () => {
     let kept: SimulatedCluster | undefined;
     await simulate({ brokers: 1 }, async (cluster) => void (kept = cluster));
     await expect(kept!.kill(1)).rejects.toThrow(TestingError);

@@ -1,6 +1,7 @@
-// Goal: after an incarnation ends, nothing of the broker runs: no timer fires, no disk operation
-// starts or completes, and no file stays open. Method: an incarnation on a simulated disk that only
-// makes progress when the test lets it.
+// Goal: a killed test broker does nothing more. No timer fires, no disk operation starts or
+// completes, and no file stays open.
+// Method: ends an `Incarnation` (one run of a broker) on a simulated disk, where the test controls
+// when a sync completes.
 import { expect, it } from 'vitest';
 import { NodeClock } from '../../../src/nodejs/clock.ts';
 import type { Disk, DiskFile } from '../../../src/platform/disk.ts';
@@ -56,7 +57,8 @@ it("a test broker's timers do not fire after the broker is killed", async () => 
   incarnation.clock.setTimer(0, () => fired.push('too late'));
   await incarnation.end();
   incarnation.clock.setTimer(0, () => fired.push('after the end')).cancel();
-  // A timer that was set later has fired when this one has.
+  // Wait for a real timer that is due after all the timers above, so that they have had time to
+  // fire.
   await new Promise<void>((resolve) => {
     new NodeClock().setTimer(1, resolve);
   });

@@ -71,7 +71,7 @@ describe.each(['memory', 'disk'] as const)('with storage %s', (storage) => {
 });
 
 describe('kill and stop', () => {
-  it('a kill cuts client connections, and the broker is unreachable until it restarts', async () => {
+  it('killing a broker closes its client connections, and makes it unreachable until it is restarted', async () => {
     await using cluster = await startCluster();
     const client = await cluster.client({ broker: 2 });
     await cluster.kill(2);
@@ -133,7 +133,7 @@ describe('a network partition', () => {
     expect(await cluster.leaderOf('orders')).not.toBe(old);
   });
 
-  it('a write to a leader that is cut off from the majority fails, and readers never see its record', async () => {
+  it('that isolates the leader makes a write to that leader fail, and readers never see the record', async () => {
     await using cluster = await startCluster({ topics: { orders: 1 } });
     const leader = await cluster.leaderOf('orders');
     const client = await cluster.client({ broker: leader });
@@ -152,7 +152,7 @@ describe('a network partition', () => {
 });
 
 describe('the options of startCluster', () => {
-  it('topics have the replicas and settings that they were given', async () => {
+  it('set the replication factor and configs of the initial topics', async () => {
     await using cluster = await startCluster({
       topics: { small: { replicationFactor: 1, configs: { 'retention.ms': '1234' } } },
     });
@@ -175,7 +175,7 @@ describe('the options of startCluster', () => {
     }
   });
 
-  it('brokers get the settings from `config`', async () => {
+  it('include `config`, whose settings are applied to the brokers', async () => {
     await using cluster = await startCluster({ brokers: 1, config: { 'num.partitions': 7 } });
     const client = await cluster.client();
     expect((await client.createTopic({ name: 'later' })).partitionCount).toBe(7);
@@ -189,7 +189,7 @@ describe('the options of startCluster', () => {
     expect(other.clusterId).not.toBe(first.clusterId);
   });
 
-  it('brokers log only to the `log` callback', async () => {
+  it("include a `log` callback that receives the brokers' log lines", async () => {
     const lines: string[] = [];
     await using _ = await startCluster({ brokers: 1, log: (line) => lines.push(line) });
     expect(lines.some((line) => line.includes('role-changed') && line.includes('"broker":1'))).toBe(
@@ -227,7 +227,7 @@ describe('disposing a cluster', () => {
   });
 });
 
-describe('a test cluster throws a one-sentence error that says how to fix the mistake', () => {
+describe('a test cluster throws a helpful error', () => {
   it.each<[object, string]>([
     [{ brokers: 0 }, 'A test cluster cannot have 0 brokers; give a number from 1 to 15.'],
     [
@@ -258,7 +258,7 @@ describe('a test cluster throws a one-sentence error that says how to fix the mi
     await expect(startCluster(options as ClusterOptions)).rejects.toThrow(sentence);
   });
 
-  it('for a topic that the brokers reject, and nothing is left running', async () => {
+  it('for a topic name that the brokers reject', async () => {
     await expect(startCluster({ topics: { 'no spaces': 1 } })).rejects.toThrow(/no spaces/);
   });
 

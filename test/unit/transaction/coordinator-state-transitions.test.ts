@@ -1,6 +1,7 @@
-// Goal: the coordinator responds as Kafka's does in every state, and never lets two producers use
-// one transactional id. Method: the pure rules, with markers written as soon as a request waits for
-// them.
+// Goal: the transaction coordinator responds like Kafka's in every state, and never lets two
+// producers use the same transactional id at once.
+// Method: the tests call the pure state transition functions directly. When a request has to wait
+// for transaction markers, the test treats them as written immediately.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { BrokerError } from '../../../src/model/errors.ts';
@@ -98,7 +99,10 @@ function shown(request: () => ProducerIdentity): string {
 
 const at = (producerEpoch: number, producerId = 1) => ({ producerId, producerEpoch });
 
-/** The state at epoch 1, after the producer was bumped from epoch 0. */
+/**
+ * Returns a coordinator whose producer is at epoch 1. `last` is the operation that bumped the epoch
+ * from 0: InitProducerId, a commit or an abort.
+ */
 function after(last: 'init' | TransactionOutcome): Coordinator {
   const coordinator = new Coordinator();
   coordinator.init();
@@ -141,7 +145,7 @@ describe('EndTxn when no transaction is open', () => {
     ['abort', ['1/1', '1/2', 'INVALID_TXN_STATE', 'INVALID_TXN_STATE']],
     ['commit', ['INVALID_TXN_STATE', '1/2', '1/1', 'INVALID_TXN_STATE']],
   ] as const)(
-    'under KIP-890 is rejected unless it is a retry or an abort at the current epoch (previous operation: %s)',
+    'is rejected under KIP-890, unless the request is a retry or an abort at the current epoch (previous operation: %s)',
     (last, answers) => {
       const asked = (['abort', 'commit'] as const).flatMap((outcome) =>
         [at(0), at(1)].map((producer) => shown(() => after(last).end(producer, outcome))),

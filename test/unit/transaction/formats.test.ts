@@ -1,6 +1,8 @@
-// Goal: the stored formats of transactions do not change, and are read back as written. Method: one
-// pinned sample of each format. Kafka's own classes can read the key, the value, and the marker's
-// key and value.
+// Goal: the on-disk formats for transactions do not change, and the data is read back as it was
+// written.
+//
+// Method: compare one sample of each format with fixed bytes. Kafka's own classes can decode the
+// keys and values of the `__transaction_state` record and of the transaction marker.
 import { expect, test } from 'vitest';
 import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
 import {

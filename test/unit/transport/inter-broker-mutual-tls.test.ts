@@ -153,7 +153,7 @@ describe('the certificate of a broker', () => {
     await expect(peerWith({ names })).rejects.toThrow(/names no host of peer.ssl.names/);
   });
 
-  it('tells the accepting broker which host names the caller is allowed to use, if peer.ssl.names is not set', async () => {
+  it('determines which host names are accepted for that broker when peer.ssl.names is not set', async () => {
     const [caller, called] = [await peerWith(), await peerWith()];
     const accepted = new Promise<Connection>((resolve, reject) => {
       called.network
@@ -170,7 +170,7 @@ describe('the certificate of a broker', () => {
     ]);
   });
 
-  it('may be expired during the migration to TLS, in which case connections fall back to plaintext', async () => {
+  it('does not block connections during the migration to TLS, even if it has expired', async () => {
     const bad = await peerWith({ mode: 'accept', certificate: validFor(-DAY_MS) });
     const good = await peerWith({ mode: 'accept' });
     expect(await greet(good.network, bad.network)).toBe('hello');

@@ -1,6 +1,6 @@
-// Goal: a broker starts only with matching TLS files, and otherwise says what is wrong. Renewed
-// files are used once they are complete, and broken ones never. Method: files on disk that are
-// polled every few milliseconds.
+// Goal: a broker starts only if its certificate and key match, and otherwise reports what is wrong.
+// It loads renewed TLS files once they are completely written, and never loads invalid ones.
+// Method: the tests write real files, which the watcher polls every few milliseconds.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';

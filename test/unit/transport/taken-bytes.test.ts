@@ -1,4 +1,5 @@
-// Goal: progress is visible while a client reads a large response slowly, including over TLS.
+// Goal: a connection's count of sent bytes advances while a client slowly reads one large response,
+// over both TCP and TLS.
 // Method: real sockets, and a client that reads part of one write and then stops.
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { connect as connectTls, createServer as createTlsServer } from 'node:tls';

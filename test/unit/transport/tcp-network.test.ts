@@ -45,7 +45,10 @@ async function listening(options: Partial<TcpNetworkOptions> = {}): Promise<Sett
   return { ears, listener, connect };
 }
 
-/** A process that listens and is stopped: once its short queue is full, the kernel drops every further SYN. */
+/**
+ * Starts a process that listens on a port, and then suspends the process. Once its short accept
+ * queue is full, the kernel drops every further SYN, so connection attempts hang.
+ */
 async function listenAndStop(): Promise<number> {
   const script = `const server = require('node:net').createServer().listen(
     { host: '127.0.0.1', port: 0, backlog: 1 }, () => console.log(server.address().port))`;
@@ -62,7 +65,7 @@ async function listenAndStop(): Promise<number> {
   return port;
 }
 
-/** An external server that hands over its accepted sockets. */
+/** Starts a plain Node TCP server on a free port, and passes each accepted socket to `take`. */
 async function relisten(_: Address, take: (socket: Socket) => void): Promise<Address> {
   const server = createServer((socket) => take(socket)).listen(0, '127.0.0.1');
   cleanups.push(() => server.close());
@@ -237,7 +240,8 @@ describe('TcpNetwork', () => {
     await once(third, 'close');
     expect(ears.length).toBe(2);
     ears[0]!.connection.close('room for another');
-    // New connections are rejected until that one has closed.
+    // Keep retrying, because the server rejects new connections until the close above has
+    // completed.
     while (ears.length < 3) {
       await connect();
       await sleep(clock, 5);

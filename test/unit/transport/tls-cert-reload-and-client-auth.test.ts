@@ -1,5 +1,5 @@
-// Goal: TLS clients get the right identity, and idle connections do no harm. Method: an in-process
-// listener, silent sockets, and clients with and without certificates.
+// Tests that a TLS listener identifies clients correctly with and without certificates, and that
+// connections that send nothing cannot block other clients. The listener runs in the test process.
 import { once } from 'node:events';
 import { createConnection, type Socket } from 'node:net';
 import { connect, type ConnectionOptions } from 'node:tls';

@@ -103,10 +103,10 @@ function explainAbsence(
 ): Finding | undefined {
   const { who, heardAtMs, sessionTimeoutMs } = member;
   const silentMs = nowMs - heardAtMs;
-  // Report a member once it has been silent for more than half of its session timeout. Stop
-  // reporting it after the full timeout, because a dead member would have been removed by then. A
-  // member that remains in the group is only waiting for a response that other members are
-  // delaying.
+  // Report a member that has been silent for more than half of its session timeout, but not for
+  // more than the full timeout. The coordinator removes dead members at the timeout. So a member
+  // that is still in the group after that is not dead: it is waiting for a response that other
+  // members are holding up.
   if (silentMs <= Math.max(SILENT_MS_MIN, sessionTimeoutMs / 2) || silentMs > sessionTimeoutMs) {
     return undefined;
   }

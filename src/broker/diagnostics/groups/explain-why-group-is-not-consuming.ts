@@ -105,8 +105,8 @@ function expired({ events, view, nowMs }: GroupFacts): Finding[] {
 }
 
 /**
- * Reports a group whose members keep dropping out. A single dropout looks harmless, because the
- * client rejoins.
+ * Reports a group that has lost members several times recently. The problem is easy to overlook,
+ * because each client simply rejoins.
  */
 function repeatedLosses(losses: readonly Loss[], { nowMs, view }: GroupFacts): Finding[] {
   const recent = losses.filter(({ removed }) => {

@@ -6,9 +6,9 @@ interface PartitionTrend {
 }
 
 /**
- * Corrects each partition's lag trend using the trend of the total lag. A consumer that works
- * through its partitions one after another makes each partition's lag rise and fall, which hides a
- * slow growth that is visible in the total.
+ * Marks partitions as `growing` if the group's total lag is growing. A slow growth can be visible
+ * only in the total. For example, if a consumer works through its partitions one after another, the
+ * lag of each partition keeps rising and falling.
  */
 export function withGroupTrend<Partition extends PartitionTrend>(
   partitions: readonly Partition[],

@@ -63,7 +63,7 @@ export interface BrokerState {
    * and the reason.
    */
   readonly obstacle?: LeaderBlocker | undefined;
-  /** Why a partition on the broker cannot be compacted. */
+  /** Set if a partition on this broker cannot be compacted. Names the partition and the reason. */
   readonly uncompacted?: UncompactedPartition | undefined;
   readonly archive?: ArchiveStatus | undefined;
   readonly clockAheadMs?: number | undefined;

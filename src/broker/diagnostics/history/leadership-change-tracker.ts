@@ -50,8 +50,8 @@ export class LeaderTerms {
       return;
     }
     this.leaderTerms.delete(key);
-    // `reasons` holds the reason why the previous leader lost leadership, which is needed only if
-    // this broker becomes the next leader. So delete the reason once another broker is the leader.
+    // Once a new leader is known, forget why the previous one lost leadership. That reason is
+    // needed only if this broker becomes the next leader.
     if (leader !== undefined) this.reasons.delete(key);
     const reason = reasonOf(self, change);
     if (reason !== undefined) this.reasons.set(key, reason);

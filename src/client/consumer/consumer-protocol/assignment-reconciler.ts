@@ -22,7 +22,10 @@ import type { TopicsChange } from '../subscribed-topics.ts';
 import { IncrementalMember, type OwnerEffect } from './send-heartbeats.ts';
 import type { Grant } from './membership-state-machine.ts';
 
-/** The state of one group membership, from the join until the member leaves or is fenced. */
+/**
+ * The consumer's state for one period in the group. The period starts when the consumer joins, and
+ * ends when it leaves or is fenced.
+ */
 interface Session extends ActiveSession {
   /**
    * The partitions that are being read, or whose offsets are being fetched. A `Grant` represents

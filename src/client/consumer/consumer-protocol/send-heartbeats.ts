@@ -41,9 +41,9 @@ export class IncrementalMember {
   }
 
   start(): void {
-    // Send a new heartbeat after each reconnect, instead of waiting for a heartbeat that is still
-    // in flight on the previous connection. That heartbeat may never get a response, and waiting
-    // for it would delay the previous broker's shutdown.
+    // After each reconnect, send a new heartbeat right away. A heartbeat that is still in flight on
+    // the old connection might never get a response. If the old broker is shutting down, waiting
+    // for that response would also delay the shutdown.
     this.unlisten = this.context.cluster.onConnection({
       connected: () => this.step({ kind: 'doubt' }),
       refused: () => undefined,

@@ -35,8 +35,9 @@ export class Transactions {
         'There is already an ongoing transaction for this producer. Please end the transaction before beginning another.',
       );
     }
-    // Give up on the previous transaction, even if it is unknown whether its commit succeeded. The
-    // new transaction bumps the producer epoch, so the coordinator could no longer tell us.
+    // Mark the previous transaction as ended, even if the outcome of its commit is still unknown.
+    // The new transaction bumps the producer epoch, and after that the coordinator can no longer
+    // report that outcome.
     if (last) last.state = 'ended';
     this.isBeginning = true;
     try {

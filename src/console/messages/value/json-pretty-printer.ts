@@ -179,8 +179,9 @@ class Pieces implements ShownLines {
   }
 
   /**
-   * Adjusts a wrap position so that it does not split an escape or a surrogate pair. `from` is the
-   * earliest position where an escape may start.
+   * Moves the line break at `wanted`, if necessary, so that it does not separate a backslash from
+   * the character that it escapes, or split a surrogate pair. Backslashes before position `from`
+   * are ignored.
    */
   private wholeEscape(from: number, wanted: number): number {
     let backslashes = 0;

@@ -21,7 +21,10 @@ import { ENDED, type RequestBodies } from './request-body-reader.ts';
 import { EVENT_STREAM, KEEP_ALIVE_COMMENT } from './server-sent-events.ts';
 
 export interface DataCallModules {
-  /** The broker without permission checks. */
+  /**
+   * Direct access to the broker API. Calls through this object are not checked against the client's
+   * permissions.
+   */
   readonly broker: BrokerApi;
   readonly authorizer?: Authorizer | undefined;
   readonly quotas?: ClientQuotas | undefined;

@@ -101,7 +101,8 @@ async function sendEvents(
   cursor: number,
   authorize: () => void,
 ): Promise<undefined> {
-  // The decoder holds back a character that is split between two appends.
+  // A multibyte character can be split across two appends. StringDecoder buffers its first bytes
+  // until the rest arrive.
   const decoder = TEXT_TYPE.test(reader.contentType) ? new StringDecoder() : undefined;
   let hasStarted = false;
   let wasUpToDate = false;

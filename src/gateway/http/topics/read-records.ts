@@ -338,8 +338,8 @@ class TopicReader {
   }
 
   /**
-   * The fetch has already filtered the keys by prefix, so an exact match only needs to compare the
-   * length.
+   * True if the record passes the request's key filter. The fetch returns only keys that start with
+   * the requested key, so a key matches exactly if it also has the same length.
    */
   private hasWantedKey({ key }: RecordView): boolean {
     return !this.options.isExactKey || key?.length === this.options.keyPrefix?.length;

@@ -1,6 +1,7 @@
 /**
- * AddRaftVoter v0-1: changes nothing. Reports that the broker is already a metadata voter, or why
- * it is not (metadata-voters.ts).
+ * AddRaftVoter v0-1. The request never adds a voter, because Flotilla chooses the metadata voters
+ * itself (metadata-voters.ts). The response says either that the broker is already a voter, or why
+ * it is not one.
  */
 import { BrokerError } from '../../../model/errors.ts';
 import type { Handler } from '../handler-types.ts';

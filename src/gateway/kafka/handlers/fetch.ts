@@ -213,8 +213,8 @@ async function draftOf(
 }
 
 /**
- * Returns the log's start and end offsets for the response to an out-of-range fetch. Kafka itself
- * sets these fields to -1 in that case.
+ * Returns the log's start and end offsets, to include in an OFFSET_OUT_OF_RANGE response. This
+ * differs from Kafka, which sets these fields to -1.
  */
 function boundsOf({ logRange }: BrokerError): Partial<PartitionDraft> {
   if (logRange === undefined) return {};

@@ -1,6 +1,6 @@
 /**
- * ShareAcknowledge v1-2: responds when the acknowledgements are stored. Epoch -1 also closes the
- * session.
+ * Handles ShareAcknowledge v1-2. The response is sent once the acknowledgements are stored. A
+ * request with share session epoch -1 also closes the share session.
  */
 import type { Handler } from '../handler-types.ts';
 import { groupError, NO_ERROR } from '../error-codes.ts';

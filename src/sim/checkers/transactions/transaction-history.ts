@@ -1,6 +1,6 @@
 /**
- * What the producers of a run know about their transactions, and what readers have observed of
- * them.
+ * The history of the transactions in a simulation run. For each transaction, it records the outcome
+ * that the producer saw, and whether consumers received or skipped its records.
  */
 
 export interface LedgerEntry {

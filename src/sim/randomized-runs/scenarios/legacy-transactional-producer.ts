@@ -76,11 +76,12 @@ export class KafkaProducer {
    */
   private readonly addedOn = new Set<RawKafkaClient>();
   /**
-   * True if an EndTxn request got no response and could still end the next transaction by mistake.
+   * True if the producer must get a new epoch, because a delayed EndTxn request could end its next
+   * transaction by mistake.
    *
-   * A broker recognizes a stale EndTxn by the AddPartitionsToTxn that was sent on the same
-   * connection. If that connection sent none, only a new producer epoch is sure to fence the
-   * request (docs/reference/transactions.md).
+   * A broker can recognize a stale EndTxn if an AddPartitionsToTxn was sent earlier on the same
+   * connection. So this flag is set when an EndTxn gets no response on a connection that had no
+   * AddPartitionsToTxn (docs/reference/transactions.md).
    */
   private needsNewEpoch = false;
 

@@ -1,6 +1,7 @@
 /**
- * The brokers are in three racks. Whole racks crash, lose power or lose their uplink while an operator creates partitions. At the end one
- * rack is lost for good, and the cluster must keep working.
+ * A simulation scenario with brokers in three racks. While an operator creates partitions, entire
+ * racks crash, lose power or are cut off from the network. Finally, one rack is lost permanently,
+ * and the cluster must keep working.
  */
 import type { TopicDescription } from '../../../api/broker-api.ts';
 import type { Broker } from '../../../broker/broker.ts';

@@ -52,8 +52,8 @@ export class Terms {
   }
 
   /**
-   * Call this when sending a request. For each partition, it returns the current time and the
-   * leader's term. The leader that handles the request will have at least this term.
+   * Returns the current time and the leader's term for each partition. Call this when sending a
+   * request: the leader that handles the request will have at least the returned term.
    *
    * If several replicas claim to be the leader, the lowest of their terms is returned.
    */

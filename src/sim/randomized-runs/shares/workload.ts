@@ -1,6 +1,6 @@
 /**
- * The clients of a run with a share group, and its final check: the queue must drain, and every
- * record must be accounted for.
+ * The share group workload of a randomized run. At the end of the run, it checks that the group's
+ * lag reaches zero and that every record is accounted for.
  */
 import { nodeId } from '../../../model/branded-id-and-offset-types.ts';
 import { GROUPS_TOPIC } from '../../../model/topic-partition.ts';

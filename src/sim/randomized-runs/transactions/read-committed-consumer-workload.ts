@@ -1,4 +1,7 @@
-/** Readers of committed records and of group offsets. They pass every response to the checkers. */
+/**
+ * Simulated clients that read records with read_committed isolation and fetch groups' committed
+ * offsets. They pass every response to the simulator's correctness checkers.
+ */
 import type { FetchRequest, FetchResult } from '../../../api/broker-api.ts';
 import type { Broker } from '../../../broker/broker.ts';
 import { BrokerError } from '../../../model/errors.ts';
@@ -19,7 +22,11 @@ import { INPUT, TRANSACTIONAL_IDS } from './topic-and-broker-setup.ts';
 
 const ANSWER_MS_MAX = 1000;
 
-/** Tails the log on its leader, and rereads older parts on any replica. */
+/**
+ * Keeps reading the committed records of one partition until the simulation ends. Most fetches
+ * continue from the last offset read, and some reread older records. About half of the fetches go
+ * to the leader, and the rest read a random broker's own replica.
+ */
 export async function readForEver(world: SwarmWorld, tp: TopicPartition): Promise<void> {
   const random = world.simulation.random(`swarm/committed-reader-${showTopicPartition(tp)}`);
   let next = 0;

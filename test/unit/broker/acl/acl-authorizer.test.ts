@@ -1,6 +1,6 @@
-// Goal: ACLs allow the same as in Kafka.
-// Method: random ACLs are checked against the simplest possible implementation of Kafka's rules,
-// and common cases are spelled out.
+// Goal: the authorizer makes the same decisions as Kafka's.
+// Method: for random ACLs, its decisions are compared with a minimal implementation of Kafka's
+// rules. Common cases also have their own tests.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
@@ -140,7 +140,7 @@ describe('an authorization failure', () => {
     expect(told).toEqual([['access-refused', alice, details]]);
   });
 
-  it('is not written to the audit log when a user with write access to a topic tries to read its configs', () => {
+  it('is left out of the audit log if a user who can write to a topic is denied DescribeConfigs on it', () => {
     const told: unknown[] = [];
     const audit = { tell: (_: unknown, { name }: { name?: string }) => void told.push(name) };
     const source = entriesOf([acl('allow User:alice write topic orders')]);
@@ -271,7 +271,8 @@ describe('random ACLs', () => {
           { superUsers: [], trustsAnonymous: true },
           new AclRules(() => source),
         );
-        // Add a letter that no ACL contains, so that every name is distinct.
+        // These names stand in for all possible topic names. No ACL contains the letter x, so a
+        // name with an x matches only prefixed and wildcard ACLs.
         const possible = ['a', 'ab', 'abc', 'b', 'x', 'ax', 'abx', 'abcx', 'bx', '*x'];
         const isPossible = possible.some((name) => allowedByKafka(acls, 'write', name));
         expect(rules.allows(alice, 'write', { kind: 'any-topic' })).toBe(isPossible);

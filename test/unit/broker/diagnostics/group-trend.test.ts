@@ -1,5 +1,5 @@
-// A consumer that works through its partitions in turn makes the lag of each one rise and fall, even
-// while the total grows.
+// Goal: a group is reported as falling behind when its total lag grows. If a consumer handles its
+// partitions in turn, the lag of each partition rises and falls, which can hide that growth.
 import { expect, it } from 'vitest';
 import { trendOf } from '../../../../src/api/group/lag-trend.ts';
 import { withGroupTrend } from '../../../../src/broker/diagnostics/groups/group-lag-trend.ts';

@@ -1,4 +1,4 @@
-// Goal: an incomplete list of a topic's readers is never presented as complete.
+// Goal: listing the groups that consume a topic fails rather than returning an incomplete list.
 // Method: two coordinators, one of which runs an older version.
 import { expect, it } from 'vitest';
 import { fanOut } from '../../../../src/broker/groups/fan-out-to-coordinators.ts';

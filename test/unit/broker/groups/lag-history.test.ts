@@ -1,6 +1,5 @@
-// Goal: lag measurements are cheap and bounded, and show whether a group is keeping up.
-// Method: the lag history with an image of committed offsets, and log ends and a clock that the
-// test controls.
+// Goal: the lag history shows whether a group is keeping up, and sampling the lag stays cheap.
+// Method: the test controls the committed offsets, the log end offsets and the clock.
 import { expect, it } from 'vitest';
 import type { GroupShard } from '../../../../src/broker/groups/group-coordinator-shard.ts';
 import { LagHistory } from '../../../../src/broker/groups/lag-history.ts';
@@ -20,7 +19,10 @@ class World {
   end = 10;
   asked = 0;
   assigned = 1;
-  /** A commit does not query other brokers, so it may not know the end offset. */
+  /**
+   * If false, the end offset is unknown when a group commits. This can happen in a real broker,
+   * because a commit does not ask other brokers for end offsets.
+   */
   isEndKnown = true;
   readonly image = new GroupImage();
   readonly history = new LagHistory(
@@ -63,7 +65,7 @@ it('samples the lag of a group at most every 10 s, however often the group commi
   world.nowMs += STEP_MS;
   world.end = 30;
   const lags = world.history.list(['g', 'h'], world.shard, world.activeCoordinator);
-  // A partition that is assigned and has no offset counts with all of its records.
+  // Partition 1 is assigned but has no committed offset, so all 30 of its records count as lag.
   expect(lags.get('g')).toEqual({ lag: 26 + 30, trend: 'growing' });
   expect(lags.get('h')).toEqual({ lag: 30 });
   expect(world.history.describe('g', world.shard, world.activeCoordinator)).toMatchObject([

@@ -1,5 +1,6 @@
-// Goal: offset 0 is replaced by the log start offset, and is not returned while the log start is
-// unknown, unless that lasts a long time.
+// Goal: a committed offset of 0 is returned as the log start offset. While the partition has no
+// leader, the offset fetch fails with a retriable error. After a minute without a leader, it
+// returns 0.
 // Method: partition leaders whose responses the test controls, and a manual clock.
 import { describe, expect, it } from 'vitest';
 import { LogStarts } from '../../../../src/broker/groups/replace-offset-zero-with-log-start.ts';
@@ -45,7 +46,7 @@ describe('fetching a committed offset of 0', () => {
     expect(await rig.offset(0)).toBe(5);
   });
 
-  it('returns 0 instead of a retriable error once the partition has had no leader for a minute', async () => {
+  it('stops returning a retriable error and returns 0 after the partition has been leaderless for a minute', async () => {
     const rig = new Rig();
     rig.answer = 'LEADER_NOT_AVAILABLE';
     const answers = [];
@@ -54,7 +55,7 @@ describe('fetching a committed offset of 0', () => {
     expect(answers.slice(6)).toEqual([0, 0]);
   });
 
-  it('starts a new one-minute wait for the partition leader if the previous failed attempt was an hour ago', async () => {
+  it('returns COORDINATOR_LOAD_IN_PROGRESS for a leaderless partition if the same fetch last failed an hour ago', async () => {
     const rig = new Rig();
     rig.answer = 'LEADER_NOT_AVAILABLE';
     await rig.offset(0);

@@ -119,7 +119,7 @@ describe('a client', () => {
 });
 
 describe('with several matching quotas', () => {
-  /** The first quota that exists takes precedence. */
+  /** The quota entities that match the client, from the highest precedence to the lowest. */
   const inOrder = [
     { user: 'alice', clientId: 'app' },
     { user: 'alice', clientId: null },

@@ -18,7 +18,7 @@ class CountedMap extends Map<string, Uint8Array> {
   }
 }
 
-it('the user store caches the result of sample(), and scans the SCRAM credentials again only after the users change', () => {
+it('the user store caches its example SCRAM credential until the users change', () => {
   const entries = new CountedMap();
   let image = { entriesVersion: newVersion(), entries: () => entries };
   const users = new MetadataUsers({

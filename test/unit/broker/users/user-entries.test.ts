@@ -1,5 +1,5 @@
-// Goal: the cluster stores only usable credentials, and nothing that would let someone log in.
-// Method: changes to an in-memory image.
+// Goal: users and their SCRAM credentials can be added, listed and removed, and invalid changes are
+// rejected. Method: run the admin operations against in-memory metadata.
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { BrokerApi } from '../../../../src/api/broker-api.ts';
 import { changeUsers, listUsers } from '../../../../src/broker/admin-operation-registry.ts';
@@ -61,7 +61,7 @@ describe('users', () => {
     expect(await ask(listUsers, {})).toHaveLength(2);
   });
 
-  it('can be added without changing the secret from which fake salts for unknown users are derived', async () => {
+  it('can be added without changing the secret that generates fake SCRAM salts', async () => {
     await add(credentialOf('ada'));
     const [secret] = entries.get('secret')!.values();
     await add(credentialOf('eve'));
@@ -114,7 +114,7 @@ describe('a SCRAM credential', () => {
     ['with hardly any salt', withCredential({ salt: new Uint8Array(2) })],
     ['with keys of another mechanism', withCredential({ storedKey: new Uint8Array(64) })],
   ])(
-    'is rejected if its user name or parameters are unacceptable (here a credential %s)',
+    'is rejected if its user name or parameters are invalid (case: a credential %s)',
     async (_, credential) => {
       await expect(add(credential)).rejects.toMatchObject({ errorName: 'UNACCEPTABLE_CREDENTIAL' });
     },

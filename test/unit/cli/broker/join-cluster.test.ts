@@ -1,6 +1,7 @@
-// Goal: brokers that join concurrently all succeed, each with its own id. Method: calls the
-// command's function against a test cluster, with directories in the state that the loser of such a
-// race leaves.
+// Goal: brokers that join a cluster at the same time all succeed, and each gets a different node
+// id.
+// Method: calls `joinCluster` against a test cluster. To simulate a broker that lost the race for
+// an id, a test formats its data directory with an id that is already taken.
 import { removeSync } from 'fs-extra/esm';
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -32,7 +33,9 @@ afterAll(async () => {
   removeSync(root);
 });
 
-/** Gives the id of the broker in this directory. */
+/**
+ * Joins a broker with the data directory `name` to the cluster, and returns the broker's node id.
+ */
 async function joined(name: string, id?: number): Promise<number> {
   const settings = { 'data.dir': join(root, name) };
   const config = resolveBrokerConfig([{ origin: 'test', settings }]);
@@ -40,7 +43,10 @@ async function joined(name: string, id?: number): Promise<number> {
   return (await readMetaProperties(disk, config.dataDir)).nodeId;
 }
 
-/** A broker that got this id, but whose registration came too late. */
+/**
+ * Formats the data directory `name` with node id `id`, but does not register the broker. This
+ * simulates a broker that chose the id just before another broker registered it.
+ */
 async function formatFor(name: string, id: number): Promise<void> {
   await formatDirectory(disk, join(root, name), {
     formatVersion: FORMAT_VERSION,

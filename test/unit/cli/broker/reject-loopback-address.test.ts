@@ -21,7 +21,7 @@ test('a broker does not join a cluster on other machines if its advertised addre
   expect(refusal(undefined, '127.0.0.1')).not.toBe('');
 });
 
-test('a broker may join if its advertised address is not loopback, if that address is set explicitly, or if all brokers are on the same machine', () => {
+test('a broker may join unless it would advertise a loopback address by default to brokers on other machines', () => {
   expect(refusal(undefined, '10.0.0.4')).toBe('');
   expect(refusal('localhost', 'localhost')).toBe('');
   expect(refusal(undefined, '127.0.0.1', [{ host: '127.0.0.1' }])).toBe('');

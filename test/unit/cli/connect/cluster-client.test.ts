@@ -61,7 +61,10 @@ test('a connection error lists the broker addresses, and the next call attempts 
   expect(await client.use(async (broker) => broker)).toBe(connection);
 });
 
-/** One hand-made connection for each attempt; `order` holds the URL that was tried first, `closed` whose ended. */
+/**
+ * Creates a client that gets a new fake connection on every connection attempt. `order` lists the
+ * URLs that it connected to, and `closed` lists the URLs whose connections it closed.
+ */
 function rotating(urls: readonly string[]) {
   const order: string[] = [];
   const closed: string[] = [];
@@ -128,7 +131,8 @@ test("a request for an unknown topic is retried briefly, in case the broker's me
     await expect(retrying(unknown, retryingAtStart(mayRepeat))).rejects.toThrow('no such topic');
   }
   expect(performance.now() - startedAt).toBeGreaterThan(600);
-  // Within the time for the start of a command it would ask at least 14 times each.
+  // The retries must end early. If both calls had kept retrying until their normal deadline, each
+  // would have made at least 14 attempts.
   expect(asked).toBeLessThan(20);
   let attempts = 0;
   const late = async () => ((attempts += 1) < 3 ? await unknown() : 'known');

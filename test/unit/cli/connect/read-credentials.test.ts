@@ -1,5 +1,6 @@
-// The credentials that a command connects with. Method: test files and environment variables, and a
-// real gateway that accepts the test's tokens.
+// Goal: the CLI reads its credentials from files and environment variables, and logs in with them.
+// Method: temporary files, stubbed environment variables, and a real gateway that accepts the
+// test's tokens.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

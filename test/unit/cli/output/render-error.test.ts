@@ -40,7 +40,8 @@ test('a suggested command in a broker\'s error message is printed on its own "Ne
   expect(text(new BrokerError('LEADER_NOT_AVAILABLE', `It is so, and so; ${step}`))).toBe(
     `Error: It is so, and so.\nNext: ${step}`,
   );
-  // Three dots stand for what a person fills in.
+  // A trailing `...` is a placeholder for the user to fill in, so it is kept, unlike a final
+  // period.
   expect(text(new CliError('It is so; make it with: npx flotilla x ...'))).toBe(
     'Error: It is so.\nNext: make it with: npx flotilla x ...',
   );

@@ -1,4 +1,5 @@
-// Goal: columns line up and paste well. Method: exact text.
+// Goal: table columns line up, and rows have no trailing whitespace.
+// Method: compares the output with the exact expected text.
 import { expect, test } from 'vitest';
 import { renderJson, renderTable, type Column } from '../../../../src/cli/output/table.ts';
 

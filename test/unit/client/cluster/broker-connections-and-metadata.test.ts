@@ -29,7 +29,7 @@ function statusesOf(producer: Producer): { kinds: string[]; seen: ClientStatus[]
 
 const never = (): Promise<never> => new Promise(() => undefined);
 
-/** Cuts each connection within 10 ms. */
+/** Closes the client's connections every 10 ms, until `stop` is called. */
 function setCutter(): { stop: () => void } {
   let isOver = false;
   const cut = (): void => {
@@ -170,7 +170,7 @@ describe('connecting', () => {
     await expect(world.sim.run(producer.connect())).rejects.toThrow('9092 is for Kafka clients');
   });
 
-  it('to port 9092 fails with an error that suggests http.port only once', async () => {
+  it('to port 9092 does not add a hint about http.port if the error message already has one', async () => {
     const createSocket = (): Promise<never> => Promise.reject(new Error('Use http.port.'));
     const config = { brokers: ['b1:9092'], createSocket, retry: { retries: 0 } };
     const connecting = world.sim.run(world.kafka(config).producer().connect());
@@ -195,7 +195,7 @@ describe('a lost connection', () => {
     const { clock, createSocket: direct } = world.platform();
     let isSlow = false;
     const createSocket: CreateSocket = async (url, signal) => {
-      // A frozen broker is also slow to close the connection.
+      // Delay the connection attempt, so that it is still pending when the producer restarts.
       if (isSlow) await sleep(clock, 500);
       return direct(url, signal);
     };

@@ -17,7 +17,7 @@ it('the client considers a broker unhealthy if it reports no leader for longer t
   expect(brokerHealth.isLost(2100)).toBe(true);
 });
 
-it('after a write times out, the client counts the broker as failing from the time that the write was sent', () => {
+it('when a write times out, the client considers the broker to have been failing since that write was sent', () => {
   const brokerHealth = new BrokerHealth();
   failed(brokerHealth, 'REQUEST_TIMED_OUT', 0);
   expect(brokerHealth.isLost(30_000)).toBe(true);

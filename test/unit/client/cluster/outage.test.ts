@@ -1,5 +1,6 @@
-// What a client retains, and how long it waits, while no broker responds. Method: producers and
-// admins in virtual time with two brokers.
+// Goal: while no broker responds, a client's buffers and waiting times stay bounded, and the client
+// can still reconnect.
+// Method: producers and admin clients run against two brokers in virtual time.
 import { getEventListeners } from 'node:events';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { ProducerWorld, send } from '../producer/producer-world.ts';

@@ -1,6 +1,7 @@
-// How a client leaves a broker that is cut off from its cluster: only once, and not before the
-// requests in flight have their responses. Method: a client's Cluster in virtual time with two
-// brokers, where the test controls when responses arrive.
+// Goal: when its broker is cut off from the cluster, a client switches brokers only once, and gives
+// the requests in flight time to complete.
+// Method: the client's `Cluster` object and two brokers in virtual time. The test controls when
+// responses arrive.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Cluster } from '../../../../src/client/cluster/broker-connections-and-metadata.ts';
 import type { ApiName } from '../../../../src/client/cluster/request-event-emitter.ts';

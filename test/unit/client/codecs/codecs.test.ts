@@ -1,5 +1,6 @@
-// The client's compression in Node and in browsers. Method: round trips of batches, and data that
-// misstates its size.
+// Goal: the client's compression codecs work in Node and in browsers.
+// Method: the tests compress and decompress batches, and also give the codecs data that declares a
+// wrong size.
 import { describe, expect, it } from 'vitest';
 import { gzipSync } from 'node:zlib';
 import { compressFrameSync } from 'lz4-napi';
@@ -74,7 +75,7 @@ describe('the upper bound on the decompressed size', () => {
   });
 
   it.each([lz4BytesMax, zstdBytesMax])(
-    'cannot be computed for invalid bytes or a truncated frame, and an error is thrown',
+    'cannot be computed for invalid bytes or a truncated frame',
     (max) => {
       expect(() => max(new Uint8Array([1, 2, 3, 4, 5]))).toThrow();
       const frames = [
@@ -148,7 +149,7 @@ it('the client compresses with a custom codec that is registered in CompressionC
     name: 'KafkaJSNotImplemented',
     message: expect.stringContaining('CompressionCodecs[1]'),
   });
-  // Browsers have gzip as streams; Node has the same streams.
+  // The browser's gzip codec can be tested here, because Node also has `DecompressionStream`.
   installBrowserCodecs();
   expect(Buffer.compare(await decompressBatch(compressed, toBytes), plain)).toBe(0);
   await expect(decompressBatch(compressed, toBytes, 5000)).rejects.toThrow('more than 5000 bytes');

@@ -126,12 +126,12 @@ describe('a silent broker', () => {
     expect(broker.closeReason).toBe('no response for 30000 ms');
   });
 
-  it("is asked to send a notice before each large message if the client's socket cannot report partially received messages", () => {
+  it("is asked to announce each large message in advance if the client's socket cannot report partly received messages", () => {
     void client.sendHello('0').catch(() => undefined);
     expect(broker.lastRequest?.hello).toMatchObject({ tellOnTheWay: true });
   });
 
-  it("is probed instead of dropped after the client's machine wakes from sleep", async () => {
+  it("gets a liveness check, and is not disconnected, when the client's machine wakes from sleep", async () => {
     clock.pass(3_600_000);
     await settle();
     expect(broker.asked).toBe(1);

@@ -208,7 +208,7 @@ describe('a member of a group', () => {
     expect(rig.machine.generation).toMatchObject({ generationId: 4 });
   });
 
-  it('retries a rejected heartbeat after a second, and returns to its interval after a success', () => {
+  it('retries a rejected heartbeat after one second, and goes back to the normal heartbeat interval once a heartbeat succeeds', () => {
     const rig = new Rig();
     rig.becomeStable();
     rig.refuse(rig.heartbeat(), 'COORDINATOR_NOT_AVAILABLE');

@@ -78,7 +78,8 @@ describeInBoth('concurrent record processing', (classicOnly) => {
       world.broker.produceKeys('t', ['d', 'slow', 'e']);
       await world.until(() => first.seen.length === 6);
       await world.until(() => committed() === 2);
-      // This consumer's handler never returns, as if its process had hung.
+      // A second consumer takes over while the first consumer's handler is still stuck on the key
+      // `slow`.
       const second = slowly();
       await world.running({ eachMessage: second.eachMessage, concurrency: 50 });
       void one.disconnect();
@@ -95,7 +96,8 @@ describeInBoth('concurrent record processing', (classicOnly) => {
     const config = { groupId: GROUP, rebalanceTimeout: 4000 };
     await world.running({ eachMessage, concurrency: 10 }, config);
     await world.until(() => seen.length === 1);
-    // A member joins and leaves, so the partition either stays with this consumer or returns to it.
+    // Trigger rebalances by having a second member join and leave. The first consumer always ends
+    // up with the partition.
     for (let i = 0; i < 2; i += 1) {
       const other = world.consumer(config);
       await world.sim.run(other.connect());
@@ -120,7 +122,8 @@ describeInBoth('concurrent record processing', (classicOnly) => {
       const config = { groupId: GROUP, rebalanceTimeout: 4000 };
       const consumer = await world.running({ eachMessage, concurrency: 10 }, config);
       await world.until(() => seen.length === 1);
-      // The partition has been reassigned to this consumer, but its records have not arrived yet.
+      // Let the slow handler finish as soon as the consumer has rejoined the group. At that point,
+      // the consumer owns the partition again but has not refetched its records yet.
       consumer.on('consumer.group_join', () => held.resolve());
       await world.running({ eachMessage, concurrency: 10 }, config);
       await world.until(() => committed() === 2);

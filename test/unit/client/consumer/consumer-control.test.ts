@@ -1,5 +1,6 @@
-// Controlling a running consumer, topics that change, and consumers without a group. Method:
-// complete consumers in virtual time, as in consumer.test.ts.
+// Goal: a running consumer can be controlled (for example with seek and pause), handles changes to
+// its topics, and also works without a group.
+// Method: complete consumers in virtual time, as in consumer.test.ts.
 import { afterEach, describe, expect, it } from 'vitest';
 import type { EachMessagePayload } from '../../../../src/client/types.ts';
 import { ConsumerWorld, describeInBoth, eventsOf, GROUP, textOf } from './consumer-world.ts';
@@ -51,7 +52,8 @@ describeInBoth('controlling a running consumer', (classicOnly) => {
     await worldWith(3);
     const config = { groupId: GROUP, metadataMaxAge: 2500 };
     const consumer = await world.running({ eachMessage: collecting([]) }, config);
-    // The group rebalances between two heartbeats.
+    // Add partitions to trigger a rebalance while the consumer is waiting to send its next
+    // heartbeat.
     const joined = eventsOf(consumer, 'consumer.group_join');
     world.broker.addTopic('t', 2);
     if (world.isClassic) await world.until(() => joined.length > 0);

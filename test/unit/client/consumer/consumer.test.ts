@@ -1,5 +1,6 @@
-// Complete consumers in virtual time. Method: the real client and gateway, and an in-memory broker
-// with the real group coordinator, whose responses a test can modify.
+// Goal: test the consumer client end to end, in virtual time.
+// Method: run the real client, gateway and group coordinator on an in-memory broker. A test can
+// modify the broker's responses.
 import { afterEach, expect, it } from 'vitest';
 import type { EachMessagePayload } from '../../../../src/client/types.ts';
 import { deferred } from '../../../../src/client/deferred.ts';
@@ -468,7 +469,7 @@ describeInBoth('the handler of a consumer', () => {
     }
   });
 
-  it('has its offsets committed every autoCommitThreshold records, and again after the last record', async () => {
+  it('triggers an offset commit every autoCommitThreshold records, and another after the last record', async () => {
     await worldWith(0);
     const commits: number[] = [];
     world.broker.intercept = (request) => {

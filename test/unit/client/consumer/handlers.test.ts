@@ -1,5 +1,5 @@
-// Handlers that make no progress, stop their own consumer, or hit network errors. Method: complete
-// consumers in virtual time.
+// Tests how a consumer deals with message handlers that make no progress, disconnect the consumer,
+// or throw network errors. The tests run real consumers in virtual time.
 import { afterEach, expect, it } from 'vitest';
 import type { ConsumerRunConfig } from '../../../../src/client/types.ts';
 import { ConsumerWorld, eventsOf, GROUP, textOf } from './consumer-world.ts';

@@ -1,5 +1,5 @@
-// Record batches as an application sees them. Method: batches from the builder, intact and with
-// single bytes changed.
+// Tests how a record batch is presented to the application. The tests use both valid batches and
+// batches with one corrupted byte.
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { KafkaBatch } from '../../../../src/client/consumer/kafkajs-batch-adapter.ts';

@@ -1,6 +1,6 @@
-// Tests the note that a group stores with its committed offset, which lists the records that
-// finished out of order. No consumer that reads the note ever treats an unfinished record as
-// finished.
+// When records finish out of order, a consumer lists the finished ones in the metadata of its
+// offset commit. These tests check that a consumer that resumes from such a commit never skips an
+// unfinished record.
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { FinishedRecords } from '../../../../src/client/consumer/out-of-order-offset-tracker.ts';
@@ -18,7 +18,8 @@ function read(records: FinishedRecords, count: number, { from = START, epoch = 7
 
 it('a consumer that resumes from a commit skips the records that the commit metadata lists as finished, and processes all others', () => {
   const finished = fc.array(fc.boolean(), { minLength: 1, maxLength: 60 });
-  // A reader may stop at any point, even before it has reached the end of the note.
+  // Each consumer reads a random number of records. So it might stop before it reaches the last
+  // finished record that the commit metadata lists.
   const readers = fc.array(fc.tuple(finished, fc.nat(80)), { minLength: 1, maxLength: 4 });
   fc.assert(
     fc.property(readers, (lives) => {
@@ -44,7 +45,7 @@ it('a consumer that resumes from a commit skips the records that the commit meta
   );
 });
 
-it('records that the commit metadata lists as finished are delivered again if the start offset or their leader epoch has changed', () => {
+it('records marked as finished in the commit metadata are redelivered if the consumer starts at another offset or the records have a newer leader epoch', () => {
   const records = new FinishedRecords({ offset: START });
   read(records, 3);
   records.finish(101);

@@ -1,4 +1,5 @@
-// Assignments and their encoding. Method: compare with the encoder and assigner of kafkajs.
+// Goal: the client assigns partitions and encodes the assignments in the same way as kafkajs.
+// Method: compare with the assigner and the encoder of kafkajs.
 import kafkajs from 'kafkajs';
 import { describe, expect, it } from 'vitest';
 import {

@@ -1,7 +1,7 @@
-// The feed of one partition. Method: a scripted partition and connections in virtual time, then a
-// property test over random appends, disconnects, moves, rejections, retention, epochs and partial
-// reads. Every record must be delivered once and in order, or be reported as a gap, in bounded
-// memory.
+// Goal: the fetcher of one partition delivers every record once and in order, or reports the
+// records that it missed. Its memory use stays bounded.
+// Method: the tests use a fake partition and fake connections in virtual time. A property test adds
+// random events, such as disconnects, leader changes and retention.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
@@ -24,7 +24,10 @@ class Rig {
   readonly partition = new ScriptedPartition();
   readonly gaps: Gap[] = [];
   readonly refusals: string[] = [];
-  /** For each rejection, the time at which the rejections began. */
+  /**
+   * The `sinceMs` reported with each entry in `refusals`: the time at which the broker started
+   * rejecting the subscription.
+   */
   readonly refusedSinceMs: number[] = [];
   readonly failures: string[] = [];
   readonly sim = new Simulation({ seed: 1, settle });
@@ -202,7 +205,8 @@ describe("a consumer's fetcher for one partition", () => {
     other.epoch = 1;
     rig.link.last.truncate(8, [other.append(3)]);
     await settle();
-    // The handler failed at record 1, and records 8 and 9 have been replaced since.
+    // The log was truncated at offset 8 while the application was processing the fetched records.
+    // The application then fails at offset 1, and puts the unprocessed records back.
     rig.partition.batches.splice(0, 2, other.batches[0]!, other.batches[1]!);
     rig.partition.end = 11;
     rig.feed.putBack(taken, 1);
@@ -341,7 +345,7 @@ describe("a consumer's fetcher for one partition", () => {
     await rig.readInput();
     expect(rig.link.subscriptions).toHaveLength(1);
     await rig.attach();
-    // These records belong to a subscription that the feed has abandoned.
+    // This stall is reported by the old subscription, so the fetcher must ignore it.
     options.onStalled!(new BrokerError('LEADER_NOT_AVAILABLE'), 5000);
     rig.partition.append(1);
     await rig.readInput();
@@ -395,7 +399,10 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
 );
 
-/** Executes the steps, and tracks what the application has seen and what is buffered. */
+/**
+ * Runs the randomly generated steps of the property test against a fetcher. It tracks the offsets
+ * that the application has received and the records that are still buffered.
+ */
 class Story {
   readonly rig: Rig;
   readonly seen: number[] = [];
@@ -434,7 +441,10 @@ class Story {
     }
   }
 
-  /** Takes records, finishes the fraction `share` of them, and returns the rest to the feed. */
+  /**
+   * Takes records from the fetch buffer, processes some of them, and puts the rest back. `share` is
+   * the fraction to process, from 0 to 1.
+   */
   private read(bytesMax: number, share: number): void {
     const taken = this.rig.feed.take(bytesMax);
     if (taken === undefined) return;

@@ -1,4 +1,6 @@
-// Goal: a delayed automatic commit cannot move a group back, but a seek can. Method: the commits that the positions produce.
+// Goal: a delayed auto-commit cannot lower a group's committed offset, but a commit after a seek
+// can.
+// Method: inspects the offset commits that `Positions` generates.
 import { expect, test } from 'vitest';
 import { Positions } from '../../../../src/client/consumer/processed-and-committed-offsets.ts';
 

@@ -1,6 +1,6 @@
-// Workers with `concurrency` are killed, disconnected and joined by others at random. No record is
-// lost, none starts before earlier records with its key are finished, and no commit or note marks
-// an unfinished record as finished.
+// Consumers that use the `concurrency` option are started, disconnected and killed at random. The
+// tests check that no record is lost, that records with the same key are processed in order, and
+// that no offset commit marks an unfinished record as finished.
 import { afterEach, describe, expect, it } from 'vitest';
 import { FinishedRecords } from '../../../../src/client/consumer/out-of-order-offset-tracker.ts';
 import { isRetryHeader } from '../../../../src/client/consumer/retries/retry-headers.ts';
@@ -64,7 +64,8 @@ class Work {
           .get(partitionQueue)!
           .slice(0, this.keys.get(partitionQueue)!.indexOf(record));
         const open = before.filter((one) => !this.finished.has(one));
-        // Later records may overtake a record that is waiting for a retry.
+        // Check the order per key only if `retryLater` is off. With that option, later records are
+        // allowed to overtake a record that is waiting for a retry.
         if (!retryLater && open.length > 0) this.faults.push(`${record} before ${open.join()}`);
         const ms = random.integer(0, 9) === 0 ? random.integer(500, 3000) : random.integer(1, 50);
         await new Promise<void>((done) => world.sim.after(ms, done));
@@ -75,7 +76,8 @@ class Work {
   }
 
   /**
-   * Checks that every record that a commit marks as finished is finished or waiting for a retry.
+   * Checks that an offset commit skips no work. Each record that the commit covers must have been
+   * either processed or written to a retry topic.
    */
   check(request: GroupRequest): void {
     if (request.kind !== 'commit-offsets') return;

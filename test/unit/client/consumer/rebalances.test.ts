@@ -95,7 +95,7 @@ describeInBoth('a consumer', (classicOnly) => {
       await world.sim.run(first.run({ eachMessage: collecting(seen) }));
       await world.sim.runFor(1000);
       let joins = 0;
-      // A record arrives while the members are out of the group.
+      // Produce a record in the middle of the rebalance, while no member owns the partition.
       world.broker.intercept = ({ kind }) => {
         if (kind !== 'join') return;
         joins += 1;

@@ -1,5 +1,6 @@
-// `retryLater`: failed records are redelivered unchanged after their delay, and finally parked.
-// None is lost or skipped. Method: complete consumers and producers in virtual time.
+// Goal: with `retryLater`, a failed record is redelivered unchanged after each delay, and goes to
+// the dead-letter topic after the last retry. No record is lost or skipped.
+// Method: real consumers and producers that run in virtual time.
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterEach, expect, it } from 'vitest';
 import { decodeMemberMetadata } from '../../../../src/client/consumer/member-metadata-and-assignment-codec.ts';

@@ -1,6 +1,6 @@
 /**
- * A scripted partition and connections to it. They serve subscriptions with credit, as a broker
- * does.
+ * A fake partition that tests control, and fake broker connections to it. Like a real broker, a
+ * connection pushes records to a subscriber only while the subscriber has flow control credit left.
  */
 import type { FeedLink } from '../../../../src/client/consumer/partition-fetcher.ts';
 import type {
@@ -140,8 +140,8 @@ export class ScriptedSubscription implements Subscription {
   }
 
   /**
-   * Starts the subscription if necessary, then sends everything that the credit allows
-   * synchronously, as a socket may do.
+   * Starts the subscription if necessary, and delivers as many batches as the flow control credit
+   * allows. They are all delivered synchronously, which can also happen with a real socket.
    */
   readInput(): void {
     if (this.isOpen && this.next === undefined) this.begin();

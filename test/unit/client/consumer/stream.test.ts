@@ -1,5 +1,5 @@
-// `for await (const batch of consumer.stream())`. Method: complete consumers in virtual time, as in
-// consumer.test.ts.
+// Tests `consumer.stream()`, which lets an application read batches in a `for await` loop. The
+// tests run real consumers in virtual time, like those in consumer.test.ts.
 import { afterEach, expect, it } from 'vitest';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import type { Consumer, StreamBatch } from '../../../../src/client/types.ts';
@@ -124,7 +124,9 @@ describeInBoth('the stream of a consumer', (classicOnly) => {
     const other = await connect({ groupId: GROUP });
     void other.run({ eachMessage: async () => undefined });
     await world.sim.runFor(5000);
-    // Only the batch that the loop is processing delays the rebalance, not the second one.
+    // The consumer has not rejoined yet, because the application is still processing the first
+    // batch. The second batch was never handed to the application, so it does not delay the
+    // rebalance.
     expect([first.partition, joins.length]).toEqual([0, 1]);
     const next = stream.next();
     await world.until(() => joins.length === 2);
@@ -151,7 +153,7 @@ describeInBoth('the stream of a consumer', (classicOnly) => {
     expect(texts(await take(consumer.stream()))).toEqual(['0']);
   });
 
-  it('ends when the application opens a second stream between a consumer crash and the restart', async () => {
+  it('ends if the application opens a second stream while the crashed consumer is waiting to restart', async () => {
     const consumer = await subscribed(1);
     const crashes = eventsOf(consumer, 'consumer.crash');
     world.broker.intercept = ({ kind }) => {

@@ -1,5 +1,6 @@
-// Goal: parked records are listed unchanged, are retried only by their own group, and disappear
-// when deleted. Method: a real consumer parks them in a test cluster.
+// Goal: dead-letter ("parked") records are listed with their original contents, are retried only by
+// the group that failed to process them, and can be deleted.
+// Method: a real consumer in a test cluster fails to process the records.
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { FlotillaConnection } from '../../../../src/client/connection/connect-from-nodejs.ts';
 import type { AttemptPayload } from '../../../../src/client/types.ts';
@@ -93,7 +94,7 @@ test('many large dead-letter records can be retried in one call', async () => {
       headers: [],
     };
   });
-  // It was parked in a compressed batch.
+  // A 2 MB record can be in the dead-letter topic if it was written in a compressed batch.
   const longest = { ...records[0]!, value: new Uint8Array(2_000_000) };
   await retryParked(broker, [...records, longest], 'orders');
 });

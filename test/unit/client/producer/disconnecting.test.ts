@@ -1,4 +1,5 @@
-// A producer that disconnects leaves nothing behind, whatever else it does at that moment.
+// Tests `disconnect()` while the client is connecting, sending or retrying. No connection or
+// pending request may be left behind.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ProducerWorld, send } from './producer-world.ts';
 

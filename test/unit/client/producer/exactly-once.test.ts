@@ -19,8 +19,8 @@ const BEFORE = [
 ] as const;
 const AFTER = ['REQUEST_TIMED_OUT', 'KAFKA_STORAGE_ERROR'] as const;
 
-// Used by both the test's log and the producer, because virtual time does not wait for zlib's
-// threads.
+// Install synchronous compression codecs for the fake broker and the producer. Asynchronous zlib
+// calls run on other threads, and the test's virtual clock would not wait for them.
 installRecordCodecs();
 CompressionCodecs[CompressionTypes.GZIP] = () => ({
   compress: async ({ buffer }) => gzipSync(buffer),

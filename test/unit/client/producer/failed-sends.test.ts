@@ -118,7 +118,7 @@ it('a producer does not write the records of a send whose abort signal has alrea
   expect(world.log().values).toEqual(['first']);
 });
 
-it('no send waits longer for buffer space than configured, however many are waiting', async () => {
+it('a send waits for buffer space no longer than the configured limit, even if other sends are also waiting', async () => {
   const producer = await world.producer({ bufferBytesMax: 200, bufferWaitMsMax: 1000 });
   await world.sim.run(send(producer, 'first'));
   world.latencyMs = 20_000;

@@ -1,4 +1,5 @@
-// Goal: a key goes where kafkajs puts it. Method: kafkajs's own partitioners, on the same keys.
+// Goal: each key maps to the same partition as in kafkajs.
+// Method: runs Flotilla's and kafkajs's partitioners on the same keys and compares the results.
 import fc from 'fast-check';
 import { Partitioners as theirs } from 'kafkajs';
 import { describe, expect, it } from 'vitest';

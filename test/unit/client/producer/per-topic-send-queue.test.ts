@@ -1,6 +1,7 @@
-// Goal: however sends are blocked and unblocked, each record is written once in call order or its
-// send fails, and nothing leaks. Method: each seed generates sends, aborts, failing lookups,
-// outages and disconnects.
+// Goal: each record is either written exactly once, in the order of the `send` calls, or its send
+// fails. This holds even if sends have to wait, and nothing leaks.
+// Method: each seed generates a random sequence of sends, aborts, failed metadata lookups, outages
+// and disconnects.
 import { expect, it } from 'vitest';
 import { message, ProducerWorld, send } from './producer-world.ts';
 
@@ -102,7 +103,8 @@ it.each(SEEDS)(
     }
     // Abandoned sends may still be in flight.
     await sim.run(producer.flush());
-    // This send gets buffer space only when the buffer is empty.
+    // Check that no buffer space has leaked. This message is as large as the whole buffer, so it
+    // can be sent only if the buffer is empty.
     await sim.run(producer.send({ topic: 't', messages: [message('x'.repeat(bufferBytesMax))] }));
     await sim.run(producer.disconnect());
     expect(world.openTimers()).toBe(0);

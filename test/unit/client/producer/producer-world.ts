@@ -35,7 +35,7 @@ export type Fault =
 const PORT = 9080;
 export const URLS = ['ws://b1:9080', 'ws://b2:9080'];
 
-/** The trace in every traced receipt. */
+/** The fixed latency trace that the fake brokers return when a produce request asks for one. */
 export const TRACE: ProduceTrace = {
   leader: nodeId(1),
   answeredMs: 0.25,
@@ -204,7 +204,8 @@ export class ProducerWorld {
     this.inFlightMax = Math.max(this.inFlightMax, this.inFlight);
     try {
       if (fault === 'cut-before') this.cut();
-      // The batch is appended on arrival. Only the response is delayed.
+      // A "before" fault fails the request without appending the batch. In all other cases, the
+      // batch is appended immediately and only the response is delayed.
       if (fault === 'cut-before') throw new BrokerError('NETWORK_EXCEPTION');
       if (typeof fault === 'object' && 'before' in fault) throw new BrokerError(fault.before);
       const receipt = this.log(request.topic, request.partition).append(request.records);

@@ -88,7 +88,7 @@ describe('a send', () => {
     expect(world.log().batches).toEqual([1, 3]);
   });
 
-  it('is split into batches at batchBytes, which are written in order with up to five in flight', async () => {
+  it('that exceeds batchBytes is split into batches, which are written in order with at most five in flight', async () => {
     const producer = await world.producer({ batchBytes: 300 });
     const values = Array.from({ length: 40 }, (_, i) => `${i}-${'x'.repeat(80)}`);
     await world.sim.run(send(producer, ...values));
@@ -268,7 +268,7 @@ describe('a produce failure', () => {
     expect([...world.log().epochs]).toEqual([0, 1]);
   });
 
-  it('with an unknown outcome makes the next in-flight batch fail with FlotillaOutcomeUnknown', async () => {
+  it("that leaves one batch's outcome unknown also fails the next in-flight batch, with FlotillaOutcomeUnknown", async () => {
     const producer = await world.producer({ batchBytes: 60, retry: { retries: 2 } });
     await world.sim.run(send(producer, 'first'));
     const from = world.requests.length;
@@ -325,7 +325,7 @@ describe('a produce failure', () => {
     expect(world.requests).toHaveLength(3);
   });
 
-  it('that ends after a minute is followed by a successful retry within two seconds', async () => {
+  it('that lasts a minute delays the send by less than two more seconds', async () => {
     const producer = await world.producer();
     let isOut = true;
     world.fault = () => (isOut ? { before: 'LEADER_NOT_AVAILABLE' } : undefined);

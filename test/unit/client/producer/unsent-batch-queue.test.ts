@@ -1,4 +1,5 @@
-// Goal: the client and the brokers work at the same time, and a trickle of records still shares batches.
+// Goal: the producer sends large batches without waiting for earlier responses. When records arrive
+// slowly, it still collects several of them into one batch.
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { BatchQueue } from '../../../../src/client/producer/unsent-batch-queue.ts';
 import { Delivery } from '../../../../src/client/producer/pending-send.ts';
@@ -73,7 +74,7 @@ test.each([
   },
 );
 
-test('a batch that is filled one record at a time starts with a buffer as large as the previous batch', () => {
+test('the initial buffer of a new batch is sized from the previous batch', () => {
   const take = vi.spyOn(SpareBuffers.prototype, 'take');
   onTestFinished(() => take.mockRestore());
   const buffersFor = ({ queue, add }: ReturnType<typeof makeQueue>, count: number): number => {
@@ -91,7 +92,7 @@ test('a batch that is filled one record at a time starts with a buffer as large 
   expect(take.mock.calls[0]![0]).toBeLessThan(4 * KIB);
 });
 
-test('the next batch still starts with a large buffer after an idle producer has sent one small batch', () => {
+test('one small batch, sent while nothing is in flight, does not shrink the buffer that is allocated for the next batch', () => {
   let inFlight = 3;
   const { queue, add } = makeQueue(() => inFlight);
   add(200);

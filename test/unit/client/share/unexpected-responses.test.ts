@@ -115,7 +115,7 @@ it('a share consumer does not start a second handler when a new leader redeliver
   expect([handled, stored]).toEqual([1, ['0 accept']]);
 });
 
-it('a share consumer that receives the same record in two fetches refers to the second fetch when it requests a retry', async () => {
+it("a share consumer that received a record in two fetches sends the second fetch's number in its retry request", async () => {
   acquire(0, 0);
   acquire(0, 0, batchOf(1), 2);
   const named: (number | undefined)[] = [];
@@ -148,7 +148,8 @@ it('a share consumer can release unprocessed records even while its other acknow
   await running(({ offset }) => Number(offset) >= 4 && new Promise(() => undefined));
   await world.sim.runFor(200);
   expect(stored).toEqual(['14 release', '15 release']);
-  // The records must not be released twice, because the worker may have acquired them again.
+  // Check that the release is never sent again. By then the worker might have reacquired the
+  // records, and a second release would give them up by mistake.
   await world.sim.runFor(20_000);
   expect(unstarted).toHaveLength(1);
 });

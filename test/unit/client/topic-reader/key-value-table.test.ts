@@ -83,7 +83,10 @@ it('a key-value table contains only the requested keys, even if the brokers do n
   });
 });
 
-/** Renumbers field 11 of a subscribe request to 15, which brokers ignore as unknown. */
+/**
+ * Hides the key prefix of a subscribe request from the broker. It changes the prefix's protobuf
+ * field number from 11 to 15, which the broker does not know and therefore ignores.
+ */
 function withoutPrefix(frame: Buffer): Buffer {
   const at = frame.indexOf('\x5a\x04ann/');
   return at === -1 ? frame : frame.fill((15 << 3) | 2, at, at + 1);

@@ -30,7 +30,7 @@ describe('the preview of an offset reset', () => {
       ...([20, 'skips 12', '@2026-02-02T02:40:00.000Z'] as const),
     ],
   ])(
-    'shows the new offset, its effect and the equivalent command for the target %o',
+    'shows the new offset, the number of records skipped or reread, and the CLI command for a reset to %o',
     (to, place, effect, word) => {
       const [move] = planMoves([row(8, [5, 20])], to);
       expect(move).toEqual({ topic: 'orders', partition: 0, from: 8, to: place });

@@ -1,5 +1,5 @@
-// Goal: the search syntax is intuitive, and errors point to their position. Method: examples, and
-// random texts that may be rejected but must never fail in any other way.
+// Goal: the search syntax is intuitive, and a syntax error reports its position in the query.
+// Method: example queries, plus random text, which must either parse or throw a FilterError.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
@@ -159,7 +159,7 @@ describe('a filter', () => {
     `);
   });
 
-  it('throws only FilterError for random input, and treats quoted text literally', () => {
+  it('can be parsed from random text without any error other than FilterError, and treats quoted text literally', () => {
     const piece = fc.constantFrom(
       ...['key', 'value', '.', ':', '=', '!=', '<', ' ', '"', "'", '\\', '-', 'OR', '4', 'offset'],
     );

@@ -1,5 +1,6 @@
-// Goal: the page of a compacted topic finds the few remaining records, however far apart they are.
-// Method: a log with two clusters of records, and a billion offsets between and after them.
+// Goal: the console's message viewer finds the few remaining records of a compacted topic, however
+// far apart they are.
+// Method: a log with seven records, and offset gaps of up to a billion between and after them.
 import { expect, it } from 'vitest';
 import type { FetchRequest } from '../../../../src/api/broker-api.ts';
 import { PartitionCursor } from '../../../../src/console/messages/reader/partition-cursor.ts';
@@ -18,7 +19,11 @@ const FAR = 1e9;
 const END = 3 * FAR;
 const OFFSETS = [5, 6, 7, FAR, FAR + 1, FAR + 300_000, 2 * FAR];
 
-/** `skippedMax`: a broker ends a read after so many aborted records. */
+/**
+ * Builds a fake log that has records only at `OFFSETS`. If a fetch finds no record within
+ * `skippedMax` offsets, it returns an empty batch, like a broker that has skipped too many aborted
+ * records.
+ */
 function sparseLog(skippedMax: number) {
   const batches = OFFSETS.map((at) => {
     const batch = batchOf(String(at));

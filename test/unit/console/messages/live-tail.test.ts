@@ -24,7 +24,10 @@ afterAll(async () => {
 interface Tailing {
   readonly done: Promise<void>;
   readonly stop: AbortController;
-  /** Takes until `isEnough` of all that came. */
+  /**
+   * Collects updates from the live tail until `isEnough` returns true for everything received so
+   * far.
+   */
   until(isEnough: (all: { values: string[]; skipped: number }) => boolean): Promise<void>;
 }
 

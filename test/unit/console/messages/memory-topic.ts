@@ -56,7 +56,7 @@ export class MemoryTopic {
     log.times.push(...records.map(({ timestampMs }) => timestampMs));
   }
 
-  /** As retention does it. */
+  /** Advances the log start offset, as retention would. */
   deleteBefore(partition: number, start: number): void {
     this.logs[partition]!.start = start;
   }

@@ -1,4 +1,5 @@
-// Goal: the jump field accepts the natural ways of writing a time or position. Method: examples.
+// Tests the parsing of the times and offsets that a console user can type to jump to a position in
+// a topic.
 import { describe, expect, it } from 'vitest';
 import { parseTime, parsePosition } from '../../../../src/console/messages/parse-start-position.ts';
 

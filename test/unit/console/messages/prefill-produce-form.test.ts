@@ -1,5 +1,7 @@
-// Goal: a resent message is identical except for the edited fields. Method: examples that a form
-// would otherwise alter.
+// Goal: a record that is resent from the console is identical to the original, except for the
+// fields that the user edited.
+// Method: the tests use values that an HTML form could easily corrupt, such as CRLF line endings
+// and binary data.
 import { expect, it } from 'vitest';
 import { draftOf, recordToResend } from '../../../../src/console/messages/prefill-produce-form.ts';
 

@@ -19,7 +19,7 @@ function forget(): void {
   for (const type of [GZIP, Snappy, LZ4, ZSTD]) delete CompressionCodecs[type];
 }
 
-// Other files share the registry.
+// Restore the global `CompressionCodecs`, because other test files use it too.
 afterAll(() => {
   forget();
   Object.assign(CompressionCodecs, before);

@@ -15,13 +15,16 @@ import type { Row } from '../../../../src/console/messages/reader/decode-records
 import { parseJsonRecord } from '../../../../src/gateway/parse-json-record-line.ts';
 import { MemoryTopic } from './memory-topic.ts';
 
-/** Batches, each with the partition that it goes to and its number of records. */
+/** Generates a random list of batches, each with a partition and a record count. */
 const batches = fc.array(
   fc.record({ partition: fc.nat(3), count: fc.integer({ min: 1, max: 9 }) }),
   { minLength: 1, maxLength: 60 },
 );
 
-/** Every record is later than those before. */
+/**
+ * Builds a topic with four partitions from the given batches. Each record's timestamp is 10 ms
+ * later than that of the previous record.
+ */
 function topicOf(all: readonly { partition: number; count: number }[]): MemoryTopic {
   const topic = new MemoryTopic();
   for (let partition = 0; partition < 4; partition += 1) topic.append(partition, []);

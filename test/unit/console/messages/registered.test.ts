@@ -1,5 +1,6 @@
-// Goal: the console decodes values, says why when it cannot, and still measures the original bytes. Method: a registry that
-// counts its lookups.
+// Goal: the console decodes record values with their schemas, explains any failure to decode, and
+// reports the size of the original bytes.
+// Method: a fake schema registry that records its lookups.
 import { expect, it } from 'vitest';
 import { matcherOf } from '../../../../src/console/messages/filter/compile-to-predicate.ts';
 import { parseFilter } from '../../../../src/console/messages/filter/parse-filter.ts';

@@ -22,7 +22,10 @@ function textsOf(lines: ShownLines): string[] {
   );
 }
 
-/** No character that is shown by a name. */
+/**
+ * Generates random strings, and skips those in which the viewer would highlight an invisible
+ * character in a separate span.
+ */
 const seen = fc
   .string({ unit: 'grapheme' })
   .filter((text) => withInvisibleCharacters(text).length < 2);
@@ -159,7 +162,7 @@ describe('the detected content of a key, value or header', () => {
     expect(content.lines('hex', 40).count).toBe(3);
   });
 
-  it('is previewed on one line, without a character that truncation has split', () => {
+  it('is previewed on a single line, and a truncated preview never ends in a partial character', () => {
     expect(previewOf(bytes('{\n  "a": 1\n}'))).toBe('{ "a": 1 }');
     expect(previewOf(bytes('né').subarray(0, 2), 3)).toBe('n');
     expect(previewOf(new Uint8Array([0, 200]))).toBe('00 c8');

@@ -52,7 +52,7 @@ describe('the horizontal axis of a diagram of long logs', () => {
   const ahead = { start: 0, end: 40_000_007, commit: 40_000_005, epochs };
   const behind = { start: 0, end: 40_000_002, commit: 40_000_002, epochs: epochs.slice(0, 2) };
 
-  it('keeps a range of only three records visible in a log of forty million records', () => {
+  it('gives a range of three records a visible width, even in a log of forty million records', () => {
     const axis = axisFor(pictureOf(server(1, ahead), server(2, behind)), 300);
     const marks = [0, 40_000_000, 40_000_002, 40_000_003, 40_000_005, 40_000_007];
     const xs = marks.map((mark) => axis.x(mark));
@@ -83,7 +83,7 @@ describe('the horizontal axis of a diagram of long logs', () => {
 });
 
 describe('the circular diagram', () => {
-  it.each([1, 2, 3, 5, 7, 9])('of %i servers fits on a phone without overlap', (count) => {
+  it.each([1, 2, 3, 5, 7, 9])('fits %i servers on a phone screen without overlap', (count) => {
     const ids = Array.from({ length: count }, (_, i) => i + 1);
     const ring = layOutRing(ids, 328);
     const places = [...ring.places.values()];

@@ -98,7 +98,8 @@ test('each Raft message is animated once, and messages that are too old are not 
   expect(flights.at(3300)).toMatchObject([
     { from: 1, to: 2, kind: 'AppendEntries', isReply: false },
   ]);
-  // A broker that has started again counts from 1 on.
+  // After a broker restarts, its message sequence numbers start again at 1. Such a message must
+  // still be animated.
   flights.add([beat(1, 9200)], 5000);
   expect(flights.at(5300)).toHaveLength(1);
 });

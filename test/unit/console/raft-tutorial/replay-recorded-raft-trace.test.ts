@@ -17,7 +17,10 @@ function vote(atMs: number, arrivedMs: number | null): RecordedEvent {
   return { kind: 'message', atMs, arrivedMs, from: nodeId(2), to: nodeId(1), message };
 }
 
-/** A minute of silence, an election within two milliseconds, and a message that is lost. */
+/**
+ * In this recording, nothing happens for a minute. Then an election completes within 2 ms, and one
+ * message is lost afterward.
+ */
 const EVENTS: readonly RecordedEvent[] = [
   state(1, 0),
   state(2, 0),
@@ -34,7 +37,7 @@ describe('the playback timeline of a recorded simulation', () => {
   const moments = [0];
   while (moments.at(-1)! < timeline.end) moments.push(timeline.next(moments.at(-1)!));
 
-  it('leaves a minimum interval between events, and shortens an idle minute to a brief pause', () => {
+  it('spaces out events that are close together, and shortens a minute without events to a brief pause', () => {
     for (const [i, moment] of moments.slice(1).entries()) {
       expect(moment - moments[i]!).toBeGreaterThanOrEqual(6);
       expect(moment - moments[i]!).toBeLessThanOrEqual(40);

@@ -7,12 +7,12 @@ function newRun(id: string): Run {
   return new Run(SCENARIOS.find((story) => story.id === id)!);
 }
 
-/** Everything that can be seen up to a moment. */
+/** Returns the state of the scenario at every tick from 0 through `until`. */
 function shown(run: Run, until: number): unknown[] {
   return Array.from({ length: until + 1 }, (_, time) => run.at(time));
 }
 
-/** A playground with a leader. */
+/** Runs the tutorial's `playground` scenario long enough for a leader to be elected. */
 function elected(): { run: Run; leader: number } {
   const run = newRun('playground');
   run.extend(300);
@@ -35,7 +35,7 @@ describe('a run of a Raft scenario', () => {
     expect([run.changedAt, run.at(80).chapter]).toEqual([80, undefined]);
   });
 
-  it('gives the same result for a user action whether or not the run was rewound before the action', () => {
+  it('ends in the same state whether the user acts live or rewinds to the same moment and acts there', () => {
     const decisions: [number, Decision][] = [
       [60, { kind: 'time-out', server: 2 }],
       [140, { kind: 'cut', between: [2, 3] }],

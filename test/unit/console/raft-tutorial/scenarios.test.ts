@@ -1,5 +1,5 @@
-// Goal: each learn mode story ends as its text says, using the production Raft core. Method: plays
-// it and checks the final state.
+// Goal: each scenario of the Raft tutorial ends as its text describes. Method: runs the scenario on
+// the production Raft core and checks the final state.
 import { describe, expect, it } from 'vitest';
 import { Run } from '../../../../src/console/raft-tutorial/rewindable-scenario-timeline.ts';
 import { SCENARIOS } from '../../../../src/console/raft-tutorial/scenarios/scenarios.ts';
@@ -27,7 +27,7 @@ function termsOf(server: ServerPicture): number[] {
   return server.log!.entries!.map(({ term }) => term);
 }
 
-/** Every picture from one moment to another, both included. */
+/** Returns the diagram data for every tick from `from` to `to`, inclusive. */
 function between(run: Run, from: number, to: number): RaftPicture[] {
   return Array.from({ length: to - from + 1 }, (_, i) => run.at(from + i).picture);
 }
@@ -66,7 +66,7 @@ describe.each(SCENARIOS.filter(({ chapters }) => chapters.length > 0))(
 );
 
 describe('the outcome of each Raft teaching scenario', () => {
-  it('election: the old leader becomes a follower, and all servers end up with the same committed log', () => {
+  it('in the election scenario is a single leader, with the same committed log on all servers', () => {
     const { servers } = lastOf('election');
     expect(servers.filter(({ role }) => role === 'leader')).toHaveLength(1);
     expect(servers.map(termsOf)).toEqual([

@@ -1,6 +1,7 @@
-// Goal: the Durable Streams routes apply Flotilla's permissions and limits, and have the behavior
-// that the adapter of TanStack AI relies on. The suite `streams` checks conformance to the protocol.
-// Method: fetch against a cluster in this process.
+// Goal: the Durable Streams HTTP endpoints enforce Flotilla's permissions and limits, and behave as
+// the TanStack AI adapter expects. Protocol conformance is tested separately, in the `streams`
+// suite.
+// Method: HTTP requests to an in-process cluster.
 import { once } from 'node:events';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { partitionForKey } from '../../../../src/record/murmur2.ts';
@@ -212,7 +213,7 @@ describe('access to an HTTP stream', () => {
     expect((await events.next()).done).toBe(true);
   });
 
-  it('ends in the middle of an SSE response when an ACL denies it', async () => {
+  it('is revoked by a new deny ACL, which ends an open SSE response', async () => {
     await create('revoked');
     await addAcls(cluster, 'allow User:leaver read topic streams');
     await using listener = await startListener(cluster, { tokens: { t: { user: 'leaver' } } });
@@ -263,7 +264,8 @@ describe('the limits of the HTTP streams API', () => {
   });
 
   it('disconnect an SSE client that has stopped reading', async () => {
-    // Each line break takes six bytes in an event, so the response exceeds the socket buffers.
+    // Make the response too large for the socket buffers. SSE encodes each of these line breaks as
+    // six bytes.
     await create('backlog');
     for (let i = 0; i < 8; i += 1) await append(streamUrl('backlog'), '\n'.repeat(500_000));
     const limits = { connectionsMax: 1, stallMsMax: HOUR_MS };

@@ -148,7 +148,8 @@ it('the HTTP API delays the writes and reads of a client that exceeds its quota'
     tokens: { slow: { user: 'shop', grants } },
   });
   const url = `${listener.url}/v1/topics/throttled/records`;
-  // The quota allows a burst of 1000 bytes, so 1300 bytes take at least 300 ms.
+  // The quota is 1000 bytes per second, and the first 1000 bytes pass without delay. So 1300 bytes
+  // take at least 300 ms.
   const startedMs = performance.now();
   expect((await post(url, 'x'.repeat(1300), bearer('slow'))).status).toBe(200);
   const writtenMs = performance.now();
@@ -171,7 +172,7 @@ it.each([
   },
 );
 
-it('acknowledges a committed write at shutdown, even if its client is throttled', async () => {
+it("a throttled client's committed write is acknowledged when the gateway shuts down", async () => {
   const { quotas, chargedBytes } = producerQuota(1000);
   const listener = await startListener(cluster, { quotas, limits: { drainMs: HOUR_MS / 2 } });
   const response = post(listener.url + PATH, 'x'.repeat(2000));
@@ -181,7 +182,7 @@ it('acknowledges a committed write at shutdown, even if its client is throttled'
   await closed;
 });
 
-it('does not send 100 Continue for a body that it will reject', async () => {
+it('an oversized upload with Expect: 100-continue gets HTTP 413 instead of 100 Continue', async () => {
   await using listener = await startListener(cluster, {});
   const head = uploadHead(2 << 20).replace('Host', 'Expect: 100-continue\r\nHost');
   using client = await rawRequest(listener.url, head);
@@ -241,7 +242,8 @@ it('incomplete request bodies may use at most half of the in-flight byte limit, 
   expect((await post(url, 'x'.repeat(200))).status).toBe(200);
   await listener.clock.advance(HOUR_MS);
   await eventually(() => expect(received()).toMatch(/HTTP\/1.1 408.*BODY_TIMED_OUT/s));
-  // Each of these would block if an earlier request had not released its bytes.
+  // Check that finished requests no longer count toward the in-flight byte limit. If they still
+  // counted, these requests would block.
   for (let i = 0; i < 3; i += 1) expect((await post(url, 'x'.repeat(1000))).status).toBe(200);
 });
 

@@ -1,5 +1,5 @@
-// Goal: any broker writes and reads any topic over plain HTTP. Method: fetch against a cluster in
-// this process.
+// Goal: a client can write to and read from any topic over plain HTTP, through any broker.
+// Method: send HTTP requests to an in-process cluster.
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { CompressionTypes } from '../../../../src/client/kafkajs-enums.ts';
 import { partitionForKey } from '../../../../src/record/murmur2.ts';
@@ -202,7 +202,8 @@ it('keeps an SSE response open through a failover, and waits for the new leader'
   await write(url, 'before');
   expect(valueIn((await events.next()).value)).toBe('before');
   await cluster.kill(leader);
-  // A write that is forwarded before the broker notices the failure has an unknown outcome.
+  // The broker might forward the write to the dead leader before it notices the failure. It then
+  // responds with 504 (outcome unknown), so retry once.
   let response = await fetch(url, { method: 'POST', body: 'after' });
   if (response.status === 504) response = await fetch(url, { method: 'POST', body: 'after' });
   expect(response.status).toBe(200);

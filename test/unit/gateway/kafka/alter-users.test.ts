@@ -1,5 +1,7 @@
-// Goal: a request that adds hundreds of users is answered quickly, with an error for each invalid
-// user. Method: a Kafka session that counts metadata changes, because each one waits for the disks.
+// Goal: a request that adds hundreds of users completes quickly, and returns an error for each
+// invalid user.
+// Method: sends the request to a Kafka session and counts the resulting metadata changes. Each
+// change waits for a disk sync, so the count stands in for the duration.
 import { expect, it } from 'vitest';
 import type { BrokerApi } from '../../../../src/api/broker-api.ts';
 import { definitionOf } from '../../../../src/broker/admin-operations/define-admin-operation.ts';

@@ -1,4 +1,6 @@
-// Goal: a member of a group is shown at the address that Kafka would show. Method: a session whose client joins a group.
+// Goal: a group member's client host is formatted as it is in Kafka.
+// Method: sends JoinGroup from different addresses, and checks the host that the gateway passes to
+// the broker.
 import { expect, it } from 'vitest';
 import type { GroupRequest } from '../../../../src/api/group/requests.ts';
 import { localBroker, SessionWorld } from './session-world.ts';

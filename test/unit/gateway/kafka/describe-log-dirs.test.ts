@@ -1,4 +1,4 @@
-// Goal: tools can see a broker's free disk space. Method: a session, and a disk of known size.
+// Tests that Kafka tools can read a broker's free disk space through DescribeLogDirs.
 import { expect, it } from 'vitest';
 import { settle } from '../recording-connection.ts';
 import { localBroker, SessionWorld } from './session-world.ts';

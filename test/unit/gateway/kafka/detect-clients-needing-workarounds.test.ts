@@ -1,5 +1,7 @@
-// Goal: the request versions that identify a client are the ones that it really sends, and similar clients are told apart.
-// Method: the tables against the installed packages, and sequences of requests against the recognizer.
+// Goal: the broker recognizes each Kafka client by the API versions that it sends, and does not
+// confuse similar clients.
+// Method: compare the broker's version tables with the installed client packages, and pass
+// sequences of requests to `ClientRecognizer`.
 import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
@@ -123,12 +125,12 @@ test('a connection is never treated as kafkajs again after one request that kafk
   expect(workaroundsAfter(request('Fetch', 11, { ...fetchOf(), sessionEpoch: 0 }))).toEqual({});
 });
 
-test('a client that reports no software name is treated as @platformatic/kafka only if it has sent no ApiVersions request', () => {
+test('a client is detected as @platformatic/kafka if it produces without first sending an ApiVersions request', () => {
   expect(workaroundsAfter(produceIn(11)).failsOnLeaderHints).toBe(true);
   expect(workaroundsAfter(handshake(0), produceIn(11))).toEqual({});
 });
 
-test('sarama is recognized after a SASL login too', () => {
+test('the sarama client is recognized even if its connection starts with a SASL login', () => {
   const login = request('SaslHandshake', 1, { mechanism: 'PLAIN' });
   const bootstrap = request('Metadata', 6, { topics: null, allowAutoTopicCreation: false });
   const password = request('SaslAuthenticate', 1, { authBytes: new Uint8Array(0) });
@@ -165,7 +167,7 @@ test.each([
   ['DeleteRecords 1', request('DeleteRecords', 1, { topics: [], timeoutMs: 1 }), 'if-misdirected'],
   ['DeleteRecords 2', request('DeleteRecords', 2, { topics: [], timeoutMs: 1 }), undefined],
 ])(
-  "an unidentified client's request may be forwarded to the leader only if the client could have been mistaken for kafkajs (%s)",
+  "an unidentified client's reads are forwarded to the leader only if the request looks like one from kafkajs (%s)",
   (_what, read, expected) => {
     expect(workaroundsAfter(handshake(1), read).forwardsReads).toBe(expected);
   },

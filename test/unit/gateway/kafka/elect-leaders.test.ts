@@ -1,5 +1,7 @@
-// Goal: ElectLeaders responds with the outcome once the election is over. Method: a Kafka session,
-// and a broker whose leadership transfers the test completes.
+// Goal: the ElectLeaders response is sent after the elections have finished, and reports their
+// results.
+// Method: a Kafka session runs on a fake broker. The test decides when each leadership transfer
+// succeeds or fails.
 import { expect, it } from 'vitest';
 import { BrokerError, ERRORS } from '../../../../src/model/errors.ts';
 import { nodeId, term } from '../../../../src/model/branded-id-and-offset-types.ts';

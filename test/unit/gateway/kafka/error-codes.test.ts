@@ -1,5 +1,6 @@
-// Goal: mapping errors to the codes that Kafka clients know never claims that nothing was written
-// when something may have been. Method: every error, mapped for each kind of write.
+// Goal: if a write might have succeeded, the Kafka client never gets an error code that means that
+// nothing was written.
+// Method: map every error with an unknown outcome to its Kafka error code, for each kind of write.
 import { describe, expect, it } from 'vitest';
 import {
   adminError,

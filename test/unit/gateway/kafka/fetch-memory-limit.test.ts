@@ -61,7 +61,7 @@ describe('many clients that fetch and do not read', () => {
     expect(memory.usedBytes).toBe(unread);
   });
 
-  it('have their buffered responses freed as soon as they resume reading, or shortly after they disconnect', async () => {
+  it('stop holding response memory once they read again, or shortly after they disconnect', async () => {
     const [first, ...others] = clients;
     const before = memory.usedBytes;
     const own = first!.connection.bufferedBytes;

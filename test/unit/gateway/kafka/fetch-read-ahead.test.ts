@@ -14,7 +14,10 @@ import { endOf, LogBroker, offsetsOf } from '../log-broker.ts';
 import { ManualClock, settle } from '../recording-connection.ts';
 import { brokerWith } from '../broker.ts';
 
-/** Shorter than a long poll on a leader. */
+/**
+ * The maximum wait time of the client's fetch. It is shorter than `POLL_MS`, the duration of the
+ * gateway's long poll on a partition leader.
+ */
 const WAIT_MS = 1000;
 const POLL_MS = 5000;
 
@@ -123,7 +126,8 @@ describe('a fetch from partitions with different leaders', () => {
       world.clock.pass(1);
       expect(world.take(await reading)).toEqual([[], []]);
     }
-    // One request for the log end offset, and one poll.
+    // The four fetches caused only two requests per partition: one for the log end offset, and one
+    // long poll.
     expect(world.logs.map(({ fetched }) => fetched.length)).toEqual([2, 2]);
     const quick = world.read();
     await settle();
@@ -162,7 +166,7 @@ describe('a fetch from partitions with different leaders', () => {
     expect(second).toEqual([0, 1, 2, 3, 4, 5]);
   });
 
-  it('returns without waiting for min_bytes once one partition has used up its portion of max_bytes', async () => {
+  it('returns with less than min_bytes when one partition has filled its share of max_bytes', async () => {
     const world = new World(2);
     world.logs[0]!.append(1, 4000);
     const outcomes = await world.read({ bytesMin: 7000, bytesMax: 8000 });
@@ -305,7 +309,7 @@ describe('when the response memory is exhausted', () => {
   it('a leader with a stalled disk does not hold up other partitions', async () => {
     const world = full();
     world.memory.change(3 * BATCH_BYTES);
-    // By now the reader knows which partitions have records.
+    // Read each partition once first, so that the reader learns which partitions have records.
     for (let first = 0; first < PARTITIONS; first += 1) world.take(await world.read({ first }));
     world.logs[0]!.api.fetch = () => new Promise(() => undefined);
     const reads: number[] = [];
@@ -321,7 +325,8 @@ describe('when the response memory is exhausted', () => {
   it('the client misses no records if the read-ahead buffer is dropped during a long poll', async () => {
     const world = new World(1, 8 * BATCH_BYTES);
     world.logs[0]!.appendCopies(2, BATCH_BYTES);
-    // The fetch asks for more bytes than it eventually gets.
+    // The fetch is granted only one byte of response memory, so it returns only the first batch.
+    // The second batch stays in the read-ahead buffer.
     const room = { take: () => 1, keep: () => undefined };
     const reading = world.read({ bytesMin: 4 * BATCH_BYTES, bytesMax: 9 * BATCH_BYTES, room });
     await settle();
@@ -346,8 +351,8 @@ describe('when the response memory is exhausted', () => {
         let others = 0;
         const read = async (bytesMax: number, first: number): Promise<void> => {
           const from = [...world.offsets];
-          // The fetch asks for more bytes than it eventually gets, so the next read has already
-          // started.
+          // Let the response hold only `bytesMax` bytes, although the fetch asks for much more. The
+          // broker then reads ahead further than it can return.
           const room = { take: () => bytesMax, keep: () => undefined };
           const bytesMin = 3 * BATCH_BYTES;
           const reading = world.read({ bytesMin, bytesMax: 10 * bytesMin, first, room });

@@ -1,5 +1,7 @@
-// Goal: a Kafka client on a WebSocket reaches the broker that it names or a stand-in, and a slow or
-// dead side holds no resources. Method: fake connections and a manual clock.
+// Goal: a Kafka client on a WebSocket is routed to the broker that it asks for. If that broker is
+// unreachable, the broker that accepted the connection serves the client. A client that disconnects
+// or stops reading does not tie up resources.
+// Method: fake connections and a manual clock.
 import { FrameBudget } from '../../../../src/base/inbound-frame-memory-budget.ts';
 import { expect, test } from 'vitest';
 import { ByteWriter } from '../../../../src/base/byte-writer.ts';
@@ -29,7 +31,10 @@ class World {
   readonly clock = new ManualClock();
   readonly connected = new Set([1, 2]);
   readonly opened: { broker: number; client: Address; tunnel: Tunnel }[] = [];
-  /** The connection that tunnels use. */
+  /**
+   * A fake connection to the other broker. Tests attach it to the tunnel that forwards a client's
+   * traffic to that broker.
+   */
   readonly far = new RecordingConnection();
   /** The memory used by the responses to all Kafka clients. */
   memoryUsed: () => number | undefined = () => undefined;
@@ -141,7 +146,7 @@ test("a broker proxies a client's connection to the requested broker, and passes
   expect(String(connection.sent[0])).toBe('answer');
 });
 
-test('a client cannot skip the login that its listener requires, whether it is served directly or relayed through a tunnel to another broker', async () => {
+test('a client must log in if its listener requires it, even when its connection is relayed to another broker', async () => {
   const world = new World();
   const login = { listener: 'WEB', isEncrypted: true };
   const here = world.accept(undefined, login).connection;
@@ -162,7 +167,7 @@ test('a client cannot skip the login that its listener requires, whether it is s
   for (const { closes } of [here, standIn]) {
     expect(closes).toMatchObject([{ code: 1008, reason: expect.stringContaining('logged in') }]);
   }
-  // The frame that ends a tunnel.
+  // The broker sent only one frame through the tunnel. Its type is 1, which closes the tunnel.
   expect(passedOn.sent.map(([kind]) => kind)).toEqual([1]);
 });
 
@@ -242,7 +247,7 @@ test("a client's tunnel is closed when the client disconnects", async () => {
   expect(world.far.closes).toEqual([{ code: undefined, reason: 'gone' }]);
 });
 
-test("during a graceful shutdown, the relaying broker asks the other broker to finish the client's requests in flight", async () => {
+test("a broker that relays a client's connection asks the target broker to finish the requests in flight when the relaying broker shuts down", async () => {
   const world = new World();
   const { connection, client } = await world.passedOn();
   client.drain();
@@ -265,7 +270,7 @@ test('a client that asks for an unreachable broker stays on the broker it connec
   expect(connection.closes).toEqual([{ code: 1001, reason: 'broker 3 can be reached again' }]);
 });
 
-test("when a client disconnects, the broker stops checking whether the client's unreachable target broker is back", () => {
+test('the broker stops polling for an unreachable broker once the client that asked for that broker is disconnected', () => {
   const world = new World();
   const { connection } = world.accept(3);
   connection.deliver(Buffer.concat([frameHeader(1), Buffer.of(0)]));
@@ -294,7 +299,7 @@ test('a broker serves a Kafka client whose connection is proxied by another brok
   expect(world.far.closes).toHaveLength(1);
 });
 
-test('the memory reserved for a response is released once the response has been sent through the tunnel', async () => {
+test('the memory reserved for a response to a relayed client is released once the response has been sent', async () => {
   const world = new World();
   const quiet = { opened: () => undefined, draining: () => undefined, ended: () => undefined };
   const tunnel = new Tunnel({ host: '198.51.100.7', port: 5 }, quiet);

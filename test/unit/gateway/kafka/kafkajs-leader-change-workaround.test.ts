@@ -1,5 +1,7 @@
-// Goal: every broker reports the same single leader to kafkajs, and the real leaders to all other
-// clients. Method: the selection function alone, and Metadata through a session.
+// Goal: every broker tells kafkajs that one and the same broker leads all partitions. Other clients
+// get the real leaders.
+// Method: call the function that picks that broker, and send Metadata requests to a gateway
+// session.
 import { describe, expect, it } from 'vitest';
 import type { ClusterDescription } from '../../../../src/api/broker-api.ts';
 import { byAddress, kafkaNodes } from '../../../../src/gateway/kafka/advertised-brokers.ts';
@@ -49,7 +51,7 @@ describe('the single broker that is reported to kafkajs as the leader of all par
     expect(Math.min(...counts.values())).toBeGreaterThan(60);
   });
 
-  it('stays the same when a different broker leaves the cluster', () => {
+  it('stays the same when any other broker leaves the cluster', () => {
     for (const clientId of clientIds) {
       const leader = leaderOf(clusterOf(4), { clientId })!;
       const other = (leader % 4) + 1;
@@ -65,7 +67,7 @@ describe('the single broker that is reported to kafkajs as the leader of all par
     }
   });
 
-  it('is not used unless every live broker can forward requests to the real leaders', () => {
+  it('is chosen only if every live broker can forward requests to the real leaders', () => {
     const isLeaderProxy = (id: number) => id !== 2;
     expect(leaderOf(clusterOf(3), { isLeaderProxy })).toBeUndefined();
     expect(leaderOf(clusterOf(3, [2]), { isLeaderProxy })).toBeDefined();

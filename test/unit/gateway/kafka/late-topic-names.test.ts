@@ -28,7 +28,10 @@ async function answerOf<Name extends ApiName>(
 }
 
 describe('a topic id that becomes known while the coordinator handles the request', () => {
-  /** Returns the broker, and the requests that its coordinator received. */
+  /**
+   * Creates a broker that learns the topic's name only when its coordinator receives a request.
+   * `asked` collects the offsets or partitions in each such request.
+   */
   function learning(): { world: SessionWorld; asked: unknown[] } {
     let isKnown = false;
     const asked: unknown[] = [];
@@ -55,7 +58,7 @@ describe('a topic id that becomes known while the coordinator handles the reques
     expect(topics[0]!.partitions[0]!.errorCode).toBe(ERRORS.UNKNOWN_TOPIC_ID.code);
   });
 
-  it('gets UNKNOWN_TOPIC_ID from OffsetFetch instead of being reported as having no committed offset', async () => {
+  it('is reported as UNKNOWN_TOPIC_ID in the OffsetFetch response, not as a topic without a committed offset', async () => {
     const { world, asked } = learning();
     const topics = [{ topicId: TOPIC_ID, partitionIndexes: [0] }];
     const { groups } = await answerOf(world, 'OffsetFetch', { groups: [{ groupId: 'g', topics }] });
@@ -102,8 +105,9 @@ describe('an OffsetFetch request for all topics of a group', () => {
   const GONE = unknown('UNKNOWN_TOPIC_OR_PARTITION');
 
   /**
-   * Returns the response when the topic is described as `first`, and as `then` after the metadata
-   * has caught up.
+   * Sends an OffsetFetch request and returns the result. The broker's topic lookup returns `first`
+   * until its metadata has caught up, and `then` afterward. If `then` is an error, catching up
+   * fails.
    */
   async function fetched(
     first: TopicDescription,

@@ -1,5 +1,6 @@
-// Goal: kafkajs's offset -2 is committed as the log start offset, and a missing partition does not
-// fail the others. Method: a Kafka session, and a broker that knows one of two topics.
+// Goal: when kafkajs commits offset -2 ("earliest"), the broker stores the log start offset. An
+// unknown topic in the request does not fail the commits for the other topics.
+// Method: send OffsetCommit to a gateway session that is backed by a mock broker.
 import { expect, it } from 'vitest';
 import type { BrokerApi, ListedOffset } from '../../../../src/api/broker-api.ts';
 import type { OwnReplicas } from '../../../../src/broker/non-forwarding-broker-api.ts';

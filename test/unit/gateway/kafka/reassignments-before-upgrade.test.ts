@@ -1,5 +1,7 @@
-// Goal: a cluster whose upgrade is not finalized reports this once, not for every partition.
-// Method: the handler alone, with a broker that rejects moves as it would at metadata level 0.
+// Goal: until the cluster upgrade is finalized, a reassignment request gets one top-level error
+// instead of an error for each partition.
+// Method: calls the handler with a fake broker that rejects reassignments because its metadata
+// feature level is 0.
 import { expect, it } from 'vitest';
 import { alterPartitionReassignments } from '../../../../src/gateway/kafka/handlers/alter-partition-reassignments.ts';
 import { requireLevel } from '../../../../src/metadata/metadata-feature-level.ts';

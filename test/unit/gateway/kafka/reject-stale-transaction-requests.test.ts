@@ -1,4 +1,5 @@
-// Goal: a request counts as late only if the same producer has continued on a newer connection. Method: the tracker with a manual clock.
+// Tests that a transactional request is treated as stale only if the same producer has already
+// moved on to a newer connection. The tests call `LateRequests` directly, with a manual clock.
 import { describe, expect, test } from 'vitest';
 import { LateRequests } from '../../../../src/gateway/kafka/reject-stale-transaction-requests.ts';
 import { ManualClock, settle } from '../recording-connection.ts';
@@ -34,7 +35,7 @@ test('an EndTxn request on an older connection is stale once the producer has se
   expect(OTHERS.map((other) => older.isLateEnd(other))).toEqual([false, false]);
 });
 
-test('a write on an older connection is stale once the producer has written on a newer connection', () => {
+test("a producer's write on an older connection is treated as stale after that producer has written on a newer connection", () => {
   const { open } = listener();
   const [older, newer] = [open(), open()];
   const writes = [older, newer, older, older, newer].map((one) => one.isLateWrite(PRODUCER));
@@ -42,7 +43,7 @@ test('a write on an older connection is stale once the producer has written on a
   expect(OTHERS.map((other) => older.isLateWrite(other))).toEqual([false, false]);
 });
 
-test('a producer can use separate connections for its writes and its coordinator requests without either becoming stale', () => {
+test("a producer's requests are not treated as stale just because it uses one connection for writes and another for the coordinator", () => {
   const { open } = listener();
   const [first, second, third] = [open(), open(), open()];
   second.added(PRODUCER, 1);
@@ -56,7 +57,7 @@ test("a connection remembers the transaction number from each producer's latest 
   const [connection, other] = [open(), open()];
   connection.added(PRODUCER, 0);
   expect([connection.numberOf(PRODUCER), other.numberOf(PRODUCER)]).toEqual([0, undefined]);
-  // A coordinator of an older version reports no number.
+  // A coordinator that runs an older release does not report a transaction number.
   connection.added(PRODUCER, undefined);
   expect(connection.numberOf(PRODUCER)).toBeUndefined();
   connection.added(PRODUCER, 2);
@@ -79,7 +80,7 @@ test('a connection evicts the state of its least recently used producer when it 
 });
 
 describe("the periodic check of whether a connection's transaction coordinator has moved", () => {
-  test('closes the connection gracefully, and only once, after the coordinator has moved', async () => {
+  test('gracefully closes the connection once it detects the move', async () => {
     const { clock, drained, open, nextCheck } = listener();
     const connection = open();
     let isHere = true;

@@ -15,7 +15,10 @@ class World {
   readonly leaving = new AbortController();
   /** Copies of the records as they reached the broker. */
   readonly seen: Uint8Array[] = [];
-  /** The errors for the next writes. Later writes get a receipt. */
+  /**
+   * Each produce request fails with the next error in this list. Once the list is empty, requests
+   * succeed.
+   */
   readonly refusals: ErrorName[] = [];
   readonly retried = new RetriedRequests({
     broker: { produce: (request) => this.produce(request) },
@@ -107,13 +110,16 @@ describe('a write whose leader has changed', () => {
 });
 
 /**
- * The first leader never responds on its own. The next leader accepts only the next sequence
- * number.
+ * Simulates a leader change. The old leader never responds, so its writes stay pending until the
+ * test fails them. Once `isGone` is set, writes go to the new leader, which accepts batches only in
+ * sequence order.
  */
 class LostLeader {
   readonly clock = new ManualClock();
   readonly log: number[] = [];
-  /** The writes that are pending on the first leader. */
+  /**
+   * The `reject` functions of the writes that are still waiting for the first leader to respond.
+   */
   readonly lost: ((error: BrokerError) => void)[] = [];
   isGone = false;
   readonly retried = new RetriedRequests({
@@ -163,7 +169,7 @@ describe('idempotent batches whose leader was lost', () => {
     expect(world.log).toEqual([0, 1, 2]);
   });
 
-  it('are written in order even if their in-flight requests fail one at a time', async () => {
+  it('are retried and written in order, even if their original requests fail at different times', async () => {
     const world = new LostLeader();
     const writes = [world.write(0), world.write(1)];
     world.isGone = true;

@@ -1,6 +1,6 @@
-// Goal: on a listener that requires a login, a client gets nothing before it and everything after
-// it. Method: frames sent to a session, with a fake mechanism in which the client sends its name,
-// or `more` for another round.
+// Goal: a SASL listener serves a client only after the client has authenticated.
+// Method: sends frames to a session that uses a fake SASL mechanism. In that mechanism, the client
+// sends its user name to log in, or the word `more` to continue the exchange.
 import { describe, expect, it } from 'vitest';
 import type { Authentication } from '../../../../src/model/sasl-authentication-interfaces.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
@@ -23,7 +23,10 @@ const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 const ASK_VERSIONS = { clientSoftwareName: 'test', clientSoftwareVersion: '1.0' };
 const ASK_CLUSTER = { includeClusterAuthorizedOperations: false };
 
-/** Each login is valid for `lastsMs`. */
+/**
+ * A fake SASL authenticator, with which a client logs in by just sending its user name. If
+ * `lastsMs` is set, each login expires after that time.
+ */
 function sayingNames(clock: () => Clock, lastsMs?: number): Authentication {
   return {
     mechanisms: () => ['NAME', 'OTHER'],
@@ -221,7 +224,7 @@ describe('a login', () => {
     expect(world.isEnded).toBe(true);
   });
 
-  it('on a listener without authentication is rejected, and the connection stays open', async () => {
+  it('is rejected without closing the connection if the listener does not use authentication', async () => {
     const world = new SessionWorld(localBroker());
     world.ask('SaslHandshake', 1, { mechanism: 'NAME' });
     await settle();
@@ -312,7 +315,7 @@ describe('after a transactional producer has written on a newer connection', () 
     ['ann', 'closed'],
     ['eve', 'open'],
   ])(
-    "a write on ann's older connection closes that connection only if ann also owns the newer one (owner: %s, result: %s)",
+    'a write on the old connection closes it only if both connections belong to the same user (second user: %s, result: %s)',
     async (user, state) => {
       const lateRequests = new LateRequests();
       const writeOnOlder = await connect('ann', lateRequests);

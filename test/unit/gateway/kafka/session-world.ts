@@ -90,7 +90,10 @@ export class SessionWorld {
     broker: LocalBroker,
     limits: Partial<KafkaLimits> & {
       readonly budgetBytes?: number;
-      /** May be shared with other sessions. */
+      /**
+       * The memory budget for responses. Pass the same object to several sessions to make them
+       * share it.
+       */
       readonly memory?: ResponseMemory;
       readonly fetchSessions?: FetchSessions;
       readonly lateRequests?: LateRequests;

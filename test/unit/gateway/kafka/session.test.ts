@@ -48,7 +48,8 @@ describe('API versions', () => {
     world.connection.deliver(header);
     await settle();
     expect(Buffer.from(world.connection.sent[0]!).toString('hex')).toBe(
-      // Correlation id 7, error 35, one key: 18 from 0 to 4.
+      // Correlation id 7, error 35 (UNSUPPORTED_VERSION), and one API: ApiVersions (key 18),
+      // versions 0 to 4.
       '00000007002300000001001200000004',
     );
     expect(world.isEnded).toBe(false);

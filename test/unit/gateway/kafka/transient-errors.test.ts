@@ -24,7 +24,7 @@ const PASSING: readonly ErrorName[] = [
 
 interface Asked {
   readonly draft: object;
-  /** The errors that both clients retry. */
+  /** The errors that both the Java consumer and kafkajs retry for this request. */
   readonly known: readonly ErrorName[];
 }
 

@@ -13,8 +13,8 @@ const TOPICS = ['A', 'B', 'C', 'D'].map((letter) => letter.padEnd(22, 'A') as Uu
 const [uniform, range] = ['uniform', 'range'].map((name) => ASSIGNORS.get(name)!);
 
 /**
- * Generates members with arbitrary subscriptions and previous targets, including topics that they
- * no longer subscribe to.
+ * Generates group members with random subscriptions and previous assignments. A previous assignment
+ * can include topics that the member no longer subscribes to.
  */
 function groups(isAlike: boolean) {
   const subscription = isAlike ? fc.constant(TOPICS) : fc.subarray(TOPICS);
@@ -66,7 +66,7 @@ test.each([...ASSIGNORS])(
 );
 
 describe('the uniform assignor', () => {
-  test('balances partitions so that no member could give one to an eligible member that has at least two fewer', () => {
+  test('leaves no partition with a member if another subscriber of that topic has at least two fewer partitions', () => {
     fc.assert(
       fc.property(anyGroups, ({ subscribers, counts }) => {
         const targets = uniform!(subscribers, counts);

@@ -87,7 +87,7 @@ describe('converting a classic group to the KIP-848 consumer protocol', () => {
     expect(rig.describe().members).toHaveLength(4);
   });
 
-  test('in the middle of a rebalance does not assign partitions that a cooperative member still owns to a new member', () => {
+  test('does not give a new member the partitions that a cooperative member still owns, even during a rebalance', () => {
     const { rig, x, y, a } = classic();
     x.isCooperative = true;
     const tokens = [x.startJoin(), y.startJoin()];

@@ -68,7 +68,10 @@ test('the coordinator resends an assignment if the member never read the heartbe
   expect(wait()).not.toHaveProperty('assignment');
 });
 
-/** Longer metadata could take the state far beyond its limit. */
+/**
+ * Commits offsets with this metadata string for another group. Tests use a long string to push the
+ * coordinator's state over its size limit, and an empty one to free the space again.
+ */
 function fill(rig: ModernRig, metadata: string): void {
   const offsets = [0, 1].map((partition) => ({ topic: 't', partition, offset: 1, metadata }));
   rig.ask({ kind: 'commit-offsets', groupId: 'other', memberId: '', generationId: -1, offsets });
@@ -112,7 +115,7 @@ test('after a topic change, a coordinator with very many groups checks their sub
   expect(looks).toBe(500);
 });
 
-test('a member is not assigned a topic that it may not describe, even if its regex matched that topic while it was disconnected', () => {
+test('a disconnected member is not assigned a new topic that matches its regex if the member lacks Describe permission on it', () => {
   const rig = new ModernRig(1);
   const a = new Consumer(rig, 'a', { topics: [], regex: '.*' });
   const b = new Consumer(rig, 'b', {

@@ -20,7 +20,11 @@ import { Consumer, consumers, ModernRig } from './rig.ts';
 
 const bytesOf = (hex: string) => Uint8Array.from(Buffer.from(hex, 'hex'));
 
-/** Keys and values of a mixed group. The GroupCoordinatorRecordSerde of Apache Kafka 4.4.0 has read them and written the same. */
+/**
+ * The keys and values of the records of a group that has both classic and KIP-848 members. They
+ * were verified with Apache Kafka 4.4.0: its GroupCoordinatorRecordSerde decodes them and
+ * re-encodes them to the same bytes.
+ */
 const RECORDS = [
   '0003000167 00000000000401000800089f6c29c48f79',
   '0006000167 0000000000040100080000018bcfe56800',
@@ -95,7 +99,7 @@ test('a snapshot includes KIP-848 groups, and uses the new format version only w
   expect(version()).toBe(1);
 });
 
-test('KIP-848 requests and responses survive a round trip, and the group state is mapped to a classic state for older clients', () => {
+test('KIP-848 requests and responses survive encoding and decoding, and a group listing carries the equivalent classic group state', () => {
   const rig = new ModernRig();
   const a = consumers(rig, 1)[0]!;
   const owned = a.assignment.map(({ topicId, partitions }) => ({ topicId, partitions }));

@@ -22,7 +22,7 @@ function secondJoins(rig = new ModernRig()) {
 }
 
 describe('a rebalance', () => {
-  test("moves partitions only after their owner has revoked them, and bumps the owner's member epoch only then", () => {
+  test('reassigns partitions only after their previous owner has confirmed that it revoked them', () => {
     const { rig, a, b } = secondJoins();
     expect([a.epoch, a.owned, b.epoch, b.owned]).toEqual([1, ALL, 2, []]);
     a.beat();
@@ -85,7 +85,8 @@ describe('lost responses', () => {
     const a = consumers(rig, 1)[0]!;
     const assignmentFor = (more: Partial<GuardedHeartbeat>) =>
       (rig.ask(a.delta(more)) as HeartbeatResult).assignment;
-    // The member confirms its assignment, because an unconfirmed one is sent again anyway.
+    // The member reports that it owns its assigned partitions. Otherwise the coordinator would
+    // resend the assignment in every response, and the test would prove nothing.
     const full = { rebalanceTimeoutMs: SECOND, owned: a.assignment };
     expect(show(assignmentFor({ ...full, topics: ['t'] })!)).toEqual(ALL);
     expect(show(assignmentFor({ ...full, regex: '' })!)).toEqual(ALL);
@@ -152,7 +153,7 @@ describe('a long-polling heartbeat', () => {
     b.beat();
     a.beat();
     a.beat();
-    // The member has abandoned this request, and never reads its response.
+    // Simulate a lost response: member `b` never processes the response to this heartbeat.
     expect(rig.ask(b.delta())).toMatchObject({ assignment: [{ partitions: [2, 3] }] });
     b.take(rig.ask(b.delta()));
     expect(b.owned).toEqual(['t/2', 't/3']);
@@ -161,7 +162,8 @@ describe('a long-polling heartbeat', () => {
   test('does not count as confirming a revocation that was requested after the heartbeat was sent', () => {
     const rig = new ModernRig();
     const [a, b] = [consumers(rig, 1)[0]!, new Consumer(rig, 'b')];
-    // The member is still setting up its partitions.
+    // Member `a` reports that it owns no partitions, because it is still setting up the ones that
+    // it was assigned.
     rig.send(a.full({ ...WAIT, owned: [] }));
     b.beat();
     rig.advance(0);
@@ -188,7 +190,7 @@ describe('sessions', () => {
     ["the group's", {}, 45],
     ['its own', { sessionTimeoutMs: 9 * SECOND }, 9],
   ])(
-    'a new coordinator removes a member that sends no heartbeats once %s session timeout expires',
+    'after a failover, the new coordinator removes a silent member when the session timeout expires (timeout used: %s)',
     (_, fields, seconds) => {
       const rig = new ModernRig();
       consumers(rig, 1, fields);
@@ -231,7 +233,7 @@ describe('a static member', () => {
     expect(a.beat()).toBe('FENCED_INSTANCE_ID');
   });
 
-  test('that restarts can replace its old instance immediately if the connection of the old instance has closed', () => {
+  test('can rejoin immediately after a restart if the connection of its old instance has closed', () => {
     const { rig, next } = staticGroup();
     rig.ask({ kind: 'client-gone', groupId: 'g', memberId: 'a', how: 'closed' });
     expect(settle(next)).toEqual([['t/0', 't/1']]);
@@ -287,7 +289,7 @@ describe('offsets', () => {
     expect(a.commit('t/3', 1)).toBe('STALE_MEMBER_EPOCH');
   });
 
-  test('an invalid transactional offset commit is rejected with ILLEGAL_GENERATION', () => {
+  test('a transactional offset commit with an old epoch gets ILLEGAL_GENERATION if the member does not own the partition', () => {
     const rig = new ModernRig();
     const [a] = consumers(rig, 2) as [Consumer];
     const inTransaction = (partition: string) =>

@@ -181,7 +181,10 @@ export function classicAssignment(
     .finish();
 }
 
-/** A consumer of `t` with the classic protocol. A cooperative one keeps its partitions while it joins. */
+/**
+ * A classic-protocol consumer of the topic `t`. If `isCooperative` is set, it keeps its partitions
+ * while it rejoins the group.
+ */
 export class ClassicConsumer extends TestMember {
   partitions: number[] = [];
   isCooperative = false;
@@ -212,7 +215,10 @@ export class ClassicConsumer extends TestMember {
     return answer;
   }
 
-  /** For a member of a consumer group, where joins get an immediate response. */
+  /**
+   * Sends a heartbeat. If the member has not joined yet or the heartbeat fails, it joins and syncs.
+   * This works only in a KIP-848 group, where JoinGroup gets an immediate response.
+   */
   beat(): void {
     if (this.memberId !== '' && typeof this.heartbeat() === 'object') return;
     this.join();
@@ -220,7 +226,10 @@ export class ClassicConsumer extends TestMember {
   }
 }
 
-/** A stable classic group, whose members have these partitions of `t`. */
+/**
+ * Creates a stable group that uses the classic protocol. `shares` has one entry per member, which
+ * lists the partitions of topic `t` that the member is assigned.
+ */
 export function classicGroup(
   rig: GroupRig,
   shares: readonly number[][],
@@ -240,7 +249,10 @@ export function classicGroup(
   return members;
 }
 
-/** Sends enough heartbeats for any rebalance, and returns each member's partitions. */
+/**
+ * Sends heartbeats from all members until any rebalance has had time to finish. Returns the
+ * partitions that each member then owns.
+ */
 export function settle(...members: readonly (Consumer | ClassicConsumer)[]): string[][] {
   for (let round = 0; round < 4; round += 1) for (const member of members) member.beat();
   return members.map(({ owned }) => owned);

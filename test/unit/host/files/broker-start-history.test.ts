@@ -1,5 +1,6 @@
-// Goal: a data directory recognizes every state that it has announced, and an older copy of it does
-// not. A mark is the identifier of such a state.
+// Goal: an old copy of a data directory is detected, and the current directory is never mistaken
+// for one. The directory records the versions of itself ("marks") that its broker sends to other
+// brokers. An old copy lacks the newest versions.
 import { describe, expect, test } from 'vitest';
 import { StartHistory, type SeenStart } from '../../../../src/host/files/broker-start-history.ts';
 import { nodeId, uuid } from '../../../../src/model/branded-id-and-offset-types.ts';
@@ -47,7 +48,7 @@ describe('a data directory', () => {
     expect(told.filter((mark) => !history.knows(mark))).toEqual([]);
   });
 
-  test('that is a copy does not recognize the history entries that the original added after the copy was made', async () => {
+  test('that is a copy does not recognize the directory versions that the original recorded after the copy was made', async () => {
     const disk = await newDisk();
     const history = await open(disk);
     const before = await history.markTime();
@@ -59,7 +60,7 @@ describe('a data directory', () => {
     expect([before, after, next].map((mark) => copy.knows(mark))).toEqual([true, false, false]);
   });
 
-  test('limits the size of its startup history, and accepts a startup that is too old to be in that history', async () => {
+  test('keeps its history of broker starts small, and still recognizes a start that was dropped from that history', async () => {
     const disk = await newDisk();
     const first = await (await open(disk)).now();
     for (let start = 2; start < 300; start += 1) await (await open(disk)).now();
@@ -68,7 +69,7 @@ describe('a data directory', () => {
     expect(disk.fileAt('/data/starts')!.size).toBeLessThan(12_000);
   });
 
-  test('does not count a broker start that could not be recorded because the disk was full', async () => {
+  test('does not increment its count of broker starts when the update fails on a full disk', async () => {
     const disk = await newDisk();
     const history = await open(disk);
     disk.isFull = true;
@@ -89,7 +90,7 @@ describe('a data directory', () => {
 });
 
 describe("the stored version of a peer's data directory", () => {
-  test('survives a power failure with the newest values that the peer sent', async () => {
+  test('still has its latest value after a power failure', async () => {
     const disk = await newDisk();
     const history = await open(disk);
     void history.remember(PEER, { ...SEEN, mark: 2 });

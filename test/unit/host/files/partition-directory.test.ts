@@ -1,6 +1,7 @@
-// Goal: a directory is only ever used by the topic that owns it, and a deletion interrupted by a
-// crash is finished rather than left half done. Method: a simulated disk, with a crash image at
-// every operation of a deletion and of a preparation.
+// Goal: a partition directory is used only by the topic that owns it. If a crash interrupts its
+// deletion, the deletion is completed later.
+//
+// Method: set up and delete directories on a simulated disk, with simulated crashes.
 import { describe, expect, test } from 'vitest';
 import {
   deletePartitionDirectory,
@@ -42,8 +43,9 @@ async function namesIn(disk: SimDisk, path: string): Promise<string[]> {
 }
 
 /**
- * The disk images that a power failure could leave after each change made by `work`: both extremes
- * and one mixture.
+ * Runs `work`, and returns copies of the disk as a crash would leave it. After each disk operation,
+ * four crashes are simulated: one process crash and three power failures. The power failures keep
+ * none, all or a random part of the unsynced changes.
  */
 async function imagesOf(disk: SimDisk, work: () => Promise<unknown>): Promise<SimDisk[]> {
   const images: SimDisk[] = [];
@@ -113,7 +115,7 @@ describe('the directory of a partition', () => {
     }
   });
 
-  test('that was moved aside for a newer topic with the same name is moved back when the original topic is reopened', async () => {
+  test('is restored when its topic is reopened, after it was renamed to make room for a newer topic with the same name', async () => {
     const disk = await diskWithPartition();
     await preparePartitionDirectory(disk, DIRECTORY, NEW);
     await deletePartitionDirectory(disk, DIRECTORY, NEW);
@@ -122,7 +124,7 @@ describe('the directory of a partition', () => {
     expect(await namesIn(disk, DIRECTORY)).toContain('00000000000000000000.log');
   });
 
-  test('keeps its log after a crash at any point during the rename that frees its name for a re-created topic', async () => {
+  test('keeps its log if the broker crashes while renaming the directory to make room for a re-created topic', async () => {
     const disk = await diskWithPartition();
     const images = await imagesOf(disk, () => preparePartitionDirectory(disk, DIRECTORY, NEW));
     for (const image of images) {
@@ -235,7 +237,7 @@ describe('on a case-insensitive file system, as on macOS and Windows', () => {
     expect((await directories.prepare('Orders', OLD)).path).toBe(`${DATA}/Orders-0`);
   });
 
-  test('a topic that is recreated with exactly the same name uses the standard <topic>-<partition> directory name', async () => {
+  test('a partition keeps its usual directory name when its topic is recreated with exactly the same name', async () => {
     const { blind } = await emptyDisk();
     const directories = new PartitionDirectories(blind, DATA);
     await directories.prepare('Orders', OLD);

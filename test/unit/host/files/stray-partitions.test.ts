@@ -1,5 +1,5 @@
-// Goal: files that may still be needed are never deleted. Method: the checks of several starts on
-// one simulated disk, which changes in between.
+// Goal: the cleanup of stray partitions never deletes files that might still be needed.
+// Method: runs the startup check for stray partitions against directories on a simulated disk.
 import { expect, it } from 'vitest';
 import { Leftovers } from '../../../../src/host/files/stray-partitions.ts';
 import { PartitionDirectories } from '../../../../src/host/files/partition-directory.ts';
@@ -27,7 +27,8 @@ it("the stray partition cleanup keeps an unknown topic's directory if an assigne
     return left;
   };
   expect(await look()).toEqual([]);
-  // This moves the other directory aside.
+  // Both topics are named "orders", so this call renames the unknown topic's directory to make room
+  // for the new one.
   await directories.prepare('orders', WANTED);
   expect(await look()).toEqual([]);
 });

@@ -1,6 +1,8 @@
-// Goal: an unknown peer can deliver cluster metadata and nothing else: its votes and requests are
-// ignored, and it cannot stay connected forever. Method: UnknownPeers alone with stub links, then
-// the handshake between whole hosts.
+// Goal: a peer that is missing from the cluster metadata can send only Raft requests for the
+// metadata partition. Its votes are ignored, and it is disconnected after a while unless it leads
+// that partition.
+// Method: tests `UnknownPeers` with stub connections, and then tests the handshake between
+// simulated brokers.
 import { describe, expect, test } from 'vitest';
 import { encodeIdleHeartbeat } from '../../../../src/host/wire/idle-raft-group-heartbeat-codec.ts';
 import {

@@ -1,6 +1,6 @@
-// Goal: no message is processed before both sides have accepted each other, and a rejected peer
-// gets the reason in one sentence. Method: two sides on a simulated network, and a scripted raw
-// connection for input that no broker would send.
+// Goal: two brokers process no messages until their handshake has succeeded. A broker that is
+// rejected receives the reason.
+// Method: two brokers on a simulated network. Invalid input is sent over a raw connection.
 import { describe, expect, test } from 'vitest';
 import {
   decodeHello,
@@ -36,7 +36,10 @@ interface Changes {
   readonly listener?: Partial<Hello>;
 }
 
-/** Brokers 1 and 2 are members and know of each other; 2 listens. The script runs in virtual time. */
+/**
+ * Runs the script in virtual time with two brokers that know each other as cluster members. Broker
+ * 1 is the dialer, and broker 2 is the listener.
+ */
 async function play(changes: Changes, script: (sides: Sides) => Promise<void>): Promise<void> {
   const { simulation, clock } = simulatedWorld();
   const work = async (): Promise<void> => {
@@ -160,7 +163,7 @@ describe('the handshake between brokers', () => {
     });
   });
 
-  test("still accepts a broker after another peer has sent a query using that broker's node id", async () => {
+  test('still accepts a broker after a one-off query from a different data directory has used the same node id', async () => {
     await play({}, async ({ clock, dialer, listener }) => {
       const wrong = helloOf(1, { formatId: idOf('F', 99) });
       const answer = await askAt({ host: hostOf(2), port: PEER_PORT }, wrong, {
@@ -198,7 +201,7 @@ describe('the handshake between brokers', () => {
 describe('the hello message of the broker handshake', () => {
   const START = { start: 9, startId: idOf('F', 9), mark: 0 };
 
-  test('is rejected by a peer whose data directory is an old copy, if the sender has seen a later startup of that peer', async () => {
+  test('is rejected if it shows that the receiver is running on an old copy of its data directory', async () => {
     await play({}, async ({ simulation, dialer, listener, clock }) => {
       const disk = simulation.disk(hostOf(1));
       const starts = await StartHistory.open(disk, '/data', simulation.random('starts'));
@@ -212,7 +215,7 @@ describe('the hello message of the broker handshake', () => {
     });
   });
 
-  test('is accepted by a peer with a reformatted data directory, even if the sender still remembers the old directory', async () => {
+  test("is accepted by a peer whose data directory was reformatted, even if the sender still has the peer's old directory on record", async () => {
     await play({}, async ({ simulation, listener }) => {
       const disk = simulation.disk(hostOf(1));
       const starts = await StartHistory.open(disk, '/data', simulation.random('starts'));
@@ -245,7 +248,10 @@ describe('the hello message of the broker handshake', () => {
 });
 
 describe('a connection that is not from a broker', () => {
-  /** Sends arbitrary frames. Returns the responses and the reason why the connection closed. */
+  /**
+   * Opens a connection and lets `say` send arbitrary frames on it. Returns the broker's responses,
+   * and whether the connection was closed.
+   */
   async function raw(
     { simulation, clock }: Sides,
     say: (connection: Connection) => void,

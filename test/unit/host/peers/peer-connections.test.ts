@@ -1,5 +1,6 @@
-// Goal: a broker exits only if it must not take part in the cluster. Method: hosts on a simulated
-// network, with wrong addresses.
+// Goal: a wrong peer address or a failed handshake does not stop a healthy broker or close its
+// working connections.
+// Method: brokers on a simulated network.
 import { expect, test } from 'vitest';
 import { encodeHello } from '../../../../src/host/peers/handshake-frame-codec.ts';
 import { askAt } from '../../../../src/host/peers/detect-stale-or-duplicate-broker.ts';
@@ -34,7 +35,8 @@ test("the connection to a peer stays open when a second process with an old copy
     const { peers } = hosts[1]!;
     expect(peers.isConnected(nodeId(1))).toBe(true);
 
-    // The handshake of a second connection ends with the rejection that an older copy of broker 1 sends.
+    // A second process connects to broker 2 as broker 1. It then aborts the handshake, as a broker
+    // does when it finds that its data directory is outdated.
     const starts = await readWholeFile(simulation.disk(hostOf(1)), `${DATA}/starts`);
     const hello = helloOf(1, { start: decodeStarts(starts!, 'starts').own.at(-1)! });
     const network = simulation.network.node('replaced');

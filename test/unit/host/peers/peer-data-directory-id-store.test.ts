@@ -1,5 +1,5 @@
-// Goal: a broker whose disk was wiped is never mistaken for its former self, even after its peers
-// restart.
+// Goal: a broker that comes back with a wiped disk is detected by the other brokers, even if they
+// have restarted in the meantime.
 import { describe, expect, test } from 'vitest';
 import {
   encodeIdentities,
@@ -35,7 +35,7 @@ describe('the file that stores the identities of the other brokers', () => {
     expect(reopened.faultOf(FORMATTED_AGAIN)).toMatch(/different data directory .* may not vote/);
   });
 
-  test('can be written again after a disk error, and the identity is then durable', async () => {
+  test("durably stores a broker's identity when a failed write is retried", async () => {
     const disk = await diskWithData();
     const identities = await PeerIdentities.open(disk, '/data');
     disk.failNext('syncDirectory', '/data', 'io');

@@ -59,7 +59,7 @@ describe('messages to another broker', () => {
     });
   });
 
-  test('are split across frames at the size limit, and a larger message is sent alone', async () => {
+  test('are packed into frames up to the size limit, and a message above the limit gets its own frame', async () => {
     await play(async (pair) => {
       await opened(pair);
       const sizes = [400, 600, 1, 2000, 1, 999];
@@ -73,7 +73,8 @@ describe('messages to another broker', () => {
     await play(async (pair) => {
       const link = pair.dialer.linkTo(2, { frameBytesMax: FRAME_BYTES_MAX, wholeBytesMax: 2 });
       await opened({ ...pair, link });
-      // Each item takes up one byte of its frame.
+      // In this test, each message is encoded as one byte. These three share a 3-byte frame, which
+      // exceeds the 2-byte limit.
       for (const id of [1, 2, 3]) link.send(requestItem(id));
       await sleep(pair.clock, 10);
       link.send(requestItem(4));
@@ -198,7 +199,8 @@ describe('the liveness check', () => {
       const [isAlive] = await Promise.all([pair.link.liveness.isAlive(1000), beating()]);
       expect(isAlive).toBe(true);
       const later = pair.link.liveness.isAlive(1000);
-      // This heartbeat was already in flight.
+      // A heartbeat that arrives right after the check starts must not count, because the peer
+      // could have sent it just before it died.
       pair.link.liveness.beat();
       expect(await later).toBe(false);
       expect(pair.link.isOpen).toBe(true);

@@ -20,7 +20,10 @@ interface Sides {
   readonly open: () => { tunnel: Tunnel; opened: Promise<void> };
 }
 
-/** Broker 1 tunnels clients to broker 2, which accepts at most two. */
+/**
+ * Runs `script` with two simulated brokers. Broker 1 (`near`) relays client connections to broker 2
+ * (`far`), which accepts at most two relayed connections.
+ */
 async function play(script: (sides: Sides) => Promise<void>, near: Partial<Hello> = {}) {
   const { simulation, clock } = simulatedWorld();
   const work = async (): Promise<void> => {
@@ -86,7 +89,7 @@ test('a tunnel passes the close reason and code to the other end', async () => {
   });
 });
 
-test('a tunnel can ask the other end to finish its requests and close', async () => {
+test('a broker that relays a client connection can ask the target broker to drain that connection', async () => {
   await play(async ({ clock, events, open }) => {
     const { tunnel, opened } = open();
     await opened;
@@ -135,7 +138,7 @@ test('a broker at its limit of proxied client connections rejects new ones until
   });
 });
 
-test('a tunnel from a broker of another cluster is rejected, and no client connection is created for it', async () => {
+test('a broker rejects a proxied client connection that comes from a broker of another cluster', async () => {
   const unknownPeer = { clusterId: uuid('XXXXXXXXXXXXXXXXXXXXXA') };
   await play(async ({ arrived, far, open }) => {
     await expect(open().opened).rejects.toThrow(/belongs to cluster/);

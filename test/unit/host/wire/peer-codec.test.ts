@@ -1,5 +1,7 @@
-// Goal: items reach the other broker unchanged, and damaged frames are always rejected. Method: a
-// round trip of every kind of item, then every truncation and every flipped byte of a frame.
+// Goal: inter-broker messages survive encoding and decoding unchanged, and corrupt frames are
+// always rejected.
+// Method: round-trips every kind of message. Then truncates a frame at every length, and corrupts
+// each of its bytes in turn.
 import { describe, expect, test, vi } from 'vitest';
 import { MalformedBytes } from '../../../../src/base/byte-reader.ts';
 import { ByteWriter } from '../../../../src/base/byte-writer.ts';
@@ -181,7 +183,10 @@ const USUAL: readonly PeerItem[] = [
   return { kind: 'raft', id, message, ...(generation === 0 ? {} : { generation }) };
 });
 const ANSWER = ITEMS[3]!;
-/** Encoded by the handwritten code, and decoded by the generated code. */
+/**
+ * The end of the compacted offset range in the `WITH_GAP` message below. That message is encoded by
+ * the handwritten encoder, but decoded by the generated protobuf code.
+ */
 const GAP_END = position(5_000_000_000, 0);
 const WITH_GAP: PeerItem = {
   kind: 'raft',
@@ -230,7 +235,7 @@ function plain(value: unknown): unknown {
 describe('the frames between brokers', () => {
   test.each(
     ITEMS.map((item) => [item.kind === 'raft' ? item.message.kind : item.kind, item] as const),
-  )('decode to the item that was encoded, for every kind of item (here %s)', (_, item) => {
+  )('round-trip every kind of message (here %s)', (_, item) => {
     expect(plain(decodePeerFrame(frameOf([item])))).toEqual(plain([item]));
   });
 
@@ -296,7 +301,8 @@ describe('the frames between brokers', () => {
       for (const change of [1, 0x08, 0x80, 0xff]) {
         const changed = header.slice();
         changed[at]! ^= change;
-        // An unknown field makes the generated decoder take over.
+        // Prepend an unknown field, which makes the hand-written decoder fall back to the generated
+        // one.
         const other = join([UNKNOWN_FIELD, changed]);
         expect(outcomeOf(framed(changed, payload)), `byte ${at} ^ ${change}`).toEqual(
           outcomeOf(framed(other, payload)),

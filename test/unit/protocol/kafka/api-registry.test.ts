@@ -1,4 +1,4 @@
-// Goal: the API registry is complete, and docs/reference/kafka-api.md matches it. Method: read both.
+// Goal: the registry of Kafka APIs is complete, and docs/reference/kafka-api.md matches it.
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { SERVED } from '../../../../src/gateway/kafka/dispatch-request-to-api-handler.ts';
@@ -31,7 +31,9 @@ describe('the registry of Kafka APIs', () => {
   it('advertises the versions that librdkafka and kafka-python require', () => {
     const covers = (name: keyof typeof APIS, version: number): boolean =>
       APIS[name].announced.min <= version && APIS[name].announced.max >= version;
-    // The features of librdkafka 2.0.2, and the versions that kafka-python 2.0.2 sends without asking.
+    // These versions come from two clients. librdkafka 2.0.2 checks for certain versions before it
+    // enables a feature. kafka-python 2.0.2 sends certain versions without checking that the broker
+    // supports them.
     const needed = {
       ApiVersions: [0, 3],
       Metadata: [0, 1, 4],

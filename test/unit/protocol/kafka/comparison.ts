@@ -76,8 +76,8 @@ export function withBatches(value: Value): Value {
 }
 
 /**
- * Our decoder ignores trailing bytes. This one rejects them, so that an extra field from a client
- * is detected.
+ * Decodes a request, and checks that the decoder used every byte. `decodeRequest` ignores trailing
+ * bytes, so it would not notice an extra field from a client.
  */
 export function decodeWholeRequest(frame: Uint8Array): ReturnType<typeof decodeRequest> {
   expect(() => decodeRequest(frame.subarray(0, -1)), 'its last byte is not read').toThrow();

@@ -1,4 +1,7 @@
-/** Converts a decoded value to the arguments of kafkajs's encoders. Only the names differ. */
+/**
+ * Converts a Kafka request, as Flotilla decodes it, to the arguments that the request encoders of
+ * kafkajs take. This mostly means renaming fields.
+ */
 import { frameHeader } from '../../../../src/base/frame-assembler.ts';
 import type { ApiName } from '../../../../src/protocol/kafka/api-registry.ts';
 
@@ -58,7 +61,7 @@ export const KAFKAJS_ARGUMENTS: { readonly [Name in ApiName]?: (value: Loose) =>
     })),
   }),
   SaslHandshake: (v) => v,
-  // The SASL mechanisms of kafkajs write the length themselves.
+  // The kafkajs encoder does not add a length prefix to `authBytes`, so add it here.
   SaslAuthenticate: (v) => ({ authBytes: Buffer.concat([frameHeader(3), v['authBytes']]) }),
   Metadata: (v) => ({
     topics: v.topics.map((t: Loose) => t.name),

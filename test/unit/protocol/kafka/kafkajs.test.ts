@@ -1,6 +1,6 @@
-// Goal: our codec and kafkajs agree on the wire format in every version that both support. Method:
-// its encoders turn a sample value into a request that ours decodes, and its decoders read a sample
-// response that ours encodes.
+// Goal: our codec and kafkajs agree on the wire format in every version that both support.
+// Method: kafkajs encodes a sample request and our codec decodes it. Then our codec encodes a
+// sample response and kafkajs decodes it.
 import { createRequire } from 'node:module';
 import { describe, expect, it } from 'vitest';
 import { encodeResponse } from '../../../../src/protocol/kafka/request-response-frame-codec.ts';
@@ -82,7 +82,7 @@ describe('kafkajs', () => {
       const chunks = encodeResponse({ name, version, correlationId: 7 }, value as never);
       const { response } = message(name, version);
       const read = (await response.decode(Buffer.concat(chunks).subarray(8))) as Value;
-      // The SASL mechanisms of kafkajs read the length themselves.
+      // kafkajs leaves a 4-byte length prefix in `authBytes`, so remove it before comparing.
       if (name === 'SaslAuthenticate')
         read['authBytes'] = (read['authBytes'] as Buffer).subarray(4);
       const written = without(presentIn(layout, value), 'records', ...(SKIPPED[name] ?? []));
@@ -98,7 +98,8 @@ const SKIPPED: { readonly [Name in ApiName]?: readonly string[] } = {
 };
 
 /**
- * Removes the fields that kafkajs derives. Decoded fetch messages are covered by the batch tests.
+ * Removes the fields that kafkajs adds to a decoded response. This includes the `messages` of a
+ * Fetch response, which the record batch tests check separately.
  */
 function withoutAdditions(read: unknown): unknown {
   const isThrottledHere = Object.hasOwn(read as object, 'clientSideThrottleTime');

@@ -39,8 +39,8 @@ export function versionsOf({ min, max }: VersionRange): number[] {
 export type Value = Record<string, unknown>;
 
 /**
- * Generates values of a version. Fields that the version lacks hold their default, as after
- * decoding.
+ * Generates random messages for one API version. A field that does not exist in that version is set
+ * to its default value, just as the decoder would set it.
  */
 export function arbitraryValue(fields: Fields, version: number): fc.Arbitrary<Value> {
   return fc.record(
@@ -71,7 +71,8 @@ function arbitraryOf(type: WireType, version: number): fc.Arbitrary<unknown> {
 
 const someBytes = fc.oneof(
   { arbitrary: fc.uint8Array({ maxLength: 20 }), weight: 9 },
-  // Long enough to be written as a separate chunk.
+  // A byte array that is large enough for the encoder to emit it as a separate chunk instead of
+  // copying it.
   {
     arbitrary: fc.integer({ min: 0, max: 255 }).map((b) => new Uint8Array(1500).fill(b)),
     weight: 1,

@@ -1,6 +1,6 @@
 /**
- * Converts a decoded value to the arguments of the encoders of @platformatic/kafka, whose names are
- * mostly Kafka's.
+ * Converts a Kafka request, as Flotilla decodes it, to the arguments that the request encoders of
+ * @platformatic/kafka take.
  */
 import type { ApiName } from '../../../../src/protocol/kafka/api-registry.ts';
 
@@ -16,7 +16,10 @@ const acl = (v: Loose): Loose => ({
   host: v.hostFilter ?? v.host,
 });
 
-/** Version 12 takes names where later ones take ids, and calls them ids. */
+/**
+ * Fetch version 12 identifies topics by name, and later versions identify them by id. The library's
+ * encoder reads `topicId` in both cases, so for version 12 that field must hold the name.
+ */
 const fetchTopics = (v: Loose, version: number): Loose =>
   version > 12 ? v.topics : v.topics.map((t: Loose) => ({ ...t, topicId: t.topic }));
 

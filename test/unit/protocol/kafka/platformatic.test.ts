@@ -1,7 +1,7 @@
-// Goal: our codec and @platformatic/kafka agree on the wire format in every version that both
-// support. Unlike those of kafkajs, nearly all of these versions are flexible. Method: its encoders
-// turn a sample value into a request that ours decodes, and its parsers read a sample response that
-// ours encodes.
+// Goal: Flotilla's codec and @platformatic/kafka agree on the wire format of every API version that
+// both support. Nearly all of these are flexible versions, unlike the versions that kafkajs uses.
+// Method: the library encodes a sample request, and Flotilla decodes it. Flotilla encodes a sample
+// response, and the library parses it.
 import * as platformatic from '@platformatic/kafka';
 import { describe, expect, it } from 'vitest';
 import { uuidToBytes } from '../../../../src/base/kafka-uuid-base64url.ts';
@@ -40,8 +40,9 @@ const SHARED = LAYOUTS.filter(
 ).map((layout) => [`${layout.name} ${layout.version}`, layout] as const);
 
 /**
- * Fields that the library never sends, or encodes differently: states in PascalCase, and batches
- * with its own timestamps.
+ * Request fields that the test does not compare, because the library omits them or changes their
+ * values. For example, it converts group states to PascalCase, and sets its own timestamps in
+ * record batches.
  */
 const UNSAID: { readonly [Name in ApiName]?: readonly string[] } = {
   Produce: ['records'],
@@ -57,7 +58,10 @@ const UNSAID: { readonly [Name in ApiName]?: readonly string[] } = {
   Metadata: ['topicId', 'includeClusterAuthorizedOperations'],
 };
 
-/** Fields that the library does not return, or returns although the version lacks them. */
+/**
+ * The response fields to leave out of the comparison. The library either omits them, or returns
+ * them for an API version that does not have them.
+ */
 const UNREAD: Readonly<Record<string, readonly string[]>> = {
   'Metadata 9': ['clusterAuthorizedOperations', 'topicId'],
   'Metadata 10': ['clusterAuthorizedOperations'],
@@ -70,27 +74,32 @@ const UNREAD: Readonly<Record<string, readonly string[]>> = {
   'DescribeCluster 0': ['endpointType'],
 };
 
-/** Where 1.35.0 contradicts Kafka's schemas (and kafka-clients 4.3.0, which agrees with ours byte by byte). */
+/**
+ * The API versions that @platformatic/kafka 1.35.0 encodes or decodes differently from Kafka's
+ * schemas. The tests skip them. These are bugs in that library: the Java client (kafka-clients
+ * 4.3.0) matches Flotilla byte for byte.
+ */
 const DEFECTS = {
   request: new Set([
-    // One boolean too many, of an older and of a newer version.
+    // In both of these requests, the library writes an extra boolean field that does not exist in
+    // that API version.
     'Metadata 11',
     'DescribeConfigs 2',
-    // One section of tagged fields too many.
+    // The library writes an extra section of tagged fields.
     'AlterUserScramCredentials 0',
-    // The layout of version 1.
+    // The library encodes version 0 with the layout of version 1.
     'DescribeClientQuotas 0',
   ]),
   response: new Set([
-    // Compact strings, two versions too early.
+    // The library expects compact strings in version 2, but Kafka uses them only from version 4.
     'DescribeConfigs 2',
-    // The partition before the error code.
+    // The library reads the partition before the error code, but the error code comes first.
     'OffsetForLeaderEpoch 4',
-    // One topic name for a list of them.
+    // The library reads subscribedTopicNames as a single string, but the field is a list.
     'ConsumerGroupDescribe 0',
-    // Without allowReplicationFactorChange.
+    // The library's schema lacks the allowReplicationFactorChange field.
     'AlterPartitionReassignments 1',
-    // The layout of version 1.
+    // The library decodes this version 0 response as if it were version 1.
     'DescribeClientQuotas 0',
   ]),
 };

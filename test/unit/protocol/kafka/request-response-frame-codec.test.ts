@@ -1,5 +1,6 @@
-// Goal: whole frames are handled correctly, including each kind of header, undecodable input and
-// librdkafka's requests. Method: hand-written bytes, and both ends of our own codec.
+// Goal: whole frames are encoded and decoded correctly. This covers each kind of header, malformed
+// input, and requests captured from librdkafka.
+// Method: handwritten bytes, and round trips through Flotilla's own encoder and decoder.
 import * as fc from 'fast-check';
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import type { Uuid } from '../../../../src/model/branded-id-and-offset-types.ts';
@@ -78,7 +79,9 @@ describe('an outgoing frame', () => {
     const sizes = [3, 4].map((version) =>
       join(encodeResponse({ name: 'Heartbeat', version, correlationId: 1 }, { errorCode: 0 })),
     );
-    // Size, correlation id, throttle time and error; then one byte for the header and one for the body.
+    // Version 3 takes 14 bytes: size (4), correlation id (4), throttle time (4) and error code (2).
+    // Version 4 adds an empty list of tagged fields to both the header and the body, at one byte
+    // each.
     expect(sizes.map(({ length }) => length)).toEqual([14, 16]);
   });
 });
@@ -95,7 +98,7 @@ describe('ApiVersions', () => {
     }
   });
 
-  it('with an unknown future version still yields the API key, version and correlation id when decoded', () => {
+  it('requests with an unknown version are still decoded up to the API key, version and correlation id', () => {
     expect(decodeRequest(hex('0012 0063 00000007 ffff 00'))).toEqual({
       kind: 'unknown',
       key: 18,
@@ -132,7 +135,8 @@ describe('an incoming frame', () => {
     expect(() => decodeRequest(hex(`${request} 02 07 00 05 00 ${names} 00`))).toThrow('ascending');
     expect(() => decodeRequest(hex(`${request} 02 07 00 07 00 ${names} 00`))).toThrow('ascending');
     expect(() => decodeRequest(hex(`${request} 01 07 40 ${names} 00`))).toThrow(MalformedBytes);
-    // A response has tagged fields. Here the epoch takes 8 bytes instead of 7.
+    // In this response, the tagged field for the finalized features epoch declares a size of 7
+    // bytes, but its value takes 8.
     const response = '00000001 0000 01 00000000 01 01 07 0000000000000005';
     expect(() => decodeResponse('ApiVersions', 3, hex(response))).toThrow('wrong size');
   });
@@ -168,7 +172,7 @@ describe('extra bytes after the end of a request', () => {
     }
   });
 
-  it('can be removed, but removing one more byte makes the request malformed', () => {
+  it('are optional: the request decodes without them, but not if its own last byte is missing too', () => {
     const frame = goldenBytes('kafka/librdkafka-metadata-13-all-topics');
     const [extra, tags] = [3, 1];
     expect(decodeRequest(frame.subarray(0, -extra)).kind).toBe('request');
@@ -196,13 +200,14 @@ describe('the decoder reads requests captured from librdkafka', () => {
     });
   });
 
-  it('Metadata version 13 for all topics, which has three extra trailing bytes', () => {
+  it('such as a Metadata v13 request for all topics that is three bytes too long', () => {
     expect(decodeRequest(goldenBytes('kafka/librdkafka-metadata-13-all-topics'))).toMatchObject({
       kind: 'request',
       name: 'Metadata',
       version: 13,
       correlationId: 3,
-      // librdkafka means true, but Kafka's layout has the first of its four zero bytes too many here.
+      // librdkafka intends `allowAutoTopicCreation` to be true. But it encodes the null topic list
+      // as four zero bytes instead of one, so the decoder reads the second zero byte as this field.
       body: { topics: null, allowAutoTopicCreation: false },
     });
   });

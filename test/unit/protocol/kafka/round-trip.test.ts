@@ -1,6 +1,7 @@
-// Goal: values survive a round trip for every API, direction and version. Truncated or modified
-// bytes give a value or MalformedBytes, and never more list elements than bytes. Method: values
-// generated from the schemas.
+// Goal: every version of every Kafka request and response is unchanged after it is encoded and
+// decoded. Decoding corrupted bytes either throws MalformedBytes or returns a value that has no
+// more array elements than the input has bytes.
+// Method: values generated from the message schemas.
 import * as fc from 'fast-check';
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, it } from 'vitest';

@@ -41,7 +41,7 @@ describe('the checker for lost acknowledged records', () => {
     expect(() => checker().readToEnd(new Map(), 0, 0)).toThrow(GuaranteeViolation);
   });
 
-  test('detects a missing record that was acknowledged without an offset', () => {
+  test('detects a lost record even if its acknowledgement did not include an offset', () => {
     const made = checker();
     made.acknowledgedSomewhere('c');
     made.readToEnd(log('a', 'b', 'c'), 0, 3);
@@ -172,7 +172,7 @@ describe('GroupOffsetMonotone', () => {
   });
 });
 
-test('GroupDeliversAll detects a record that a group never received', () => {
+test('the GroupDeliversAll checker fails if a consumer group skips a record', () => {
   const options = { partition: 'orders/0', mayLosePrefix: false };
   const checker = new GroupDeliversAll(tally(), options);
   checker.delivered(0);
@@ -192,7 +192,7 @@ test('BoundedQueues detects a queue that exceeds its bound', () => {
   );
 });
 
-test('LivenessAfterHeal fails if the cluster is still unhealthy when the time is up', () => {
+test('the liveness checker fails if the cluster is still unhealthy when the recovery deadline after the last fault has passed', () => {
   const checker = new LivenessAfterHeal(tally());
   checker.waited('well', 900, { ms: 1000, problem: 'broker 1 is down' });
   checker.waited('well', 1100, { ms: 1000, problem: undefined });

@@ -1,5 +1,6 @@
-// Goal: the checker detects a broker that starts with a corrupted votes file, or fails on it in the
-// wrong way. Method: a manually damaged disk, and errors of all kinds.
+// Goal: the simulation checker fails if a broker with a corrupted Raft hard state file starts
+// anyway, or reports the wrong error.
+// Method: the test corrupts a simulated disk, and passes various startup errors to the checker.
 import { describe, expect, test } from 'vitest';
 import { DiskFault } from '../../../../src/platform/disk.ts';
 import { Tally } from '../../../../src/sim/checkers/checker-base-class.ts';
@@ -28,7 +29,7 @@ async function corruptedAt(at: number): Promise<{ damaged: DamagedBroker; disk: 
 }
 
 describe('a corrupted Raft vote file', () => {
-  test('makes the simulation checker require that the broker refuses to start and reports the corruption', async () => {
+  test('fails the simulation check if the broker starts anyway, or stops without reporting the corruption', async () => {
     const { damaged } = await corruptedAt(8200);
     expect(() => damaged.started()).toThrow(/broker 2 starts, and \/data\/hard-state is damaged/);
     expect(() => damaged.notStarted(new Error('the disk is damaged'))).toThrow(/does not call/);

@@ -85,7 +85,7 @@ describe('the synced part of a log on a simulated disk', () => {
     await settle();
   }
 
-  test('keeps a synced entry that is corrupted later, and omits an entry whose sync failed', async () => {
+  test('includes an entry that was corrupted after its sync, but not an entry whose sync failed', async () => {
     const rig = await new LogRig(new SimDisk()).open();
     rig.append(rig.maker.batches(1));
     await settle();
@@ -106,7 +106,10 @@ describe('durability on a majority', () => {
   const partition: WatchedPartition = { key: 'g', id: GROUP, topic: 'log' };
   const configuration = configurationOf(1, 2, 3);
 
-  /** Three disks with the same log of four batches; the last `unsynced` disks lost the sync of the third. */
+  /**
+   * Creates three disks with the same log of three batches. On the last `unsynced` disks, the sync
+   * of the third batch fails.
+   */
   async function threeDisks(unsynced: number, isCorrupted = (_broker: number): boolean => false) {
     const disks = await Promise.all([1, 2, 3].map((id) => diskWithLog(id > 3 - unsynced)));
     const matching = new LogMatching(tally());
@@ -180,7 +183,7 @@ describe('durability on a majority', () => {
     expect(() => checker.acknowledged(partition, 1, [valueAt(0)])).toThrow(/only \[\] have/);
   });
 
-  test('the checkers count a deliberately corrupted disk toward the majority, but fail if neither of the other disks has the record', async () => {
+  test('a disk that the simulation corrupted counts as having the record, but is not a majority on its own', async () => {
     const { synced } = await threeDisks(2, (broker) => broker === 3);
     const all = new Set([synced.isCorrupted(1, partition), synced.isCorrupted(3, partition)]);
     expect(all).toEqual(new Set([false, true]));
@@ -209,8 +212,8 @@ describe('durability on a majority', () => {
       /of 3 is synced up to \(2,0\)/,
     );
     const { synced: damaged, disks } = await threeDisks(0);
-    // Corrupt the first batch's record, which comes after the seal, the marker and the batch
-    // header.
+    // Corrupt the second batch on broker 2, so that its log is valid only up to the end of the
+    // first batch.
     disks[1]!.corrupt('/data/log-3/00000000000000000000.log', 80 + 100 + 61 + 15);
     const other = new ByteEqualLogs(tally(), damaged);
     expect(() => other.compare(partition, [1, 2, 3], range)).toThrow(

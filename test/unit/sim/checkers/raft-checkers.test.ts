@@ -30,7 +30,10 @@ const baseAt = (where: Position, inTerm = 0): LogBase => ({
   configuration: { voters: [], learners: [] },
 });
 
-/** A log of runs `[term, to]`, committed up to `commit`. */
+/**
+ * Builds a log that is committed up to offset `commit`. Each pair in `runs` is a Raft term and the
+ * offset at which that term's entries end.
+ */
 function logOf(runs: readonly [number, number][], commit: number, base = baseAt(ORIGIN)): LogView {
   const made: TermRun[] = runs.map(([inTerm, to], i) => ({
     term: term(inTerm),
@@ -195,7 +198,8 @@ describe('the State Machine Safety and Leader Completeness checkers', () => {
         7,
       ),
     );
-    // This leader's term ended before any of its entries were committed.
+    // This short log is valid for a leader of term 1, because a leader only needs the entries that
+    // were committed in earlier terms.
     completeness.elected('g', 3, { ...logOf([[1, 2]], 0), currentTerm: 1 });
   });
 

@@ -1,4 +1,6 @@
-// Goal: the checkers of the scenarios detect their violations, and accept what is allowed. Method: planted observations.
+// Goal: the simulator's ConfigChangeHolds and RackSpread checkers fail on a violation, and pass on
+// valid behavior.
+// Method: give each checker handwritten records or replica placements.
 import { describe, expect, test } from 'vitest';
 import { Tally } from '../../../../src/sim/checkers/checker-base-class.ts';
 import { ConfigChangeHolds } from '../../../../src/sim/checkers/no-deletion-after-cleanup-disabled.ts';
@@ -36,7 +38,7 @@ describe('the RackSpread checker', () => {
   const crowded = { partition: 'orders/1', racks: ['a', 'b', 'a'] };
 
   test.each([0, 1])(
-    'fails if two replicas of a partition are placed in the same rack while %i of three racks are down',
+    'fails if two replicas of a partition share a rack (racks down: %i of 3)',
     (racksDown) => {
       checker.placed(spread, racksDown);
       expect(() => checker.placed(crowded, racksDown)).toThrow(

@@ -1,5 +1,5 @@
-// Goal: each share group checker detects its violation, and accepts what is allowed. Method:
-// handwritten deliveries and responses.
+// Goal: the simulator's share group checkers report incorrect behavior and accept correct behavior.
+// Method: pass them handwritten sequences of deliveries and responses.
 import { expect, test } from 'vitest';
 import { ShareCheckers } from '../../../../src/sim/checkers/shares/share-group-checkers.ts';
 import { Tallies } from '../../../../src/sim/checkers/checker-coverage-counts.ts';
@@ -15,7 +15,7 @@ function checked() {
   return { checkers, deliver, story: checkers.storyOf('job') };
 }
 
-test('the checker reports a redelivered record only if the fetch was sent after the acknowledgement and not to a stale leader', () => {
+test('the checker reports a violation only if an acknowledged record is redelivered by a later fetch from the current leader', () => {
   const { deliver, story } = checked();
   story.finished = { atMs: 10, term: 2 };
   deliver(1, 9);

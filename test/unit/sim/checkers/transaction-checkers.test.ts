@@ -1,11 +1,15 @@
-// Goal: each transaction checker detects its violation, and accepts what is allowed. Method: a
-// handwritten ledger and broker responses.
+// Goal: each transaction checker detects the violation that it is meant to catch, and accepts valid
+// behavior. Method: handwritten transaction histories and broker responses.
 import { describe, expect, test } from 'vitest';
 import { Tallies } from '../../../../src/sim/checkers/checker-coverage-counts.ts';
 import type { LedgerEntry } from '../../../../src/sim/checkers/transactions/transaction-history.ts';
 import { TransactionCheckers } from '../../../../src/sim/checkers/transactions/transaction-checkers.ts';
 
-/** Each transaction has written the key `k` twice, and sent its offset. Transaction n has the offsets 2n and 2n + 1. */
+/**
+ * Returns checkers whose history has one transaction for each of the `outcomes`. Transaction n
+ * wrote two records with the key `k`, at offsets 2n and 2n + 1. It also sent a consumer offset for
+ * group `g`.
+ */
 function after(...outcomes: readonly LedgerEntry['told'][]) {
   const checkers = new TransactionCheckers(new Tallies(), {
     hasTransactions: true,

@@ -1,4 +1,5 @@
-// Goal: the syncs of producers go before those of compaction, which still makes progress.
+// Goal: disk syncs for producers take priority over disk syncs for compaction, but compaction is
+// never starved.
 import { expect, it } from 'vitest';
 import { FlushScheduler } from '../../../../src/storage/disk/flush-scheduler.ts';
 

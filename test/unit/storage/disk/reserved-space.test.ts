@@ -1,5 +1,7 @@
-// Goal: on a full disk, only priority operations (those that free space) can write, and all can
-// once enough is free. Method: a reserve on a simulated disk whose free space the test controls.
+// Goal: when the disk is full, only operations that free space are allowed to write. Normal writes
+// resume once enough space is free.
+//
+// Method: use a simulated disk whose free space the test controls.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { DiskFault } from '../../../../src/platform/disk.ts';
 import { SimDisk } from '../../../../src/sim/disk.ts';
@@ -139,7 +141,7 @@ describe('the reserved disk space', () => {
     expect([reserve.isFull, sizeNow()]).toEqual([true, 1]);
   });
 
-  it('is left released if a second release happens while the space is being reserved again', async () => {
+  it('stays released if it is released again while the broker is trying to reclaim it', async () => {
     const reserve = await open();
     await reserve.giveUp();
     const looked = seconds(1);

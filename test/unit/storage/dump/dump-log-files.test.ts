@@ -1,6 +1,7 @@
-// Goal: the dump shows what the files contain and what is wrong with them, and never aborts. It
-// uses the production readers, so this also tests that the byte tables in docs/internals/formats stay
-// correct.
+// Goal: the log dump prints the contents of the files, and reports any damage without aborting.
+//
+// The dump uses the broker's own file readers, so these tests also guard the file formats that are
+// documented in docs/internals/formats.
 import { describe, expect, it } from 'vitest';
 import {
   partitionDirectory,
@@ -142,7 +143,7 @@ describe('log dump', () => {
       for (let at = 0; at < size; at += 1) {
         const disk = rig.disk.clone('process');
         disk.corrupt(path, at, 1 << (at % 8));
-        // A time index is shown with the index that it belongs to.
+        // To check a `.timeindex` file, dump its `.index` file, because that dump covers both.
         const { faults } = await dump(disk, path.replace('.timeindex', '.index'));
         expect(faults, `${name} byte ${at}`).toBeGreaterThan(0);
       }

@@ -1,6 +1,7 @@
-// Goal: consumers of one partition share disk reads, get the same results as they would alone, and
-// hold little memory. Method: a fake disk that counts reads. segmented-log.test.ts reads through
-// the class with every offset and limit.
+// Goal: consumers of the same partition share disk reads through a small cache, and each gets the
+// same batches as it would without the cache.
+// Method: a fake disk that counts reads. segmented-log.test.ts also tests the cache, with every
+// offset and size limit.
 import { describe, expect, it } from 'vitest';
 import { offset } from '../../../../src/model/branded-id-and-offset-types.ts';
 import { baseOffsetAt, lastOffsetDeltaAt } from '../../../../src/record/batch-header.ts';
@@ -41,7 +42,8 @@ class Disk {
     const offsets: number[] = [];
     while (offsets.length < END) {
       const batches = await this.read(offsets.length, bytesMax === undefined ? {} : { bytesMax });
-      // `expect` would take most of the time of 400,000 reads.
+      // Use plain `if` checks here, because calling `expect` for each of 400,000 reads would make
+      // the test slow.
       if (batches.length === 0) expect.fail(`nothing was read at ${offsets.length}`);
       for (const batch of batches) {
         if (lastOffsetDeltaAt(batch) !== 0) expect.fail(`${baseOffsetAt(batch)} has more records`);
@@ -125,7 +127,7 @@ describe('consumers of one partition', () => {
     expect(disk.reads).toBe(4);
   });
 
-  it('use read cache memory only when there is more than one consumer, and releaseIdle frees that memory', async () => {
+  it('use no read cache memory until a second consumer reads the partition', async () => {
     const disk = new Disk();
     await disk.consume();
     expect(disk.budget.bytes).toBe(0);

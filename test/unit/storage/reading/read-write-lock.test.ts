@@ -1,4 +1,5 @@
-// Goal: a read never trusts bytes that a change removed under it. Method: reads and changes that the test completes by hand.
+// Goal: a read never uses data from a segment file that was replaced or truncated during the read.
+// Method: the test controls when each read and each file change completes.
 import { expect, it, vi } from 'vitest';
 import { deferred } from '../../../../src/client/deferred.ts';
 import { ReadGate } from '../../../../src/storage/reading/read-write-lock.ts';

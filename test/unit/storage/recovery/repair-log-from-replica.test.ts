@@ -1,6 +1,7 @@
-// Goal: an unreadable range in the middle of a log is repaired from another replica, whatever it
-// contains and whenever the power fails. Method: two logs with the same entries, one of which is
-// damaged byte by byte.
+// Goal: a corrupt range in the middle of a log is repaired from another replica, even if the power
+// fails during the repair.
+//
+// Method: start with two identical logs, and corrupt one of them at many different positions.
 import { describe, expect, test } from 'vitest';
 import type { LogEntry } from '../../../../src/model/log-entry.ts';
 import { ORIGIN } from '../../../../src/model/log-position.ts';
@@ -14,7 +15,10 @@ import { DIRECTORY, LogRig, openLog, turnsOfTimers } from '../../../support/log-
 const FIRST = `${DIRECTORY}/00000000000000000000.log`;
 const noOtherPart: FetchEntries = () => Promise.reject(new Error('only one part is damaged'));
 
-/** Markers and batches of several sizes and terms, in writes of several entries, in more than one segment. */
+/**
+ * Builds a log that spans several segments. It contains record batches of various sizes from
+ * several terms, and the entry that starts each term. Most writes contain more than one entry.
+ */
 async function writtenLog(): Promise<LogRig> {
   const rig = await new LogRig(new SimDisk()).open();
   for (let write = 0; write < 12; write += 1) {
@@ -108,8 +112,9 @@ describe('an unreadable range of a log', () => {
     'near the end of the log (in the %s write) is repaired without losing durable data, even if the power fails during the repair',
     async (write, distance) => {
       const rig = await writtenLog();
-      // Two small writes share each range. If it is torn, nothing in the file shows that the first
-      // write was durable.
+      // Make the writes small, so that one repair overwrites two of them at once. If a power
+      // failure tears that overwrite, nothing in the file shows that the first of the two writes
+      // was ever durable.
       for (let count = 0; count < 6; count += 1) {
         rig.append(rig.maker.batches(1));
         await rig.recorder.synced();
@@ -123,7 +128,8 @@ describe('an unreadable range of a log', () => {
       const images: SimDisk[] = [];
       disk.onOperation((record) => {
         const isTheWrite = record.operation === 'write' && record.path === path;
-        // Until the repair begins to overwrite it, a damaged last write looks like a torn one.
+        // If the last write is the damaged one, simulate no power failure until the repair starts
+        // to overwrite it. Before that, recovery could not tell the damage from a torn write.
         if (write === 'last' && !isTheWrite && images.length === 0) return;
         for (let seed = 0; seed < (isTheWrite ? 120 : 1); seed += 1) {
           images.push(disk.clone('power', { data: 'torn', seed }));
@@ -133,8 +139,9 @@ describe('an unreadable range of a log', () => {
       expect(images.length).toBeGreaterThan(10);
       let opened = 0;
       for (const image of images) {
-        // The index is not synced. Without it, the segment is scanned when the log opens, which finds
-        // the damage.
+        // Opening the log is allowed to fail with LogDamage. The index is not synced, so it can be
+        // lost in the power failure. The log then scans the segment when it opens, and finds the
+        // damage.
         const after = await openLog(image, { tailCacheBytes: 0 }).catch((error: unknown) => {
           expect(error).toBeInstanceOf(LogDamage);
         });
@@ -153,7 +160,7 @@ describe('an unreadable range of a log', () => {
     ['syncDirectory', 1, 'process'],
     ['syncDirectory', 2, 'power'],
   ] as const)(
-    'whose repair runs out of disk space does not affect the durability of later appends (failing operation: %s, call number %i)',
+    'does not endanger later appends if its repair runs out of disk space (failing operation: %s, call number %i)',
     async (operation, nth, crash) => {
       const rig = await writtenLog();
       const disk = rig.disk.clone('process');
@@ -191,7 +198,7 @@ describe('an unreadable range of a log', () => {
     expect(await log.repairer.firstUnreadable(ORIGIN)).toBeUndefined();
   });
 
-  test('supplies no entries for a repair if a lost disk write left only stale entries in the file', async () => {
+  test('yields no entries if a lost disk write has left only entries from an earlier term in the file', async () => {
     const rig = await new LogRig(new SimDisk()).open();
     const write = async (): Promise<void> => {
       rig.append(rig.maker.batches(6));

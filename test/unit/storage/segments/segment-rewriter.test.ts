@@ -23,7 +23,10 @@ const everything: KeptAtOnce = (batch) => batch;
 /** Large enough to merge all closed segments into one. */
 const LARGE = { ...SMALL, segmentBytes: 100_000 };
 
-/** Some small segments, in two terms, with markers between the batches. */
+/**
+ * Creates a log with several small segments. It spans two terms, and has a Raft configuration entry
+ * and a term-start entry among its batches.
+ */
 async function filled({
   tailCacheBytes = 0,
   disk = new SimDisk({ seed: 3 }),
@@ -261,7 +264,7 @@ describe('a rewrite of closed segments', () => {
     expect(log.rewriter.next(ORIGIN, position(closed[0]!.to.nextOffset - 1, 0))).toBeUndefined();
   });
 
-  it('merges the segments into one if it removes all records, but leaves them separate if it keeps all records', async () => {
+  it('merges the segments into one when it removes all records, but not when it keeps all records', async () => {
     const { log } = await filled();
     const { rewriter } = log;
     const range = rewriter.next(ORIGIN, log.lastPosition)!;

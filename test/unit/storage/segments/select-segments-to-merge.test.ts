@@ -1,4 +1,5 @@
-// Goal: merging neither creates huge segments nor keeps records much beyond their retention. Method: examples at each limit.
+// Goal: merging segments does not create oversized segments, and does not delay retention by much.
+// Method: the tests use values on both sides of each limit.
 import { expect, it } from 'vitest';
 import type { LogSettings } from '../../../../src/storage/log.ts';
 import { mayMerge } from '../../../../src/storage/segments/select-segments-to-merge.ts';
@@ -15,7 +16,7 @@ it.each([
   [501, 500, false],
   [500, 1001, false],
 ])(
-  'with segment.bytes=1000, compaction output of %d bytes may be merged with a next segment of %d bytes: %s',
+  'with segment.bytes=1000, whether %d bytes of compaction output can be merged with a following segment of %d bytes is %s',
   (copyBytes, bytes, expected) => {
     expect(mayMerge({ first: segment(), next: segment({ bytes }), copyBytes }, settings(-1))).toBe(
       expected,
