@@ -14,7 +14,7 @@ const CREDIT = { creditBytes: 1 << 24, creditRecords: 100_000 };
 
 const { connect } = await fromBuild<
   typeof import('../../src/client/connection/connect-from-nodejs.ts')
->('client/connection/node-connect.js');
+>('client/connection/connect-from-nodejs.js');
 const nextOffsets: number[] = [];
 let latenciesMs: number[] = [];
 let pushes = 0;

@@ -144,7 +144,7 @@ describe('references', () => {
 
   it('to compiled modules that are loaded with fromBuild() point to existing source files', () => {
     const loaded = code
-      .flatMap(({ text }) => [...text.matchAll(/\bfromBuild<.*?>\(\s*'([^']+)\.js'/g)])
+      .flatMap(({ text }) => [...text.matchAll(/\bfromBuild<[^;]*?>\(\s*'([^']+)\.js'/g)])
       .map(([, name]) => `src/${name}.ts`);
     expect(loaded).not.toEqual([]);
     expect(loaded.filter((path) => !paths.has(path))).toEqual([]);
