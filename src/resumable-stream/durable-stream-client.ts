@@ -5,7 +5,7 @@
  * The stream contains JSON messages. Strings are chunks of text, and objects are control messages.
  * A writer first appends a `Claim` control message, which makes it the stream's only writer.
  */
-import type { BrokerRequest, BrokerResponse, Brokers } from './failover-http-client.ts';
+import type { BrokerRequest, BrokerResponse, Brokers } from './http-client-with-failover.ts';
 import { ResumableStreamError } from './types.ts';
 
 export interface Claim {

@@ -6,7 +6,7 @@
  * never sees text that a crash could lose, and it can always resume after the last character that
  * it received.
  */
-import { Brokers } from './failover-http-client.ts';
+import { Brokers } from './http-client-with-failover.ts';
 import { readStream, readText } from './reader.ts';
 import { RemoteStream, type Append, type Claim } from './durable-stream-client.ts';
 import {

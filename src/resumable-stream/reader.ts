@@ -3,7 +3,7 @@
  * the caller consumes it.
  */
 import { listenForAbort } from '../base/abort-signal-listeners.ts';
-import { timers } from './failover-http-client.ts';
+import { timers } from './http-client-with-failover.ts';
 import { START_OFFSET, type Claim, type Page, type RemoteStream } from './durable-stream-client.ts';
 import { ResumableStreamError } from './types.ts';
 

@@ -3,7 +3,7 @@
  * flight at a time, while the next one fills up.
  */
 import { Condition } from '../platform/sleep-timeout-backoff.ts';
-import { timers } from './failover-http-client.ts';
+import { timers } from './http-client-with-failover.ts';
 import type { Append, Message } from './durable-stream-client.ts';
 
 /**

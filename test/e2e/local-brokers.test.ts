@@ -16,85 +16,90 @@ const TOPIC = 'orders';
 const PARTITIONS = 4;
 const WAIT_MS = 120_000;
 
-it('a cluster of three machines works with two brokers per machine', { timeout: 400_000 }, async () => {
-  using authority = new TestAuthority();
-  const { certificateFile, keyFile } = authority.issue('broker');
-  await using cluster = await ClusterProcesses.start({
-    waitMsMax: WAIT_MS,
-    settings: {
-      'ssl.certificate.location': certificateFile,
-      'ssl.key.location': keyFile,
-      'ssl.ca.location': authority.caFile,
-      'peer.ssl': 'required',
-    },
-  });
-  await cluster.createTopic(TOPIC, PARTITIONS);
-  const step = await freePortStep(cluster.ports, 2);
-  const args = ['--brokers', '2', '--port-step', String(step)];
-  const startMachine = (id: number) =>
-    cluster.startBroker(id, { FLOTILLA_CONFIG_BROKER_RACK: `machine-${id}` }, args);
-  const secondPath = (id: number) => join(cluster.place(id).dataPath, 'brokers/2');
-  const brokers = async () => (await cluster.ask((client) => client.ask(listBrokers, {}))).brokers;
-  const replicaCounts = (expected: readonly number[]) =>
-    cluster.until(`the brokers have ${expected.join(', ')} replicas`, async () => {
-      const counts = (await brokers()).map(({ replicas }) => replicas);
-      const moves = await cluster.ask((client) => client.ask(listMoves, {}));
-      return counts.join() === expected.join() && moves.length === 0;
+it(
+  'a cluster of three machines works with two brokers per machine',
+  { timeout: 400_000 },
+  async () => {
+    using authority = new TestAuthority();
+    const { certificateFile, keyFile } = authority.issue('broker');
+    await using cluster = await ClusterProcesses.start({
+      waitMsMax: WAIT_MS,
+      settings: {
+        'ssl.certificate.location': certificateFile,
+        'ssl.key.location': keyFile,
+        'ssl.ca.location': authority.caFile,
+        'peer.ssl': 'required',
+      },
+    });
+    await cluster.createTopic(TOPIC, PARTITIONS);
+    const step = await freePortStep(cluster.ports, 2);
+    const args = ['--brokers', '2', '--port-step', String(step)];
+    const startMachine = (id: number) =>
+      cluster.startBroker(id, { FLOTILLA_CONFIG_BROKER_RACK: `machine-${id}` }, args);
+    const secondPath = (id: number) => join(cluster.place(id).dataPath, 'brokers/2');
+    const brokers = async () =>
+      (await cluster.ask((client) => client.ask(listBrokers, {}))).brokers;
+    const replicaCounts = (expected: readonly number[]) =>
+      cluster.until(`the brokers have ${expected.join(', ')} replicas`, async () => {
+        const counts = (await brokers()).map(({ replicas }) => replicas);
+        const moves = await cluster.ask((client) => client.ask(listMoves, {}));
+        return counts.join() === expected.join() && moves.length === 0;
+      });
+
+    // Restart machine 1 with two brokers and a rack, while the brokers on the other machines have no
+    // rack yet. Then do the same for machines 2 and 3 at the same time.
+    await cluster.stopBroker(1);
+    startMachine(1);
+    await replicaCounts([2, 4, 4, 2]);
+    await Promise.all([2, 3].map((id) => cluster.stopBroker(id)));
+    for (const id of [2, 3]) startMachine(id);
+    await replicaCounts([2, 2, 2, 2, 2, 2]);
+    await cluster.waitHealthy();
+    const racks = new Map((await brokers()).map(({ nodeId, rack }) => [nodeId, rack]));
+    for (const { replicas } of (await cluster.waitLed(TOPIC))[0]!.partitions) {
+      expect(new Set(replicas.map((id) => racks.get(id))).size).toBe(3);
+    }
+
+    // If one broker process dies, the supervisor restarts only that broker.
+    const paths = [cluster.place(1).dataPath, secondPath(1)];
+    const [first, second] = await Promise.all(paths.map(pidIn));
+    process.kill(second!, 'SIGKILL');
+    await cluster.until('the second broker runs again', async () => {
+      return ![undefined, second].includes(await pidIn(secondPath(1)));
+    });
+    expect(await pidIn(paths[0]!)).toBe(first);
+
+    // The children do not outlive a killed supervisor.
+    await cluster.kill9(1);
+    await cluster.until('both brokers have stopped', async () => {
+      return (await Promise.all(paths.map(pidIn))).every((pid) => pid === undefined);
     });
 
-  // Restart machine 1 with two brokers and a rack, while the brokers on the other machines have no
-  // rack yet. Then do the same for machines 2 and 3 at the same time.
-  await cluster.stopBroker(1);
-  startMachine(1);
-  await replicaCounts([2, 4, 4, 2]);
-  await Promise.all([2, 3].map((id) => cluster.stopBroker(id)));
-  for (const id of [2, 3]) startMachine(id);
-  await replicaCounts([2, 2, 2, 2, 2, 2]);
-  await cluster.waitHealthy();
-  const racks = new Map((await brokers()).map(({ nodeId, rack }) => [nodeId, rack]));
-  for (const { replicas } of (await cluster.waitLed(TOPIC))[0]!.partitions) {
-    expect(new Set(replicas.map((id) => racks.get(id))).size).toBe(3);
-  }
+    // Starting this machine with fewer brokers than before must fail. The operator first has to
+    // remove the extra broker from the cluster and delete its data directory.
+    const config = ['--config', cluster.place(1).configPath];
+    const fewer = await flotilla(['broker', 'start', ...config]);
+    expect(fewer.code).toBe(1);
+    expect(fewer.stderr).toContain('npx flotilla broker remove 4');
+    startMachine(1);
+    await cluster.waitHealthy();
+    const removal = await removeLocalBroker(cluster, 4);
+    expect(removal).toContain('unless it contains the directories of other brokers');
 
-  // If one broker process dies, the supervisor restarts only that broker.
-  const paths = [cluster.place(1).dataPath, secondPath(1)];
-  const [first, second] = await Promise.all(paths.map(pidIn));
-  process.kill(second!, 'SIGKILL');
-  await cluster.until('the second broker runs again', async () => {
-    return ![undefined, second].includes(await pidIn(secondPath(1)));
-  });
-  expect(await pidIn(paths[0]!)).toBe(first);
+    // `broker stop` stops the supervisor, which stops its children.
+    const ended = cluster.endOf(1);
+    expect((await flotilla(['broker', 'stop', ...config])).code).toBe(0);
+    expect(await ended).toBe('exit code 0');
+    expect(await pidIn(paths[0]!)).toBeUndefined();
+    rmSync(secondPath(1), { recursive: true });
+    await cluster.restart(1);
 
-  // The children do not outlive a killed supervisor.
-  await cluster.kill9(1);
-  await cluster.until('both brokers have stopped', async () => {
-    return (await Promise.all(paths.map(pidIn))).every((pid) => pid === undefined);
-  });
-
-  // Starting this machine with fewer brokers than before must fail. The operator first has to
-  // remove the extra broker from the cluster and delete its data directory.
-  const config = ['--config', cluster.place(1).configPath];
-  const fewer = await flotilla(['broker', 'start', ...config]);
-  expect(fewer.code).toBe(1);
-  expect(fewer.stderr).toContain('npx flotilla broker remove 4');
-  startMachine(1);
-  await cluster.waitHealthy();
-  const removal = await removeLocalBroker(cluster, 4);
-  expect(removal).toContain('unless it contains the directories of other brokers');
-
-  // `broker stop` stops the supervisor, which stops its children.
-  const ended = cluster.endOf(1);
-  expect((await flotilla(['broker', 'stop', ...config])).code).toBe(0);
-  expect(await ended).toBe('exit code 0');
-  expect(await pidIn(paths[0]!)).toBeUndefined();
-  rmSync(secondPath(1), { recursive: true });
-  await cluster.restart(1);
-
-  // Stop the remaining supervisors gracefully. The test's cleanup would kill a supervisor that is
-  // slow to stop. Its child brokers could then still be writing while their directories are
-  // deleted.
-  await Promise.all([2, 3].map((id) => cluster.stopBroker(id)));
-});
+    // Stop the remaining supervisors gracefully. The test's cleanup would kill a supervisor that is
+    // slow to stop. Its child brokers could then still be writing while their directories are
+    // deleted.
+    await Promise.all([2, 3].map((id) => cluster.stopBroker(id)));
+  },
+);
 
 it(
   '`broker start --brokers` replaces a broker that was removed from the cluster and whose directory was deleted',

@@ -76,7 +76,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
       'if (current === undefined) return 0;',
       'if (current === undefined) return Infinity;',
     ],
-    'whose archive is unreachable after a leader',
+    'does not delay other topics in the',
   ),
   'restore-newest-offsets': mutant(
     'a restore gives a group offsets whose results are not in the archive',
@@ -221,7 +221,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
       'result.batches.length > 0 || !isDownloading(replica!, read.offset)',
       'true',
     ],
-    'whose archive is unreachable after a leader',
+    'does not delay other topics in the',
   ),
   'unread-block-evicted': mutant(
     'the cache evicts a block before its reader has read it',
@@ -278,6 +278,6 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'a restore fills the disks with the history of a tiered topic',
     'full-disk',
     ['broker/broker.ts', 'archive()?.throttleImport(replica);', ''],
-    'can be restored under a new name',
+    'is restored under a new name only',
   ),
 };

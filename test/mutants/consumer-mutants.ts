@@ -44,13 +44,13 @@ export const CONSUMER_MUTANTS: Mutants = {
       "{ ...progress, state: 'revoking',",
       "{ ...progress, epoch: group.assignmentEpoch, state: 'revoking',",
     ),
-    finders: [unit('heartbeat', 'moves partitions only after their owner has revoked them')],
+    finders: [unit('heartbeat', 'reassigns partitions only after their previous owner')],
   },
   'granted-before-given-back': {
     what: 'a partition is assigned to its next owner before the previous one has revoked it',
     faults: ['two-owners'],
     edits: edit('reconcile-member-assignment', '[...revoking.keys()].some(mayHave)', 'false'),
-    finders: [unit('heartbeat', 'moves partitions only after their owner has revoked them'), SWARM],
+    finders: [unit('heartbeat', 'reassigns partitions only after their previous owner'), SWARM],
   },
   'epochs-restart-at-zero': {
     what: 'a converted group counts its epochs from 0, so they collide with earlier generations',
@@ -96,7 +96,7 @@ export const CONSUMER_MUTANTS: Mutants = {
       'if (assignment.length === 0) return { topics: [], hasUserData: false };',
       '',
     ),
-    finders: [unit('conversion', 'in the middle of a rebalance does')],
+    finders: [unit('conversion', 'does not give a new member the')],
   },
   'classic-owner-never-released': {
     what: 'a static member cannot switch to the new protocol, because its classic instance never leaves the group (KAFKA-17228)',

@@ -140,7 +140,7 @@ export const STORAGE_MUTANTS: Mutants = {
       {
         kind: 'tests',
         file: 'unit/storage/acknowledged-data.test.ts',
-        title: 'loses no entries if a failed fsync',
+        title: 's fsync fails and the machine later',
       },
     ],
   },
@@ -291,7 +291,7 @@ export const STORAGE_MUTANTS: Mutants = {
       {
         kind: 'tests',
         file: 'unit/storage/segmented-log.test.ts',
-        title: 'during a truncation makes the log report',
+        title: 'during a truncation causes a log failure',
       },
     ],
   },

@@ -28,7 +28,7 @@ export const STREAM_MUTANTS: Mutants = {
   'stream-read-not-confirmed': mutant(
     'a broker reads a stream from its table without asking the leader for the end of the log',
     'stale-answer',
-    'read-streams-in-partition.ts',
+    'serve-stream-reads.ts',
     'await this.partition.catchUp();',
     'if (!this.partition.isLoaded) await this.partition.catchUp();',
   ),

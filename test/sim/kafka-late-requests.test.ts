@@ -99,19 +99,17 @@ describe('a batch that has the same sequence numbers as an aborted batch', () =>
     'kafkajs on a later connection',
     'platformatic',
     'platformatic on a later connection',
-  ] as const)(
-    'is written instead of being dropped as a duplicate (client: %s)',
-    (name) =>
-      onStage(ALONE, async (stage) => {
-        const client = await ProfiledClient.connect(stage, name);
-        const producer = await client.start();
-        for (const outcome of ['abort', 'commit'] as const) {
-          await client.add(producer, A);
-          expect(await client.write(producer, A, 'payment')).toBe('ok');
-          await client.end(producer, outcome);
-        }
-        expect(await stage.values(A)).toEqual(['payment']);
-      }),
+  ] as const)('is written instead of being dropped as a duplicate (client: %s)', (name) =>
+    onStage(ALONE, async (stage) => {
+      const client = await ProfiledClient.connect(stage, name);
+      const producer = await client.start();
+      for (const outcome of ['abort', 'commit'] as const) {
+        await client.add(producer, A);
+        expect(await client.write(producer, A, 'payment')).toBe('ok');
+        await client.end(producer, outcome);
+      }
+      expect(await stage.values(A)).toEqual(['payment']);
+    }),
   );
 
   test.each(['aiokafka', 'kafka-go', 'kafkajs'] as const)(

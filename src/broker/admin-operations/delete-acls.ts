@@ -6,7 +6,7 @@ import {
   filterOf,
   findAcls,
   permissionsChanged,
-} from './decode-find-and-change-acls.ts';
+} from './shared-acl-functions.ts';
 import { operation } from './define-admin-operation.ts';
 import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
 

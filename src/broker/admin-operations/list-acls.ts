@@ -1,4 +1,4 @@
-import { aclOf, filterOf, findAcls } from './decode-find-and-change-acls.ts';
+import { aclOf, filterOf, findAcls } from './shared-acl-functions.ts';
 import { operation } from './define-admin-operation.ts';
 import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
 

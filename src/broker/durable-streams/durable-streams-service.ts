@@ -2,7 +2,7 @@
 import { BrokerError } from '../../model/errors.ts';
 import { partitionForKey } from '../../record/murmur2.ts';
 import { LiveReader } from './stream-tail-reader.ts';
-import type { PartitionReads } from './read-streams-in-partition.ts';
+import type { PartitionReads } from './serve-stream-reads.ts';
 import { withRetries } from './retry-stream-operation.ts';
 import type { StreamModules } from './dependencies-and-tuning-options.ts';
 import { StreamHost } from './partitions-hosted-on-this-broker.ts';

@@ -11,7 +11,7 @@ import { partitionKey } from '../../model/topic-partition.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Timer } from '../../platform/clock.ts';
 import { GroupCommit } from './coalesce-stream-writes.ts';
-import { PartitionReads } from './read-streams-in-partition.ts';
+import { PartitionReads } from './serve-stream-reads.ts';
 import type { StreamModules } from './dependencies-and-tuning-options.ts';
 import { StreamPartition } from './apply-records-to-state-table.ts';
 import { StreamError } from './durable-streams-interface.ts';

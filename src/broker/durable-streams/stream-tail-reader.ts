@@ -3,7 +3,7 @@
  * stream, it receives new data directly from the partition's in-memory table of streams
  * (stream-state-table.ts). When the reader has fallen behind, it reads from the log.
  */
-import { pageOf, type PartitionReads } from './read-streams-in-partition.ts';
+import { pageOf, type PartitionReads } from './serve-stream-reads.ts';
 import { unavailable, withRetries } from './retry-stream-operation.ts';
 import { notFound, offsetOfPosition } from './client-input-validation.ts';
 import type { StreamRow } from './stream-state-transitions.ts';

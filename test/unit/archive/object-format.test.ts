@@ -28,21 +28,18 @@ test.each([
     unusedBytes: 20_000,
     isCopied: true,
   },
-])(
-  'the archive object builder stores $what',
-  ({ valueBytes, unusedBytes, isCopied }) => {
-    const batches = Array.from({ length: 7 }, (_, at) => batchAt(at, valueBytes, unusedBytes));
-    const builder = new ObjectBuilder(20_000);
-    for (const batch of batches) builder.add(batch);
-    const { ref, chunks } = builder.finish('object');
-    expect(batches.filter((batch) => chunks.includes(batch))).toHaveLength(isCopied ? 0 : 7);
+])('the archive object builder stores $what', ({ valueBytes, unusedBytes, isCopied }) => {
+  const batches = Array.from({ length: 7 }, (_, at) => batchAt(at, valueBytes, unusedBytes));
+  const builder = new ObjectBuilder(20_000);
+  for (const batch of batches) builder.add(batch);
+  const { ref, chunks } = builder.finish('object');
+  expect(batches.filter((batch) => chunks.includes(batch))).toHaveLength(isCopied ? 0 : 7);
 
-    const stored = new Uint8Array(Buffer.concat(chunks));
-    const blocks = decodeIndex(ref, stored.subarray(ref.bytes));
-    expect(blocks.length).toBeGreaterThan(1);
-    const read = blocks.flatMap((block) =>
-      decodeBlock(block, stored.subarray(block.position, block.position + block.bytes)),
-    );
-    expect(read).toEqual(batches);
-  },
-);
+  const stored = new Uint8Array(Buffer.concat(chunks));
+  const blocks = decodeIndex(ref, stored.subarray(ref.bytes));
+  expect(blocks.length).toBeGreaterThan(1);
+  const read = blocks.flatMap((block) =>
+    decodeBlock(block, stored.subarray(block.position, block.position + block.bytes)),
+  );
+  expect(read).toEqual(batches);
+});

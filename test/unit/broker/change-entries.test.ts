@@ -2,7 +2,7 @@
 // Method: the metadata partition loses its leader after the commit, before this broker learns of
 // it.
 import { expect, test } from 'vitest';
-import { changeAcls } from '../../../src/broker/admin-operations/decode-find-and-change-acls.ts';
+import { changeAcls } from '../../../src/broker/admin-operations/shared-acl-functions.ts';
 import type { OperationContext } from '../../../src/broker/admin-operations/operation-context.ts';
 import { changeEntries } from '../../../src/broker/admin-operations/write-users-quotas-and-group-configs.ts';
 import { MetadataImage } from '../../../src/metadata/image.ts';

@@ -58,9 +58,12 @@ it.each([
   'ssl.keystore.key=-----BEGIN PRIVATE KEY-----\nMIIEsecret==\n-----END PRIVATE KEY-----',
   'sasl.jaas.config=Module required \\ \n  user_ann.secret="x";',
   'ssl.key.password=secret\nlog.retention.hours=secret\nsuper.users=User:secret',
-])('the error that rejects a server.properties file does not reveal the secrets in that file: %j', (text) => {
-  expect(parse(text)).toThrow(/^f is a Java properties file(?!.*secret)/);
-});
+])(
+  'the error that rejects a server.properties file does not reveal the secrets in that file: %j',
+  (text) => {
+    expect(parse(text)).toThrow(/^f is a Java properties file(?!.*secret)/);
+  },
+);
 
 it('gives the same advice for a Kafka setting in an environment variable as in a file', () => {
   expect(() => environmentLayer({ FLOTILLA_CONFIG_LOG_RETENTION_HOURS: '1' })).toThrow(

@@ -94,9 +94,12 @@ describe('the heartbeat of a lock holder', () => {
   it.each([
     ['came long ago', at(1e12 - 20_000, 1e12 - 20_000, 30_000), limits],
     ['is from before a restart', at(1e12 - 20_000, 1e12 - 20_000, 9e9), elsewhere],
-  ])('counts as expired if it is older than the time limit (case: the heartbeat %s)', (_, last, known) => {
-    expect(isLongBefore(last, now, known)).toBe(true);
-  });
+  ])(
+    'counts as expired if it is older than the time limit (case: the heartbeat %s)',
+    (_, last, known) => {
+      expect(isLongBefore(last, now, known)).toBe(true);
+    },
+  );
 
   it.each([
     ['the clock has since been set forward', at(1e12 - 1e9, 1e12 - 1e9, 49_500), limits],

@@ -84,9 +84,14 @@ describe('a token is rejected', () => {
     ['of another issuer', { iss: 'https://x.org' }, 'The issuer (iss) of the token does not match'],
     ['that never ends', { exp: undefined }, 'The token has no claim "exp".'],
     ['without a subject', { sub: undefined }, 'The token has no claim "sub".'],
-  ])('if one of its claims is invalid or missing (case: a token %s)', async (_, change, sentence) => {
-    await expect(check(await sign({ ...GOOD, ...change } as JWTPayload))).rejects.toThrow(sentence);
-  });
+  ])(
+    'if one of its claims is invalid or missing (case: a token %s)',
+    async (_, change, sentence) => {
+      await expect(check(await sign({ ...GOOD, ...change } as JWTPayload))).rejects.toThrow(
+        sentence,
+      );
+    },
+  );
 
   it('if it is unsigned or signed by someone else', async () => {
     const unsigned = new UnsecuredJWT(GOOD).encode();
