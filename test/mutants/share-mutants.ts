@@ -150,7 +150,7 @@ export const SHARE_MUTANTS: Mutants = {
         replace: 'one < 0',
       },
     ],
-    finders: [traps('s acquired records when the broker that')],
+    finders: [traps('acquired records when the broker that')],
   },
   'letter-not-awaited': {
     what: 'a record is marked as finished although writing it to the dead-letter topic failed',

@@ -140,7 +140,7 @@ export const STORAGE_MUTANTS: Mutants = {
       {
         kind: 'tests',
         file: 'unit/storage/acknowledged-data.test.ts',
-        title: 's fsync fails and the machine later',
+        title: 'fsync fails and the machine later',
       },
     ],
   },

@@ -155,7 +155,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
         replace: 'const { markers, aborted } = table;\n  const { open } = new TransactionTable();',
       },
     ],
-    finders: [events('InstallSnapshot'), SWARM],
+    finders: [events('catches up from a snapshot and becomes the leader'), SWARM],
   },
   'snapshot-without-pending': {
     what: 'snapshots of groups leave out the offsets of open transactions',
