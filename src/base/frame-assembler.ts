@@ -22,9 +22,9 @@ const LARGE_FRAME_BYTES = 128 * 1024;
  */
 const FRAME_BUFFER_BYTES_MIN = 64 * 1024;
 /**
- * The maximum initial size of the buffer for a large frame. The buffer starts at the size of the
- * peer's previous frame. We do not trust the declared length, because a peer could then make us
- * allocate a lot of memory by sending only a header.
+ * The buffer for a large frame starts at the size of the peer's previous large frame, up to this
+ * limit. We do not trust the declared length, because a peer could then make us allocate a lot of
+ * memory by sending only a header.
  */
 const TRUSTED_BYTES_MAX = 4 * 1024 * 1024;
 

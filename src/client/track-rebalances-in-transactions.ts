@@ -53,9 +53,9 @@ export interface MemberSession {
   readonly positions: Pick<Positions, 'lend' | 'takeBack'>;
   readonly committer: Pick<Committer, 'settled' | 'soon'>;
   /**
-   * True if a revocation affects only the revoked partitions, because the member had committed
-   * every record that it processed from them. An open transaction can then still send offsets for
-   * the member's other partitions.
+   * True if a revocation affects only the revoked partitions. This requires that no handler was
+   * still running on them, and that the member had committed every record that it processed from
+   * them. An open transaction can then still send offsets for the member's other partitions.
    *
    * This field is set only on the copy of the session that is made at each revocation. In that
    * copy, `owns` returns true only for the revoked partitions.

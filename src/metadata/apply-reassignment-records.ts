@@ -23,9 +23,9 @@ export function targetsOf(topic: Topic): readonly PartitionReplicas[] {
  * Sets the target replicas of the given partitions. This starts a reassignment, unless the target
  * only reorders the current replicas.
  *
- * If a reassignment is already in progress, the replicas of its previous target are kept until the
- * new reassignment completes, because the Raft group might already have switched to them. The
- * previous throttle rate is kept unless `rate` is given.
+ * All existing replicas are kept until the reassignment completes. If a reassignment is already in
+ * progress, that includes the replicas of its previous target, because the Raft group might already
+ * have switched to them. The previous throttle rate is kept unless `rate` is given.
  */
 export function withTargets(
   topic: Topic,

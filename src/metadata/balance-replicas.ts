@@ -113,8 +113,9 @@ class Search<Broker> {
 
   /**
    * Searches breadth-first for a chain of moves, such as `giver` moving a replica to B and B moving
-   * another replica to C. The chain must end at a broker with less load than `giver`. If there is
-   * none, every visited broker is added to `stuck`, so that later searches do not start from it.
+   * another replica to C. The chain must end at a broker whose load is at least 2 lower than the
+   * load of `giver`. If there is no such chain, every visited broker is added to `stuck`, so that
+   * later searches do not start from it.
    */
   private detour(giver: Broker, byLoad: readonly Broker[]): readonly Step<Broker>[] | undefined {
     const reached = new Map<Broker, readonly Step<Broker>[]>([[giver, []]]);

@@ -10,9 +10,10 @@ const SHOWN_CHARACTERS_MAX = 60;
 export function existingTopic(image: MetadataImage, name: string): Topic {
   const shown =
     name.length <= SHOWN_CHARACTERS_MAX ? name : `${name.slice(0, SHOWN_CHARACTERS_MAX)}...`;
-  // Clients cannot change internal topics, with two exceptions. One is STREAM_TABLE_TOPIC, which
-  // only holds cached state of durable streams. The other is a topic that a client created before
-  // its name was reserved for internal use.
+  // Clients cannot change internal topics, with two exceptions. One is STREAM_TABLE_TOPIC, because
+  // it only holds cached state of durable streams, and because a client might have created a topic
+  // with that name before the name was reserved. The other is SCHEDULE_TOPIC, but only if the
+  // existing topic with that name belongs to a client.
   if (isOwnTopic(name) && name !== STREAM_TABLE_TOPIC && !isClientsScheduleTopic(image, name)) {
     throw new BrokerError(
       'INVALID_TOPIC_EXCEPTION',

@@ -16,8 +16,9 @@ export interface Waiter {
    */
   readonly isReader: boolean;
   /**
-   * Called once, as soon as the high watermark passes `after`, the leadership changes, or the log
-   * start offset advances.
+   * Called once, as soon as the high watermark passes `after` or the leadership changes. If
+   * `isReader` is true, it is also called when the log start offset advances or a download from
+   * tiered storage finishes.
    */
   wake(): void;
 }

@@ -49,8 +49,8 @@ export interface CommittedLog {
   readonly commitIndex: Position;
   termAt(position: Position): Term | undefined;
   /**
-   * Returns the number of in-sync replicas, including this one, that have the log on disk up to
-   * `end`. Returns undefined if this replica is not the leader.
+   * Returns the number of voters that have synced the log up to `end`. This replica counts too, if
+   * it is such a voter. Returns undefined if this replica is not the leader.
    */
   replicasSyncedAt(end: Position): number | undefined;
 }
@@ -91,8 +91,9 @@ export class PendingAcks {
   }
 
   /**
-   * Resolves when the batch is committed and at least `wait.replicasMin` replicas have synced it.
-   * Resolves immediately if `wait` is undefined. Rejects with a BrokerError.
+   * Resolves when the batch is committed. As long as this replica is the leader, it also waits
+   * until at least `wait.replicasMin` replicas have synced the batch. Resolves immediately if
+   * `wait` is undefined. Rejects with a BrokerError.
    */
   wait(batch: AwaitedBatch, wait: Wait | undefined): Promise<void> {
     if (wait === undefined) return Promise.resolve();

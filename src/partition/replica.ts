@@ -1,8 +1,7 @@
 /**
- * One replica of one partition: the Raft state machine, its log, and the requests that are waiting
- * on them. Each event is passed to the state machine with `step`. The resulting disk writes and
- * messages are issued at the end of the event loop turn, so that requests that arrive together are
- * batched.
+ * One replica of one partition: the Raft core, its log, and the requests that are waiting on them.
+ * Each event is passed to the Raft core with `step`. The resulting disk writes and messages are
+ * issued at the end of the event loop turn, so that requests that arrive together are batched.
  *
  * A replica knows nothing about topics, wire protocols or connections. Fetches are served by
  * read-records-below-high-watermark.ts.

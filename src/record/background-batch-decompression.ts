@@ -1,6 +1,6 @@
 /**
- * Decompresses a batch on another thread, so that compacting a large batch does not block the
- * broker's event loop.
+ * Decompresses a large batch on another thread if its codec supports that, so that compaction does
+ * not block the broker's event loop for a long time.
  */
 import {
   attributesAt,

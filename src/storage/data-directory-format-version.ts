@@ -82,7 +82,8 @@ export class DirectoryFormat {
   }
 
   /**
-   * Records in `meta.properties` which legacy write-ahead journals are still needed.
+   * Records in `meta.properties` which legacy per-thread journals are still needed. Resolves when
+   * the change is durable.
    *
    * A format upgrade (`raise`) writes the same file, and the two writes must not overlap. So call
    * this only before the first `raise`, or after `close`.

@@ -54,7 +54,8 @@ export interface MetaProperties {
   readonly voters: readonly MetaVoter[];
   /**
    * The addresses of brokers that are not listed in `voters`. A broker that joined an existing
-   * cluster stores its own address here. Rewriting the broker addresses offline can add more.
+   * cluster stores its own address here. Rewriting the broker addresses offline can add more. Older
+   * releases ignore this field.
    */
   readonly others?: readonly MetaContact[];
   /**

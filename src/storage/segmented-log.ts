@@ -588,8 +588,9 @@ export class SegmentedLog implements Log {
   }
 
   /**
-   * The position up to which entries can be read from this log's files, because they have been
-   * written and synced.
+   * The position up to which this log's files match the log in memory, so entries can safely be
+   * read from the files. While a truncation is still queued, the files can contain stale entries
+   * beyond this position.
    */
   private get readableEnd(): Position {
     return earlier(this.synced, this.files.end);

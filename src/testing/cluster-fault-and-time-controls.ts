@@ -182,7 +182,8 @@ export abstract class ClusterControls {
     const ms = millisecondsOf(duration);
     const lastMs = Math.min(ms, EXPIRY_CHECK_MS);
     // Advance the clock in two steps, so that each broker checks for expired offsets twice. The
-    // first check only logs a warning, and the second one deletes the offsets.
+    // first check after a large clock jump only logs a warning. The second check deletes the
+    // offsets.
     if (ms > lastMs) await this.passTime(ms - lastMs);
     await this.passTime(lastMs);
   }

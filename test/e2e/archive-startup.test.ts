@@ -1,5 +1,6 @@
 // Goal: a broker fails to start if its newly configured archive is misconfigured, but not if the
-// object store is temporarily unavailable.
+// object store is temporarily unavailable. Once the broker has used the archive, a failing bucket
+// does not prevent a restart.
 // Method: a real broker in this process, and a scripted S3 server on loopback.
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';

@@ -9,7 +9,8 @@ import { acl } from '../unit/broker/acl/acls.ts';
 import { eventually } from '../support/eventually.ts';
 
 it('a share consumer finishes its jobs while the broker shuts down, and the broker waits only until they are done', async () => {
-  // Use a long drain timeout, so that it does not end the shutdown before the jobs have finished.
+  // The drain timeout is long enough for the jobs to finish. The broker should stop as soon as they
+  // are done, without waiting for this timeout.
   const config = { 'websocket.drain.ms': 60_000 };
   await using cluster = await startCluster({ topics: { jobs: 1 }, config });
   const producer = cluster.kafka().producer();

@@ -13,7 +13,9 @@ const OFTEN = { 'leader.imbalance.check.interval.seconds': 1 };
 /** Long enough for two leader imbalance checks and a few batches of leadership transfers. */
 const BALANCED_WITHIN = '5s';
 /**
- * How long a stopped broker stays down. This gives every replica time to learn of the new leader.
+ * `AWAY` is how long a stopped broker stays down, which gives every replica time to learn of the
+ * new leader. `LONG` is longer than two leader imbalance checks, so any automatic leadership
+ * transfer has happened by then.
  */
 const AWAY = '1s';
 const LONG = '6s';

@@ -1,7 +1,8 @@
 // Goal: a share group delivers each record to one member at a time until the record is finished. A
 // slow or failing record does not block the others.
-// Method: each test runs a scripted scenario on simulated brokers in virtual time. Members connect
-// to broker 1, which is not the leader of any partition.
+//
+// Method: each test runs a scripted scenario on simulated brokers in virtual time. By default,
+// members connect to broker 1, which is not the leader of any partition.
 import { describe, expect, test } from 'vitest';
 import { errorOf } from '../support/group-member.ts';
 import { numbered, onShareStage, QUEUE, seen } from '../support/share-stage.ts';

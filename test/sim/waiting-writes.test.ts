@@ -1,7 +1,7 @@
-// Tests produce requests to a leader that is cut off from its followers, using simulated brokers.
-// An idempotent producer must get an error as soon as the leader detects that it has lost its
-// majority. Other requests keep waiting, and the broker must not keep their batches in memory while
-// they wait.
+// Tests how a leader that is cut off from its followers handles produce requests, using simulated
+// brokers. An idempotent producer can retry safely, so it must get an error as soon as the leader
+// detects that it has lost its majority. Other requests keep waiting, and the broker must not keep
+// their batches in memory while they wait.
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';

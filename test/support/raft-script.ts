@@ -4,32 +4,52 @@
  * of the servers.
  *
  * Each command is on its own line, and a line that starts with "#" is a comment. Servers are
- * identified by number. The table below has example commands on the left and their effects on the
- * right, with "|" between alternatives.
+ * identified by number. Logs, positions and configurations use the notation of raft-logs.ts. The
+ * table below has example commands on the left and their effects on the right.
  *
- *   cluster 3 | cluster voters=1,2>2,3     servers 1 to n; all voters, or the configuration as in raft-logs.ts
- *   quiet                                  the rest of the block prints nothing
- *   cluster 3 servers=4                    server 4 is no member yet
- *   cluster 3 append=16 window=99          at most 16 bytes an AppendEntries (a marker counts 64), 99 in flight
- *   server 2 term=7 vote=1 log=1 s4 4*3    reboots a server with this state; base=(3,0)^2 for a log that begins there
- *   elect 1 | campaign 1                   an election with all messages delivered | only its beginning
- *   tick 1 30 | tick all 5                 time; `all` delivers between the ticks
- *   heartbeat 1                            one tick at which heartbeats are due
- *   propose 1 3                            a batch of three records
- *   deliver 1->2 | deliver 1->2 all        the oldest message of a link | all that are there
- *   drop 1->2 | repeat 1->2 | swap 1->2    loses the oldest | delivers it and keeps it | newest first
- *   save 1->2 | replay                     takes the oldest aside | delivers all that was taken aside
- *   stabilize | stabilize 1 2              delivers until nothing is left | among these servers only
- *   hold 2 | release 2 | release 2 1       writes of the log | lets all go | the oldest one
- *   hold-term 2 | release-term 2           writes of term and vote
- *   fill 2 | free 2                        the disk is full | has room again
- *   crash 2 | restart 2 | cut 2 | heal     a cut server's messages are lost in both directions
- *   disconnect 2 1                         server 2 sees its connection to 1 close
- *   members 1 1,2+3                        leader 1 changes the members, learners behind "+"
- *   transfer 1 2 | read 1 7 | retain 1 (3,0)
- *   compact 1 (3,0)                        removes all batches up to there
- *   report 2 (1,0)^1                       tells the core of a write that is durable, true or not
- *   log 1 | state 1                        print
+ *   cluster 3                 Starts servers 1 to 3, all as voters.
+ *   cluster voters=1,2>2,3    Starts the servers with the given configuration.
+ *   cluster 3 servers=4       Also starts server 4, which is not a member yet.
+ *   cluster 3 append=16       Limits AppendEntries to 16 bytes. A non-batch entry counts as 64.
+ *   cluster 3 window=99       Limits the bytes in flight to 99.
+ *   server 2 term=7 vote=1    Restarts server 2 with this term and vote.
+ *   server 2 log=1 s4 4*3     Restarts server 2 with this log. Add base=(3,0)^2 to set its start.
+ *   quiet                     Suppresses the output of the block.
+ *   campaign 1                Makes server 1 start an election.
+ *   elect 1                   Runs `campaign 1`, and then delivers all messages.
+ *   tick 1 30                 Advances server 1 by 30 ticks.
+ *   tick all 5                Advances all servers by 5 ticks, delivering messages after each tick.
+ *   heartbeat 1               Advances server 1 by one tick at which heartbeats are due.
+ *   propose 1 3               Proposes a batch of three records on server 1.
+ *   deliver 1->2              Delivers the oldest pending message from server 1 to server 2.
+ *   deliver 1->2 all          Delivers all pending messages on that link.
+ *   drop 1->2                 Drops the oldest message.
+ *   repeat 1->2               Delivers the oldest message, and leaves a duplicate pending.
+ *   swap 1->2                 Moves the newest message to the front of the queue.
+ *   save 1->2                 Removes the oldest message, and saves it for `replay`.
+ *   replay                    Delivers all saved messages.
+ *   stabilize                 Delivers messages until none is pending.
+ *   stabilize 1 2             Does the same, but only between servers 1 and 2.
+ *   hold 2                    Keeps the log writes of server 2 from completing.
+ *   release 2                 Completes all held log writes, and stops holding them.
+ *   release 2 1               Completes only the oldest held log write.
+ *   hold-term 2               Keeps server 2's writes of its term and vote from completing.
+ *   release-term 2            Completes those writes.
+ *   fill 2                    Makes the disk of server 2 full.
+ *   free 2                    Frees space on that disk.
+ *   crash 2                   Crashes server 2.
+ *   restart 2                 Restarts server 2.
+ *   cut 2                     Isolates server 2, so that messages to and from it are lost.
+ *   heal                      Reconnects all isolated servers.
+ *   disconnect 2 1            Tells server 2 that its connection to server 1 has closed.
+ *   members 1 1,2+3           Asks leader 1 to change to voters 1 and 2, with learner 3.
+ *   transfer 1 2              Asks leader 1 to transfer leadership to server 2.
+ *   read 1 7                  Starts a ReadIndex request with id 7 on server 1.
+ *   retain 1 (3,0)            Moves the log start of server 1 to (3,0), as retention would.
+ *   compact 1 (3,0)           Removes all batches up to (3,0), as compaction would.
+ *   report 2 (1,0)^1          Reports (1,0)^1 as durable to server 2's Raft core, even if it is not.
+ *   log 1                     Prints the log of server 1.
+ *   state 1                   Prints the Raft state of server 1.
  */
 import { invariant } from '../../src/base/invariant.ts';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';

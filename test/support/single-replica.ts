@@ -22,7 +22,7 @@ export interface SingleReplica extends SimulatedWorld {
     records: number,
     wait?: { deadlineMs: number; replicasMin: number },
   ) => Promise<void>;
-  /** Makes all entries durable, and resolves once the Raft state machine has handled the sync. */
+  /** Makes all entries durable, and resolves once the Raft core has handled the sync. */
   readonly sync: () => Promise<void>;
 }
 

@@ -38,7 +38,10 @@ export interface HistoryEvent {
   readonly members?: number;
   readonly partitions?: number;
   readonly offsets?: number;
-  /** When the committed offsets of a group without consumers will expire. */
+  /**
+   * For a group without consumers, the earliest time at which any of its committed offsets can
+   * expire.
+   */
   readonly expireAtMs?: number;
   /**
    * The reason why the member was removed from the group. For example, 'left' means that it left on

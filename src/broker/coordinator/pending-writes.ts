@@ -58,8 +58,8 @@ export class PendingWrites<Write> {
   }
 
   /**
-   * Call this for every committed batch, after applying the batch to the coordinator's in-memory
-   * state.
+   * Call this for every committed batch, after applying the batch to the image. The image is the
+   * committed state, which is built by replaying the coordinator's log.
    */
   applied(batch: Uint8Array): void {
     const [next] = this.queue;

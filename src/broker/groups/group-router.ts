@@ -82,8 +82,8 @@ export class GroupRouter {
 
   /**
    * Notifies the group coordinators of deleted topics and changed partition counts. Call this after
-   * every metadata change, so that the coordinators learn of each deletion before the next change
-   * is applied.
+   * each metadata change and before the next one. That way, the deletion of a topic is noticed even
+   * if a topic with the same name is then created.
    */
   metadataChanged(): void {
     const { image } = this.modules.metadata;

@@ -17,9 +17,10 @@ const WAVE_MS = 5;
  * The share consumers that are waiting for the records of one partition, in arrival order.
  *
  * They are woken a few at a time, because each woken consumer scans all its partitions. Waking
- * hundreds of them for one record would be too expensive. A woken consumer might never fetch, so if
- * records are still available after `WAVE_MS`, more consumers are woken: first 2, then 8, then 32,
- * and so on.
+ * hundreds of them for one record would be too expensive.
+ *
+ * At first, only 2 consumers are woken. A woken consumer might never fetch, so more are woken every
+ * `WAVE_MS` for as long as records remain available: 8, then 32, and so on.
  */
 export class Readers {
   private readonly clock: Clock;

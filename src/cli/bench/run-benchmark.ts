@@ -73,7 +73,7 @@ export interface Sender {
   readonly batchBytes: number;
   readonly batchBuildMicros: () => number;
   /**
-   * The acks levels that the broker has reported in its produce responses so far, such as
+   * The durability levels that the broker has reported in its produce responses so far, such as
    * `synced-on-majority`.
    */
   readonly waitedFor: ReadonlySet<ProduceReceipt['waitedFor']>;

@@ -4,9 +4,11 @@
  *
  * The newest catalog is not always safe to use. Suppose that a group read a record and wrote a
  * result to another topic, but that result was never archived. With the newest offsets, the group
- * would skip the record, and the result would be lost. So the restore uses a catalog only if the
- * archive has all records that were written before that catalog. A group might then process some
- * records twice.
+ * would skip the record, and the result would be lost.
+ *
+ * So the restore looks for the newest catalog for which the archive has all earlier records. A
+ * group might then process some records twice. If there is no such catalog, the restore prints a
+ * warning and uses the oldest one.
  */
 import type {
   Catalog,

@@ -75,8 +75,9 @@ export class SubscribedTopics {
    * Subscribes to the consumer's retry topics (`own`), and drops the retry topics of any earlier
    * `consumer.run()` call.
    *
-   * `reserved` lists the consumer's dead letter topics. These are excluded from the subscription,
-   * so that the consumer does not receive its own failed records again.
+   * `reserved` lists the consumer's dead letter topics. The consumer must not read them, or it
+   * would receive its own failed records again. Subscription patterns therefore skip these topics,
+   * and this method throws if the application has subscribed to one by name.
    */
   async setOwn(own: readonly string[], reserved: readonly string[] = []): Promise<void> {
     const named = reserved.find((name) => this.topics.get(name)?.isNamed);

@@ -66,9 +66,9 @@ export interface DeadLetterQueue extends Pick<ScanOptions, 'decompress'> {
   /** The dead-letter topic. */
   readonly topic: string;
   /**
-   * If true, a dead letter can be retried even after its original record has been deleted. The
-   * retry then uses the copy of the record inside the dead letter. This is a risk, because anyone
-   * who can write to `topic` can forge that copy.
+   * If true, a dead letter can be retried even if its original record has been deleted, or this
+   * client is not authorized to read it. The retry then uses the copy of the record inside the dead
+   * letter. This is a risk, because anyone who can write to `topic` can forge that copy.
    */
   readonly trustsCopies?: boolean;
   /** Supplies the timestamps of written records. Default: `Date.now`. */

@@ -35,7 +35,8 @@ export interface Step {
   readonly lacking: readonly DeadLetter[];
   /**
    * Dead letters whose copy of the record cannot be verified, because the original record has been
-   * deleted. With the option `trustsCopies`, such a copy is retried without verification.
+   * deleted or this client is not authorized to read it. With the option `trustsCopies`, such a
+   * copy is retried without verification.
    */
   readonly unverified: readonly DeadLetter[];
   /** Dead letters whose copy of the record differs from the original record. */
@@ -52,8 +53,10 @@ const encoder = new TextEncoder();
  *
  * The record is read from the source topic, although the dead letter can hold a copy. Anyone with
  * write access to the dead-letter topic could forge that copy, and an operator's retry would then
- * write it to the source topic. The copy is used only if the original has been deleted and
- * `trustsCopies` is set.
+ * write it to the source topic.
+ *
+ * If the original has been deleted, or this client is not authorized to read it, the copy is used
+ * only if `trustsCopies` is set.
  */
 export async function* putBack(
   broker: Writer,

@@ -115,8 +115,10 @@ export class ShareRun {
 
   /**
    * Waits until the share group has a start offset for every partition. The consumer's first fetch
-   * sets those offsets to the log end. Without this wait, a record produced right after `start`
-   * returns could arrive before that fetch and be skipped.
+   * sets any start offsets that are missing.
+   *
+   * This matters if the group starts at the latest offset. Without the wait, a record produced
+   * right after `start` returns could arrive before that fetch and be skipped.
    */
   private async waitForStartOffsets(): Promise<void> {
     const { cluster, groupId, topics, platform } = this.context;

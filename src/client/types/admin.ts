@@ -291,8 +291,9 @@ export interface Admin {
    *
    * `ids` selects the dead letters to retry, such as `orders/0/17`. The default is all of them.
    *
-   * Each record is normally read from its source topic. If it has been deleted there, `trustCopies`
-   * allows the copy in the dead letter to be used.
+   * Each record is normally read from its source topic. If it has been deleted there, or this
+   * client is not authorized to read it, `trustCopies` allows the copy in the dead letter to be
+   * used.
    */
   retryDeadLetters(options: {
     groupId: string;

@@ -76,8 +76,9 @@ export interface SharedMessage extends KafkaMessage {
   /** The number of this delivery attempt, starting at 1. */
   readonly attempt: number;
   /**
-   * An abort signal that fires when the consumer loses its lock on the record. That happens if
-   * `handlerTimeout` expires, if `stop` is called, or if no broker renews the lock.
+   * An abort signal that fires when the consumer knows that it no longer holds the record. That
+   * happens if `handlerTimeout` expires, if the grace period of `stop` ends, or if no broker renews
+   * the record's lock.
    */
   readonly signal: AbortSignal;
   /** Marks the record as successfully processed. */

@@ -24,7 +24,7 @@ const AGO =
 const CLOCK = /^(?:(today|yesterday)\s+)?(\d{1,2}):(\d\d)(?::(\d\d))?$/i;
 /**
  * A number with at least this many digits is read as a timestamp in milliseconds, rather than as an
- * offset. Every timestamp since 1974 has that many digits, and offsets never get that high.
+ * offset. Every timestamp since 1974 has at least 12 digits, and offsets never get that high.
  */
 const TIME_DIGITS_MIN = 12;
 

@@ -27,10 +27,11 @@ export interface Workarounds {
   readonly failsOnLeaderlessPartition?: true;
   /**
    * Which brokers forward this client's Fetch, ListOffsets and DeleteRecords requests to the
-   * partition leader. With `always`, every broker does.
+   * partition leader. With `always`, which kafkajs gets, every broker does.
    *
-   * `if-misdirected` is for kafkajs. Metadata responses tell kafkajs that one broker leads all
-   * partitions (kafkajs-leader-change-workaround.ts), and only that broker forwards its requests.
+   * `if-misdirected` is for other clients that might have been mistaken for kafkajs, and told that
+   * one broker leads all partitions (kafkajs-leader-change-workaround.ts). Only that broker
+   * forwards their requests.
    */
   readonly forwardsReads?: 'always' | 'if-misdirected';
   /**
@@ -60,8 +61,8 @@ export interface Workarounds {
    */
   readonly needsCoordinatorForwarding?: true;
   /**
-   * The client never retries an EndTxn, so the broker must not mistake a valid EndTxn for a stale
-   * one.
+   * The client never retries an EndTxn, and fails permanently if its connection closes during one.
+   * So the broker must not mistake a valid EndTxn for a stale one.
    *
    * That mistake is possible if the transaction coordinator moves to another broker and back,
    * because the old connection still remembers an earlier transaction. So the broker closes the

@@ -66,6 +66,9 @@ export class ShareGroups implements OtherGroups {
   /**
    * Decodes one request to the share group coordinator, handles it, and returns the encoded
    * response. The encoding is defined in share/coordinator-rpc-codec.ts.
+   *
+   * A request can be rejected after it has written records, but the rejection never depends on
+   * those records.
    */
   answer(step: CoordinatorStep, groupId: string, call: Uint8Array): Uint8Array {
     return encodeAnswer(this.decide(this.shareStepOf(step, groupId), decodeCall(call)));

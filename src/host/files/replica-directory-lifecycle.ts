@@ -147,10 +147,10 @@ export class ReplicaFiles {
       metadataPartition !== undefined && partitionKey(metadataPartition) === key;
     const disk = isMetadataPartition ? reserve.priorityDisk : this.modules.disk;
     const generation = this.generationOf(spec);
-    // Each time a replica is recreated on this broker, it gets a higher generation number. The
-    // broker first records that number in a marker file (removed-replica-marker-files.ts). So if
-    // the partition directory has a generation above 0 but there is no marker file, the file was
-    // lost. In that case, write it again.
+    // Each time a replica is recreated on this broker, it gets a higher generation number. Before
+    // creating the new replica, the broker records the removal of the old one in a marker file
+    // (removed-replica-marker-files.ts). So if the partition directory has a generation above 0 but
+    // there is no marker file, the file was lost. In that case, write it again.
     const mayLackMark = !marks.has(key) && hardState.read(key) !== undefined;
     if (mayLackMark && generation > 0) {
       const lies = await this.directories.generationOf(spec.topic, spec.id);

@@ -88,9 +88,10 @@ export class CompactionPass {
   }
 
   /**
-   * Compacts `segments`, which must be closed and committed. The list must start with the log's
-   * first segment. Resolves with false if the pass ended early. Rejects with LogDamage or a
-   * DiskFault, but the log remains usable in either case.
+   * Compacts `segments`, which must be closed and committed, and must end at or before the start of
+   * the earliest open transaction. The list must start with the log's first segment. Resolves with
+   * false if the pass ended early. Rejects with LogDamage or a DiskFault, but the log remains
+   * usable in either case.
    */
   async run(segments: readonly SegmentView[]): Promise<boolean> {
     const { log } = this.replica;

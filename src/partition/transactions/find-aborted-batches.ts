@@ -56,11 +56,11 @@ export function abortedAmong(
 }
 
 /**
- * Reads ahead in the log to find out which of the `undecided` transactions were aborted. The
- * in-memory list of aborted transactions cannot tell, because its old entries have been evicted.
+ * Reads ahead in the log to find out which of the `undecided` transactions were aborted. They are
+ * not in the in-memory list of aborted transactions, but they might have been evicted from it.
  *
- * The caller makes `range` long enough to include every such abort marker. So a transaction that
- * has no marker in `range` was committed.
+ * The caller makes `range` long enough to include the abort marker of even the longest evicted
+ * transaction. So a transaction that has no marker in `range` was committed.
  */
 async function lookAhead(
   { log, compaction }: Replica,

@@ -23,7 +23,8 @@ interface CommittedRun {
 }
 
 /**
- * A term, and the highest commit index (`end`) that any server was seen to reach during that term.
+ * Records that all entries up to `end` were committed by servers whose current term was `term` or
+ * lower.
  */
 interface Stage {
   readonly term: number;

@@ -227,8 +227,8 @@ function shortened(plan: SwarmPlan, random: SimRandom): SwarmPlan {
     hasCommitters: false,
     healsMajorityFirst: false,
     damagedBroker: undefined,
-    // Runs with a seed of at least `FIRST_WITH_TABLE` have a compacted topic. They keep brokers
-    // down for a long time, so that a restarted replica has to catch up on a compacted log.
+    // From seed `FIRST_WITH_TABLE` up, keep brokers down for long periods. If the run has a
+    // compacted topic, a restarted replica then has to catch up on a log that has compaction gaps.
     hasLongAbsences: plan.seed >= FIRST_WITH_TABLE,
     partitions: random.integer(1, 2),
     rounds: random.integer(4, 9),

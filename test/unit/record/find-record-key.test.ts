@@ -1,5 +1,6 @@
-// Goal: the key scan that compaction uses returns the keys of a valid batch, ignores a truncated
-// batch, and yields regularly to other work.
+// Goal: the key scan that compaction uses returns the keys of a valid batch, and yields regularly
+// to other work. It ignores a truncated batch, because compaction must treat a record as superseded
+// only if consumers can read the newer record.
 import { expect, it } from 'vitest';
 import { findKey } from '../../../src/record/find-record-key.ts';
 import { batchOf, bytesOf, T, textOf } from './samples.ts';

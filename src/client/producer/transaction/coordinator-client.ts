@@ -83,11 +83,12 @@ export class CoordinatorLink {
     } catch (cause) {
       const error = cause as Error;
       if (tries === 0 || (tries === 1 && !wasTried && isRejection(error))) throw error;
-      // The commit was sent more than once. An earlier attempt might have succeeded, even if the
-      // coordinator rejected this one.
+      // The commit might have succeeded. Even if the coordinator rejected the last attempt, it
+      // might have accepted an earlier one.
       //
-      // To find out, try to abort the transaction. A successful abort proves that it was not
-      // committed, so throw the original error. If the abort fails, the outcome is still unknown.
+      // After such a rejection, try to abort the transaction to find out. A successful abort proves
+      // that it was not committed, so throw the original error. In all other cases, the outcome is
+      // still unknown.
       if (isRejection(error) && (await this.abortsNow())) throw error;
       throw new FlotillaOutcomeUnknown(
         `The transaction may or may not have committed; call commit() again to find out, or resume from the committed offsets. ${error.message}`,
