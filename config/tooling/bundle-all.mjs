@@ -1,4 +1,5 @@
-// Turns the output of tsc into what the package ships. `npm run build` and the tests' own build both end here.
+// Turns the output of tsc into the files that the package ships. This is the last step of both `npm
+// run build` and the build that the tests run.
 import { copySync, removeSync } from 'fs-extra/esm';
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +11,7 @@ import { copyTypes } from './copy-types.mjs';
 
 /** The folders of dist/ that do not come from tsc. Each is replaced as a whole. */
 const BUNDLED = new Set(['browser', 'command', 'console', 'library', 'proto', 'types']);
-/** The other .proto files are internal to brokers. */
+/** The .proto files that the package ships for clients. The others are internal to brokers. */
 const CLIENT_PROTOS = ['flotilla', 'group', 'cluster', 'transaction', 'share'];
 
 export async function bundleAll(directory) {
@@ -26,7 +27,7 @@ export async function bundleAll(directory) {
   await bundleConsole(dist);
 }
 
-/** tsc leaves the output of moved and deleted sources behind. */
+/** Removes the compiled output of moved and deleted sources, which tsc leaves behind. */
 function removeStale(output, source) {
   if (!existsSync(source) && !existsSync(source.replace(/\.(?:js|d\.ts)$/, '.ts'))) {
     removeSync(output);

@@ -1,5 +1,6 @@
-// Bundles the command into a few files. Unbundled, Node resolves, reads and compiles 675 files, which takes more than
-// half of a broker's startup time. Packages that are not in `dependencies` are bundled too.
+// Bundles the `flotilla` CLI into a few files. Without bundling, Node resolves, reads and compiles
+// 675 files, which takes more than half of a broker's startup time. Packages that are not in
+// `dependencies` are bundled too.
 import { removeSync } from 'fs-extra/esm';
 import { build } from 'esbuild';
 import { chmodSync, writeFileSync } from 'node:fs';
@@ -10,7 +11,10 @@ import { CODECS, INSTALLED } from './manifest.mjs';
 /** `ws` consists of many files, so it is bundled here even though it is installed for the library. */
 const EXTERNAL = [...INSTALLED, ...CODECS].filter((name) => name !== 'ws');
 
-/** The command, and what it forks beside itself (src/cli/bench/fork-child-script.ts). */
+/**
+ * The CLI's entry point, and the scripts that it runs as child processes
+ * (src/cli/bench/fork-child-script.ts).
+ */
 const ENTRIES = ['cli/main.js', 'cli/bench/tcp-sink.js', 'cli/bench/minimal-replicated-log/replica.js'];
 
 /** `shared` is the result of `bundleLibrary`. */
@@ -36,7 +40,7 @@ export async function bundleCommand(dist, shared) {
     minifyWhitespace: true,
     lineLimit: 160,
     legalComments: 'none',
-    // Packages that are CommonJS ask for Node's modules this way.
+    // Define `require`, which the bundled CommonJS packages use to load Node's built-in modules.
     banner: {
       js: "import { createRequire as requireOf } from 'node:module'; const require = requireOf(import.meta.url);",
     },
@@ -45,7 +49,10 @@ export async function bundleCommand(dist, shared) {
   writeFileSync(join(target, 'LICENSES'), licensesOf(Object.keys(metafile.inputs)));
 }
 
-/** main.js is a released path and has to be CommonJS (src/cli/launcher.ts), so its directory gets a package.json that says so. */
+/**
+ * Builds main.js, whose path is part of the released package. It must be CommonJS (see
+ * src/cli/launcher.ts), so its directory gets a package.json that declares it as such.
+ */
 async function bundleLauncher(dist, target) {
   const outfile = join(target, 'main.js');
   const loadMainLater = ({ onResolve }) =>

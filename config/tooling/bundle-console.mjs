@@ -1,5 +1,6 @@
-// The console as brokers serve it: src/console in a few files whose names contain a hash, so that browsers keep them for ever.
-// What a page needs only now and then is a file of its own.
+// Bundles the web console (src/console) into the few files that brokers serve. The file names
+// contain a content hash, so browsers can cache them indefinitely. Code that a page needs only
+// occasionally goes into separate files.
 import { outputJsonSync, removeSync } from 'fs-extra/esm';
 import { build } from 'esbuild';
 import { readdirSync, renameSync, writeFileSync } from 'node:fs';
@@ -24,19 +25,21 @@ export async function bundleConsole(dist) {
     jsx: 'automatic',
     jsxImportSource: 'preact',
     loader: { '.svg': 'copy' },
-    // Their terms are in LICENSES.
+    // Omit the license comments of bundled packages. Their licenses go into the LICENSES file.
     legalComments: 'none',
     logLevel: 'warning',
   });
-  // What the broker writes into the page (src/gateway/http/console-static-asset-cache.ts).
+  // start.json lists the files that the broker references in the console's HTML page
+  // (src/gateway/http/console-static-asset-cache.ts).
   const start = startOf(metafile);
   outputJsonSync(join(target, 'start.json'), start);
-  // The first style sheet has those of all pages; esbuild also makes one for each, which nobody loads.
+  // The main style sheet contains the styles of all pages. esbuild also emits a style sheet for
+  // each page. Those are never loaded, so remove them.
   for (const name of readdirSync(target)) {
     if (name.endsWith('.css') && name !== start.style) removeSync(join(target, name));
   }
   writeFileSync(join(target, 'LICENSES'), licensesOf(Object.keys(metafile.inputs)));
-  // A broker that starts now finds the old files or the new ones.
+  // Replace the whole directory, so that it never holds a mix of old and new files.
   removeSync(join(dist, 'console'));
   renameSync(target, join(dist, 'console'));
 }

@@ -76,7 +76,10 @@ function sharedModules(dist) {
   return shared;
 }
 
-/** A group also takes the modules that its members import, so the client's hot paths are all in one chunk. */
+/**
+ * Defines which modules go into which chunk. rolldown also adds the modules that a group's members
+ * import to that group, so all of the client's hot paths end up in one chunk.
+ */
 function chunkGroups(dist, entries) {
   const client = join(dist, 'client');
   return [

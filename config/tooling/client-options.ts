@@ -1,13 +1,15 @@
 /**
- * The tables of options in docs/reference/client.md and docs/reference/queues.md, made from the comments of the types, so that editors and the manual say the same.
- * `npx tsx config/tooling/generate-client-options.ts` writes them; a test compares.
+ * Builds the option tables in docs/reference/client.md and docs/reference/queues.md from the doc
+ * comments of the client's types, so that editor tooltips and the manual agree. `npx tsx
+ * config/tooling/generate-client-options.ts` writes the tables, and a test checks that they are up
+ * to date.
  */
 import { readFileSync } from 'node:fs';
 
 export interface ClientOption {
   readonly name: string;
   readonly text: string;
-  /** As its `@default` says it. */
+  /** The option's default value, from its `@default` tag. */
   readonly usual: string | undefined;
 }
 
@@ -17,10 +19,12 @@ export const PAGES = ['docs/reference/client.md', 'docs/reference/queues.md'].ma
 
 const TYPES = new URL('../../src/client/types/', import.meta.url);
 const FILES = ['config.ts', 'authentication-options.ts', 'producer.ts', 'consumer.ts', 'topic-reader.ts', 'share-consumer-and-group-types.ts'];
-/** What the comments of options say that stay out of the manual. */
+/** An option is left out of the manual if its doc comment matches this pattern. */
 const UNLISTED = /\b(no effect|for simulations)\b/i;
 
-/** Members of an interface that have a comment. */
+/**
+ * Returns the members of an interface that have a doc comment, except those that match UNLISTED.
+ */
 export function optionsOf(interfaceName: string): ClientOption[] {
   const sources = FILES.map((file) => readFileSync(new URL(file, TYPES), 'utf8')).join('');
   const body = new RegExp(`^export interface ${interfaceName} [^]*?^}`, 'm').exec(sources);
@@ -33,7 +37,10 @@ export function optionsOf(interfaceName: string): ClientOption[] {
   }).filter(({ text }) => !UNLISTED.test(text));
 }
 
-/** Fills what stands between `<!-- options of A and B -->` and `<!-- end -->`. */
+/**
+ * Replaces the text between `<!-- options of A and B -->` and `<!-- end -->` with a table of the
+ * options of the interfaces A and B.
+ */
 export function withOptions(page: string): string {
   return page.replaceAll(
     /(<!-- options of (.+?) -->\n)[^]*?(<!-- end -->)/g,

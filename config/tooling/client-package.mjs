@@ -71,7 +71,7 @@ function targetsOf(exports) {
   return typeof exports === 'string' ? [exports] : Object.values(exports).flatMap(targetsOf);
 }
 
-/** `roots` and every bundled file that they load. */
+/** Returns `roots` and every bundled file that they load. */
 function modulesFrom(roots) {
   const files = new Set(roots);
   for (const file of files) {

@@ -1,5 +1,6 @@
-// Copies the declarations that the entry points reach to dist/types. They are marked as CommonJS, which both kinds of
-// module can import, so that TypeScript also sees one copy of each class.
+// Copies the declaration files that the entry points import, directly or indirectly, to dist/types.
+// They are marked as CommonJS, which both CommonJS and ES modules can import. As a result,
+// TypeScript sees only one copy of each class, as Node does at run time.
 import { outputFileSync, removeSync } from 'fs-extra/esm';
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
@@ -21,7 +22,8 @@ export function copyTypes(dist) {
       (roots.includes(file) ? LIB : '') + text.replace(ZOD_IMPORT, '// @ts-ignore\n$&');
     outputFileSync(join(target, relative(dist, file)), shipped);
   }
-  // Without these, TypeScript would allow a default import, which the ES modules do not have.
+  // Write a .d.mts file for each entry point. Without it, TypeScript would allow a default import,
+  // although the ES modules have no default export.
   for (const [name, path] of Object.entries(NODE_ENTRIES)) {
     outputFileSync(join(target, `${name}.d.mts`), `export * from './${path}.js';\n`);
   }

@@ -1,4 +1,4 @@
-// Writes the tables of options in the manual from the types of the client:
+// Writes the option tables in the manual from the client's types:
 //   npx tsx config/tooling/generate-client-options.ts
 import { readFileSync, writeFileSync } from 'node:fs';
 import { PAGES, withOptions } from './client-options.ts';

@@ -1,5 +1,6 @@
-// `npm ci` builds. `npx flotilla` in this directory runs `prepare` too (npm links the directory into its cache on the
-// way): what is built already must not be built again under a running cluster.
+// The `prepare` script, which builds the project during `npm ci`. Running `npx flotilla` in this
+// directory also triggers `prepare`, because npm links the directory into its cache. In that case,
+// an existing build is kept, because a running cluster may be using its files.
 import { execSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 

@@ -1,5 +1,7 @@
-// `npm run sim`: src/sim/main.ts and all that it imports as one file. It runs a third faster than under tsx, each of its
-// processes starts at once, and nobody who edits the sources changes it under a run: its name is a hash of what is in it.
+// Implements `npm run sim`: bundles src/sim/main.ts and its imports into one file, and runs it. The
+// bundle runs a third faster than the sources do under tsx, and each simulator process starts
+// immediately. The file is named after a hash of its content, so editing the sources does not
+// affect a run in progress.
 import { ensureDirSync } from 'fs-extra/esm';
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';

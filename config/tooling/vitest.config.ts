@@ -6,7 +6,8 @@ import { generateProtocol } from './protocol/generate.mjs';
 
 generateProtocol();
 
-// A named file, title or project is found in any suite. Without a name, the quick tests run.
+// If the command line names a file, a test title or a project, search all suites for it. Otherwise,
+// run only the quick suite.
 const { filter, options } = parseCLI(['vitest', ...process.argv.slice(2)]);
 const isNamed = [filter[0], options.testNamePattern, options.project].some(Boolean);
 const quick = testFiles('quick');
@@ -20,7 +21,7 @@ export default defineConfig({
     expect: { poll: { timeout: WAIT_MS_MAX } },
     pool: 'forks',
     maxWorkers: 2,
-    // Compiled sources are kept between runs: a run of one file takes half the time.
+    // Cache compiled sources between runs. This halves the time that it takes to run one test file.
     experimental: { fsModuleCache: true },
     projects: [
       {

@@ -1,20 +1,30 @@
-// What generated code takes from protobufjs, with two changes. 64-bit fields are read as numbers, and one beyond
-// 2^53 - 1 is an error; protobufjs gives Long objects, a second kind of number in our code (measured: a produce
-// receipt is decoded in 0.27 us, with Long in 0.65). And the generated modules keep their types here, not in a table
-// that the whole process shares.
+// The protobufjs runtime that the generated code imports, with two changes:
 //
-// It is JavaScript because generated JavaScript imports it; its types are in protobuf-runtime.d.ts.
+// 1. 64-bit fields are decoded as numbers, and a value beyond 2^53 - 1 is an error. By default,
+//    protobufjs returns Long objects, which would add a second numeric type to our code. Long is
+//    also slower: decoding a produce response takes 0.65 us with it and 0.27 us without it.
+// 2. The generated modules register their types in this module, instead of in the protobufjs
+//    registry that the whole process shares.
+//
+// This file is JavaScript because generated JavaScript imports it. Its types are in
+// protobuf-runtime.d.ts.
 import protobuf from 'protobufjs/minimal.js';
 
 const BITS_27 = 0x800_0000;
 const BITS_28 = 0x1000_0000;
 const BITS_55 = 0x80_0000_0000_0000;
 const BITS_56 = 0x100_0000_0000_0000;
-/** 49 bits: every step of the sum is exact, and so is what zigzag makes of it. */
+/**
+ * A varint of 7 bytes holds 49 bits, so both summing its bytes and zigzag decoding it are exact in
+ * a JavaScript number.
+ */
 const SHORT_BYTES_MAX = 7;
 const LONG = -1;
 
-/** The value of a varint of at most 7 bytes; LONG, with nothing read, if it is longer. */
+/**
+ * Reads a varint of at most 7 bytes. If the varint is longer, returns LONG without advancing the
+ * reader.
+ */
 function readShort(reader) {
   const { buf, len } = reader;
   let at = reader.pos;
@@ -33,7 +43,10 @@ function readShort(reader) {
   return LONG;
 }
 
-/** A longer one as 28 + 28 + 8 bits, since a number holds no more than 53. */
+/**
+ * Reads a varint of more than 7 bytes. Returns it in three parts of 28, 28 and 8 bits, because a
+ * JavaScript number holds only 53 bits exactly.
+ */
 function readLong(reader) {
   const parts = [0, 0, 0];
   for (let i = 0; i < 10; i += 1) {
@@ -68,7 +81,8 @@ export class Reader extends protobuf.Reader {
     if (short !== LONG) return short;
     const { low, middle, high } = readLong(this);
     if (high < 0x80) return safe(low + middle * BITS_28 + high * BITS_56);
-    // Two's complement: the complement of each part is exact where the sum of the parts is not.
+    // The value is negative, in two's complement. Complement each part before adding them up,
+    // because the sum of the original parts would be too large to be exact.
     const complement =
       BITS_28 - 1 - low + (BITS_28 - 1 - middle) * BITS_28 + (0xff - high) * BITS_56;
     return safe(-complement - 1);
@@ -84,8 +98,9 @@ export class Reader extends protobuf.Reader {
 }
 
 /**
- * Every decoded message calls this once for its oneof. That of protobufjs deletes each other field of the oneof, there
- * or not; for a produce request that took longer than all the rest of its decoding.
+ * A faster replacement for the oneof setter of protobufjs, which runs once for the oneof of every
+ * decoded message. The original deletes every other field of the oneof, whether or not it is
+ * present. For a produce request, that takes longer than all the rest of the decoding.
  */
 function oneOfSetter(fieldNames) {
   const isField = new Set(fieldNames);
@@ -96,7 +111,7 @@ function oneOfSetter(fieldNames) {
 
 export const { Writer } = protobuf;
 
-// The generated code imports it so.
+// The generated code expects a default export.
 // oxlint-disable-next-line import/no-default-export
 export default {
   Reader,

@@ -1,4 +1,6 @@
-// Starts and ends many clusters, one after another, and says what is left of them: `node --expose-gc <this> <module> <count>`.
+// Starts and stops many clusters, one after another, and prints the resources that are still in
+// use, so that a test can detect leaks. Usage:
+//   node --expose-gc <this file> <module> <count>
 import { readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -19,7 +21,10 @@ function looksAt() {
   };
 }
 
-/** Handles that were closed in this turn are gone in the next; and some garbage only a second collection finds. */
+/**
+ * Measures resource use after several rounds of waiting and garbage collection. A closed handle is
+ * released only in the next event loop iteration, and some garbage needs a second collection.
+ */
 async function settled() {
   for (let round = 0; round < 3; round += 1) {
     await sleep(10);
@@ -38,7 +43,7 @@ async function oneCluster(number) {
     await cluster.kill(leader);
     cluster.partition(1, 2);
   }
-  // In the middle of whatever the brokers do.
+  // Stop the cluster without waiting for the brokers to finish what they are doing.
   await cluster[Symbol.asyncDispose]();
 }
 

@@ -1,7 +1,10 @@
 /*
- * Kafka Streams for `npm run suite -- kafka-apps`: counts the records of each key in the topic "words", in all and by day. It takes a
- * command a line and answers with a line: "write N" sends N records, "totals" gives the sums of both tables, "ready" answers
- * once the tables are restored. Started as a single source file: java -cp JARS Counts.java BROKERS STATE-DIRECTORY
+ * A Kafka Streams application for `npm run suite -- kafka-apps`. It counts the records per key in
+ * the topic "words", in one table overall and in another by day. It reads one command per line, and
+ * responds with one line: "write N" produces N records, "totals" returns the sum of each table, and
+ * "ready" responds once the tables are restored.
+ *
+ * Run it as a single source file: java -cp JARS Counts.java BROKERS STATE-DIRECTORY
  */
 import java.io.BufferedReader;
 import java.io.InputStreamReader;

@@ -1,7 +1,9 @@
 /*
- * Debezium's engine for `npm run suite -- kafka-apps`, with the offsets of its connector in Kafka. The connector reads the lines of a
- * file, since all of Debezium's own need a database. Writes each line that it gets to its output. Started as a single source
- * file: java -cp JARS Debezium.java BROKERS FILE
+ * Runs the Debezium engine for `npm run suite -- kafka-apps`, with the connector's offsets stored
+ * in Kafka. It uses a connector that reads lines from a file, because all of Debezium's own
+ * connectors need a database. It prints each line that it receives.
+ *
+ * Run it as a single source file: java -cp JARS Debezium.java BROKERS FILE
  */
 import io.debezium.engine.ChangeEvent;
 import io.debezium.engine.DebeziumEngine;
@@ -36,7 +38,7 @@ public class Debezium {
             .build();
         var executor = Executors.newSingleThreadExecutor();
         executor.execute(engine);
-        // Until the standard input ends.
+        // Keep running until stdin is closed.
         while (System.in.read() >= 0);
         engine.close();
         executor.shutdown();

@@ -1,8 +1,14 @@
 /*
- * Stores schemas as Confluent's registry does, for `npm run suite -- kafka-apps`; the registry itself is in no public Maven repository. Its
- * rules: the topic must have exactly cleanup.policy=compact; every start reads it from the beginning, up to a record that it has
- * just written; a version that is deleted gets a tombstone. Takes a command a line and answers with a line: "register SUBJECT
- * VERSION SCHEMA", "delete SUBJECT VERSION", "list". Started as a single source file: java -cp JARS Registry.java BROKERS
+ * Imitates how Confluent Schema Registry stores schemas, for `npm run suite -- kafka-apps`. The
+ * real registry is not in any public Maven repository. This program follows the same rules: the
+ * topic must have exactly cleanup.policy=compact, and deleting a schema version writes a tombstone.
+ * On every start, it writes a record, and then reads the topic from the beginning up to that
+ * record.
+ *
+ * It reads one command per line, and responds with one line. The commands are "register SUBJECT
+ * VERSION SCHEMA", "delete SUBJECT VERSION" and "list".
+ *
+ * Run it as a single source file: java -cp JARS Registry.java BROKERS
  */
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -61,7 +67,7 @@ public class Registry {
         }
     }
 
-    /** Returns when the record was read again. */
+    /** Produces a record, and returns once the consumer has read it back. */
     private void write(String key, String value) throws Exception {
         long offset = producer.send(new ProducerRecord<>(TOPIC, 0, key, value)).get().offset();
         var partition = new TopicPartition(TOPIC, 0);

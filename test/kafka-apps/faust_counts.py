@@ -1,5 +1,7 @@
-"""Faust for `npm run suite -- kafka-apps`: counts the records of each key, and writes the key with its count. Its table is in memory, so
-every start reads the changelog. Run as: faust_counts.py worker --without-web, with BROKERS and STATE in the environment."""
+"""A Faust application for `npm run suite -- kafka-apps`. It counts the records per key, and prints
+each key with its count. Its table is in memory, so it is restored from the changelog topic on every
+start. Run it as `faust_counts.py worker --without-web`, with BROKERS and STATE set in the
+environment."""
 import os
 import sys
 
@@ -21,7 +23,7 @@ counts = app.Table('counts', default=int, partitions=1)
 async def count(stream):
     async for key, _ in stream.items():
         counts[key] += 1
-        # What it prints goes to its log.
+        # Write to the original stdout, because Faust redirects sys.stdout to its log.
         print('%s %d' % (key, counts[key]), file=sys.__stdout__, flush=True)
 
 

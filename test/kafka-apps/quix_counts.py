@@ -1,5 +1,6 @@
-"""Quix Streams for `npm run suite -- kafka-apps`: counts the records of each key, and writes the key with its count. BROKERS and STATE,
-where it keeps its state, are in the environment."""
+"""A Quix Streams application for `npm run suite -- kafka-apps`. It counts the records per key, and
+writes each key with its count. It reads the broker addresses from the environment variable BROKERS,
+and the location of its state from STATE."""
 import os
 
 from quixstreams import Application

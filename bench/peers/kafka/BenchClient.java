@@ -4,11 +4,13 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The client of `npm run bench`. One JVM drives every system, so that it is equally warm for all.
+ * The load generator for `npm run bench`. One JVM drives every system under test, so that the
+ * client is equally warmed up for all of them.
  *
  * <p>It reads one command per line from stdin, such as `produce servers=host:port topic=t`, and
- * answers with `ok` and a JSON object, or with `error` and a message. Before that, a load prints
- * `start` and `end` around its measurement window. The client exits when stdin closes.
+ * responds with `ok` and a JSON object, or with `error` and a message. Before it responds, a
+ * command that generates load prints `start` and `end` around its measurement window. The client
+ * exits when stdin closes.
  */
 public final class BenchClient {
   public static void main(String[] args) throws Exception {

@@ -8,9 +8,12 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 
-/** Producers that send records without keys as fast as they can. Acknowledged records count. */
+/**
+ * Producers that send records without keys as fast as they can. Only acknowledged records count
+ * toward the throughput.
+ */
 final class ProduceLoad implements Callback {
-  /** The window ends early at this size, which bounds disk use on fast machines. */
+  /** The measurement ends early after this many bytes, to limit disk use on fast machines. */
   private static final long BYTES_MAX = 4L << 30;
 
   private final LongAdder acknowledged = new LongAdder();

@@ -77,7 +77,10 @@ final class SubscriberLoad implements AutoCloseable {
     return Map.of("p50Ms", micros.getValueAtPercentile(50) / 1000.0);
   }
 
-  /** Waits for a first response, so that the broker's accept queue cannot overflow. */
+  /**
+   * Connects one subscriber and waits for its first fetch response. Connecting the subscribers one
+   * at a time keeps the broker's accept queue from overflowing.
+   */
   private void connect(Node leader, String topic) throws IOException {
     var channel = SocketChannel.open(new InetSocketAddress(leader.host(), leader.port()));
     var subscriber = new Subscriber(channel, topic, firstOffset);

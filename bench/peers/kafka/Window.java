@@ -2,7 +2,10 @@ import java.util.Map;
 
 /** The measurement window of a load. It opens after a ramp-up whose results are discarded. */
 final class Window {
-  /** The harness reads /proc when it sees `start`, and must be done before the window opens. */
+  /**
+   * How long before the window opens `start` is printed. The benchmark harness reads /proc when it
+   * sees `start`, and must finish before the window opens.
+   */
   private static final long NOTICE_NANOS = 100_000_000L;
 
   final long startNanos;
@@ -14,7 +17,10 @@ final class Window {
     endNanos = startNanos + command.number("measureMs") * 1_000_000L;
   }
 
-  /** The thread that runs the command must call this regularly. It prints `start` in time. */
+  /**
+   * Returns true until the window ends. The thread that runs the command must call this regularly,
+   * because it also prints `start` shortly before the window opens.
+   */
   boolean isRunning(long nanos) {
     if (!isAnnounced && nanos >= startNanos - NOTICE_NANOS) {
       isAnnounced = true;

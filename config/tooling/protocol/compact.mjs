@@ -1,5 +1,6 @@
-// The messages of a .proto file as a table for src/protocol/minimal-protobuf, for the builds that browsers load. A table is a tenth of
-// the generated code, and its reader is slower.
+// Converts the messages of a .proto file into a table for the codec in
+// src/protocol/minimal-protobuf, which the browser builds use. A table is a tenth of the size of
+// the generated code, but decoding with it is slower.
 import protobuf from 'protobufjs';
 
 export function compactTableOf(root) {
@@ -28,8 +29,10 @@ function collect(namespace, messages) {
 }
 
 /**
- * name:number:type. The type follows `*` (repeated), `?` (optional), `{` (a map from strings) or `oneof/`.
- * The number is left out if it equals the field's position, because the table then compresses better.
+ * Formats a field as `name:number:type`. The type may have a prefix: `*` for a repeated field, `?`
+ * for an optional field, `{` for a map with string keys, or the name of the field's oneof followed
+ * by `/`. The number is omitted if it equals the field's 1-based position, because the table then
+ * compresses better.
  */
 function fieldOf(field, index) {
   const { name, id, resolvedType, type } = field;

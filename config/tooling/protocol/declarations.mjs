@@ -1,10 +1,11 @@
-// The TypeScript declarations of generated protobuf code. protobufjs-cli makes them with jsdoc, which takes ten seconds;
-// from the parsed .proto file they take none, and a tenth of the lines.
+// Generates the TypeScript declarations for the generated protobuf code. protobufjs-cli would use
+// jsdoc for this, which takes ten seconds. Generating them from the parsed .proto file is almost
+// instant, and produces a tenth of the lines.
 import protobuf from 'protobufjs';
 
 const SCALARS = { string: 'string', bytes: 'Uint8Array', bool: 'boolean' };
 
-/** All messages and enums below the package of `root`, as one file. */
+/** Returns the text of one declaration file with all messages and enums in `root`. */
 export function declarationsOf(root) {
   return `import type { Reader, Writer } from '../protobuf-runtime.js';\n\n${bodyOf(root, 'export ').join('\n')}\n`;
 }
@@ -26,7 +27,8 @@ function messageOf(type) {
   const { name, fieldsArray } = type;
   const choices = type.oneofsArray.filter((oneof) => !oneof.isProto3Optional);
   const given = fieldsArray.map((field) => `${field.name}?: ${typeOf(field)} | null;`);
-  // A choice comes with its field, so that a switch over the name of the choice knows the field.
+  // Declare each oneof as a discriminated union, so that a switch on the oneof's name tells
+  // TypeScript which field is set.
   const chosen = choices.map(({ name: choice, fieldsArray: fields }) => {
     const none = `{ ${choice}?: undefined }`;
     const each = fields.map(
@@ -45,7 +47,7 @@ function messageOf(type) {
     ]),
     '}',
     `namespace ${name} {`,
-    // What one gives to write a message.
+    // $Properties is the type of the object that callers pass to `encode`.
     ...indented(['interface $Properties {', ...indented(given), '}']),
     '}',
   ];
@@ -55,7 +57,10 @@ function nameOfChoice({ name, fieldsArray }) {
   return `${name}?: ${fieldsArray.map((field) => `'${field.name}'`).join(' | ')};`;
 }
 
-/** A field that did not come has its default, unless it is a message or may be absent. */
+/**
+ * Declares a field of a decoded message. A field that was missing on the wire has its default
+ * value, unless it is a nested message, is optional or belongs to a oneof.
+ */
 function readField(field) {
   const isAlwaysThere = field.repeated || field.map || !(field.partOf || isMessage(field));
   return isAlwaysThere

@@ -1,5 +1,6 @@
-// Makes src/protocol/generated from src/protocol/*.proto and the list of Kafka's APIs. `npm run build`, the type check and the
-// tests begin with it; it does nothing while its sources are the same.
+// Generates src/protocol/generated from src/protocol/*.proto and the list of Kafka APIs. `npm run
+// build`, the type check and the tests all run this first. It does nothing if its inputs have not
+// changed.
 import { ensureDirSync, removeSync } from 'fs-extra/esm';
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -21,15 +22,17 @@ import { declarationsOf } from './declarations.mjs';
 const SOURCE = fileURLToPath(new URL('../../../src/protocol', import.meta.url));
 const TARGET = path.join(SOURCE, 'generated');
 const STAMP = 'sources.sha256';
-/** Browsers load these as tables. */
+/** The .proto files that also get a compact table (compact.mjs) for the browser builds. */
 const COMPACT = ['flotilla', 'group', 'cluster', 'transaction', 'share'];
 const PBJS = createRequire(import.meta.url).resolve('protobufjs-cli/bin/pbjs');
 
 const OPTIONS = [
-  // Not --sparse: it leaves out what an imported message refers to, and the code then fails when it is used.
+  // Do not add --sparse. It omits the types that an imported message refers to, so the generated
+  // code fails at run time.
   ...['--target', 'static-module', '--wrap', 'esm', '--es6'],
   ...['--dependency', '../protobuf-runtime.js', '--force-number'],
-  // Encode and decode only: a tenth of the code, and nothing that reads a schema at run time.
+  // Generate only `encode` and `decode`. This cuts the code to a tenth, and none of it reads a
+  // schema at run time.
   ...['--no-create', '--no-verify', '--no-convert', '--no-delimited'],
   ...['--no-typeurl', '--no-service', '--no-comments'],
 ];
@@ -42,7 +45,7 @@ function kafkaApiFiles() {
   return readdirSync(path.join(SOURCE, 'kafka/apis')).toSorted();
 }
 
-/** Changes with every source and with the generator. */
+/** Returns a hash that changes whenever the generator or one of its inputs changes. */
 function stampOfSources() {
   const hash = createHash('sha256');
   const tools = readdirSync(import.meta.dirname).map((name) =>
@@ -62,7 +65,8 @@ function generateMessages(file, target) {
   }
   const args = ['--root', name, '--path', SOURCE, proto];
   const code = execFileSync(process.execPath, [PBJS, ...OPTIONS, ...args], { encoding: 'utf8' });
-  // The code generator does not complain when it cannot find a message; it writes its name without a package.
+  // pbjs reports no error for a message type that it cannot resolve. It just emits the type's name
+  // without a package, so search the output for such names.
   const [unresolved] = /\$root\.[A-Z]\w*/.exec(code) ?? [];
   if (unresolved !== undefined) throw new Error(`${file}: ${unresolved} is not there`);
   const root = new protobuf.Root().loadSync(proto).resolveAll();
@@ -74,7 +78,7 @@ function generateMessages(file, target) {
   }
 }
 
-/** Every file of src/protocol/kafka/apis, under the name of its API. */
+/** Returns a module that re-exports each API in src/protocol/kafka/apis under its Kafka name. */
 function kafkaApiList() {
   const lines = kafkaApiFiles().map((file) => {
     const words = path.basename(file, '.ts').split('-');
@@ -93,7 +97,10 @@ function stampOfTarget() {
   }
 }
 
-/** Of a process that was ended while it made them. The type check and others would read them too. */
+/**
+ * Removes the temporary directories of generator processes that were killed before they finished.
+ * Otherwise, the type check and other tools would read those files too.
+ */
 function removeLeftovers() {
   for (const name of readdirSync(SOURCE)) {
     const pid = /^generated\.(\d+)$/.exec(name)?.[1];
@@ -128,10 +135,14 @@ export function generateProtocol() {
   writeFileSync(path.join(TARGET, STAMP), stamp);
 }
 
-/** File by file, so that what runs meanwhile finds each, old or new. */
+/**
+ * Replaces the generated files one at a time, so that a concurrent process always finds either the
+ * old or the new version of each file.
+ */
 function replaceGenerated(fresh) {
   ensureDirSync(TARGET);
-  // If this is interrupted, the files are of two kinds, and no stamp is true.
+  // Remove the hash of the inputs first. An interruption would leave a mix of old and new files,
+  // which matches neither the old hash nor the new one.
   removeSync(path.join(TARGET, STAMP));
   const names = readdirSync(fresh);
   for (const name of names) renameSync(path.join(fresh, name), path.join(TARGET, name));
@@ -140,6 +151,7 @@ function replaceGenerated(fresh) {
   }
 }
 
-// Node knows this file by its real path, also where one came here over a link.
+// Generate only if this file was run as a script. Compare real paths, because Node resolves
+// symbolic links in `import.meta.url` but not in `process.argv[1]`.
 const started = process.argv[1];
 if (started && realpathSync(started) === fileURLToPath(import.meta.url)) generateProtocol();

@@ -1,7 +1,8 @@
 /**
- * The only globals that the pure folders may use besides the language itself. They are compiled with
- * `"types": []`, so timers, `process`, `Buffer`, `console` and `node:*` are compile errors there.
- * Read only by tsconfig.pure.json.
+ * Declares the only globals, besides the JavaScript built-ins, that the platform-independent code
+ * listed in tsconfig.pure.json may use. That code is compiled with `"types": []`, so using timers,
+ * `process`, `Buffer`, `console` or `node:*` there is a compile error. Only tsconfig.pure.json
+ * reads this file.
  */
 declare class TextEncoder {
   encode(text?: string): Uint8Array<ArrayBuffer>;
@@ -21,7 +22,7 @@ declare class AbortController {
   readonly signal: AbortSignal;
   abort(reason?: unknown): void;
 }
-/** Arithmetic only; random numbers come from `platform/random.ts`. */
+/** Only deterministic functions are declared. Random numbers come from `platform/random.ts`. */
 declare const crypto: {
   readonly subtle: {
     importKey(

@@ -1,6 +1,7 @@
 /*
- * Apache Kafka's own client as a client of `npm run suite -- interop`: requests come as JSON lines, answers go to standard output.
- * test/interop/client.ts says what each request means. Started as a single source file: java -cp JARS Interop.java
+ * The Apache Kafka Java client for `npm run suite -- interop`. It reads requests from stdin and
+ * writes responses to stdout, one JSON object per line. test/interop/client.ts documents each
+ * request. Run it as a single source file: java -cp JARS Interop.java
  */
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -80,7 +81,8 @@ public class Interop {
                 if (operation == null) answer.put("unsupported", "it has no " + request.get("op").asText());
                 else answer.set("result", JSON.valueToTree(operation.run(request.get("args"))));
             } catch (Exception error) {
-                // Of a client that cannot be made, the first cause says why.
+                // Report the root cause too. If a client cannot be constructed, only the root cause
+                // says why.
                 Throwable first = error;
                 while (first.getCause() != null) first = first.getCause();
                 answer.put("error", first == error ? error.toString() : error + ": " + first);
@@ -131,7 +133,7 @@ public class Interop {
         settings.put("bootstrap.servers", bootstrap);
         settings.put("compression.type", args.get("codec").asText());
         settings.put("linger.ms", 20);
-        // Its default is to write with sequences.
+        // The Java producer is idempotent by default.
         settings.put("enable.idempotence", args.path("idempotent").asBoolean(true));
         if (args.has("maxBytes")) settings.put("max.request.size", args.get("maxBytes").asInt());
         var bytes = new ByteArraySerializer();
@@ -201,7 +203,10 @@ public class Interop {
         return new ProducerRecord<>(topic, null, record.get("t").asLong(), key, decoded(record.get("v")), headers);
     }
 
-    /** As the jar says it: the class that knows moves from release to release. */
+    /**
+     * Reads the client version from a properties file in the jar, because the class that provides
+     * the version moves between Kafka releases.
+     */
     private static String clientVersion() throws Exception {
         var properties = new java.util.Properties();
         try (var stream = KafkaConsumer.class.getResourceAsStream("/kafka/kafka-version.properties")) {

@@ -1,4 +1,5 @@
-"""aiokafka as a client of `npm run suite -- interop`. It sends no software name, and uses one epoch for all its transactions."""
+"""The aiokafka client for `npm run suite -- interop`. aiokafka does not send a client software
+name, and uses the same producer epoch for all of its transactions."""
 import asyncio
 import contextlib
 import sys

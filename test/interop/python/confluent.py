@@ -1,4 +1,4 @@
-"""python3-confluent-kafka, that is librdkafka, as a client of `npm run suite -- interop`."""
+"""The python3-confluent-kafka (librdkafka) client for `npm run suite -- interop`."""
 import sys
 import time
 import uuid
@@ -14,7 +14,7 @@ PATIENCE_S = 30
 CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 
 
-# Its answers come only as long as it is there.
+# The admin client is global because its futures complete only while the client still exists.
 ADMIN = AdminClient({'bootstrap.servers': BOOTSTRAP})
 
 
@@ -40,7 +40,7 @@ def checked(message):
 
 
 def poll(source, count):
-    """Yields `count` messages, or says how many came."""
+    """Yields `count` messages. On a timeout, raises an error that says how many arrived."""
     deadline = time.monotonic() + PATIENCE_S
     seen = 0
     while seen < count:
@@ -229,7 +229,7 @@ def read_committed(topic, end, count):
 
 
 def messages_to_end(topic, end):
-    """librdkafka reads committed records only, unless it is told otherwise."""
+    """Reads only committed records, because librdkafka defaults to read_committed."""
     source = consumer(**{'enable.partition.eof': True})
     source.assign([TopicPartition(topic, 0, 0)])
     found = []
@@ -256,7 +256,8 @@ def begin_transaction(producer, transactionalId, topic, values, group=None, inpu
         TRANSACTIONAL[producer] = Producer({'bootstrap.servers': BOOTSTRAP, 'transactional.id': transactionalId})
         TRANSACTIONAL[producer].init_transactions(PATIENCE_S)
     sink = TRANSACTIONAL[producer]
-    # Otherwise it looks for the leaders of a new topic only once a second.
+    # Fetch the topic's metadata now. Otherwise, librdkafka looks up the leaders of a new topic only
+    # once a second.
     sink.list_topics(topic, PATIENCE_S)
     sink.begin_transaction()
     for partition, value in enumerate(values):
@@ -290,7 +291,7 @@ def log_in(kafka, webSocket, caFile, mechanism, user, secret):
     else:
         settings.update({'sasl.username': user, 'sasl.password': secret})
     client = Producer(settings)
-    # It asks for a token, and tells its problems, only then.
+    # librdkafka calls the OAuth token callback and the error callback only during poll().
     client.poll(1)
     try:
         return list(client.list_topics(timeout=5).topics)

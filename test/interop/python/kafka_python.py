@@ -1,5 +1,6 @@
-"""python3-kafka (kafka-python 2.0.2) as a client of `npm run suite -- interop`. It asks no broker which versions it has: it guesses
-what kind of broker it is, or is told so by `apiVersion`, and then sends fixed versions."""
+"""The python3-kafka (kafka-python 2.0.2) client for `npm run suite -- interop`. This release does
+not negotiate API versions. It guesses the broker's version, or takes it from `apiVersion`, and then
+uses a fixed set of API versions."""
 import sys
 import time
 import uuid
@@ -12,7 +13,7 @@ from kafka.structs import OffsetAndMetadata
 
 try:
     from kafka.oauth import AbstractTokenProvider
-except ImportError:  # Newer releases have it there.
+except ImportError:  # Newer releases moved the class to this module.
     from kafka.net.sasl.oauth import AbstractTokenProvider
 
 from lines import Unsupported, corpus, serve, shown
@@ -25,7 +26,8 @@ CODECS = ['none'] + [name for name in ('gzip', 'snappy', 'lz4', 'zstd')
 
 def settings(api_version=None):
     common = {'bootstrap_servers': BOOTSTRAP}
-    # Release 2 gives up its guess after 2 s, which is too soon for a busy machine.
+    # kafka-python 2 stops probing for the broker's version after 2 seconds, which is too soon on a
+    # busy machine.
     if kafka.__version__.startswith('2.'):
         common['api_version_auto_timeout_ms'] = PATIENCE_S * 1000
     return common if api_version is None else {**common, 'api_version': tuple(api_version)}
@@ -231,7 +233,8 @@ def log_in(kafka, webSocket, caFile, mechanism, user, secret):
         given = {'sasl_oauth_token_provider': Token(secret)}
     else:
         given = {'sasl_plain_username': user, 'sasl_plain_password': secret}
-    # From release 3 on it tries a wrong password for that long, half a minute by default.
+    # kafka-python 3 and later retry a wrong password until `bootstrap_timeout_ms` expires, which
+    # takes 30 seconds by default.
     if 'bootstrap_timeout_ms' in KafkaConsumer.DEFAULT_CONFIG:
         options['bootstrap_timeout_ms'] = 10000
     client = KafkaConsumer(sasl_mechanism=mechanism, **options, **given)

@@ -1,5 +1,5 @@
-"""kafka-python 3 as a client of `npm run suite -- interop`: it negotiates versions, knows transactions, and its admin client has other names and results
-than that of 2.0."""
+"""The kafka-python 3 client for `npm run suite -- interop`. Unlike release 2.0, it negotiates API
+versions and supports transactions. Its admin client also has different method names and results."""
 from kafka import KafkaProducer, TopicPartition
 from kafka.admin import ConfigResource, ConfigResourceType
 from kafka.structs import OffsetAndMetadata

@@ -1,5 +1,6 @@
-"""What the Python clients of `npm run suite -- interop` have in common: requests come as JSON lines on standard input, answers go
-to standard output. test/interop/line-client.ts is the other end and says what each request means."""
+"""The code shared by the Python clients for `npm run suite -- interop`. A client reads requests
+from stdin and writes responses to stdout, one JSON object per line. test/interop/line-client.ts
+sends the requests, and test/interop/client.ts documents each of them."""
 import base64
 import hashlib
 import json
@@ -9,7 +10,8 @@ LARGE_BYTES = 1024
 
 
 class Unsupported(Exception):
-    """What this client has no words for: an exception that the table names, no failure."""
+    """Raised for a feature that the client library lacks. The test runner reports it, but does not
+    count it as a failure."""
 
 
 def encode(data):
@@ -54,6 +56,6 @@ def serve(handlers):
             answer['result'] = handlers[request['op']](**request['args'])
         except Unsupported as error:
             answer['unsupported'] = str(error)
-        except Exception as error:  # Whatever the client raises is what the runner wants to see.
+        except Exception as error:  # Report any client exception to the test runner.
             answer['error'] = '%s: %s' % (type(error).__name__, error)
         print(json.dumps(answer), flush=True)

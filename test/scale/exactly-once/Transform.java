@@ -1,6 +1,8 @@
 /*
- * Copies each record of "input" to "output" in a transaction, with Kafka's own client. After a failure it starts over with new
- * clients, and prints a line. Started as a single source file: java -cp JARS Transform.java BROKERS
+ * Copies each record from the topic "input" to the topic "output" in a transaction, using the
+ * Apache Kafka Java client. After a failure, it prints a line and starts over with new clients.
+ *
+ * Run it as a single source file: java -cp JARS Transform.java BROKERS
  */
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +17,10 @@ import org.apache.kafka.common.serialization.StringSerializer;
 public class Transform {
     private static final String GROUP = "transform";
     private static final int PARTITIONS = 3;
-    /** So that most kills meet an open transaction. */
+    /**
+     * How long to pause before each commit, so that a transaction is usually open when the test
+     * kills a process.
+     */
     private static final long WORK_MS = 30;
 
     public static void main(String[] args) throws Exception {

@@ -1,5 +1,6 @@
-"""Copies each record of "input" to "output" in a transaction, with librdkafka. After a failure it starts over with new
-clients, and prints a line. Argument: the brokers."""
+"""Copies each record from the topic "input" to the topic "output" in a transaction, using
+librdkafka. After a failure, it prints a line and starts over with new clients. The only argument is
+the list of bootstrap servers."""
 import sys
 import time
 
@@ -7,7 +8,8 @@ from confluent_kafka import Consumer, KafkaException, Producer
 
 GROUP = 'transform'
 PARTITIONS = 3
-# So that most kills meet an open transaction.
+# How long to pause before each commit, so that a transaction is usually open when the test kills a
+# process.
 WORK_S = 0.03
 COMMON = {'bootstrap.servers': sys.argv[1], 'log_level': 0}
 

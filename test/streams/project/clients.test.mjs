@@ -1,4 +1,4 @@
-// Goal: the protocol's own client and its Yjs provider work without changes.
+// Goal: the Durable Streams protocol's own client and its Yjs provider work unmodified.
 import { DurableStream, IdempotentProducer, stream } from '@durable-streams/client';
 import { YjsProvider } from '@durable-streams/y-durable-streams';
 import { YjsServer } from '@durable-streams/y-durable-streams/server';

@@ -1,4 +1,5 @@
-// franz-go as a client of `npm run suite -- interop`. It asks for the newest versions that the broker has, and uses topic ids.
+// The franz-go client for `npm run suite -- interop`. franz-go uses the newest API versions that
+// the broker supports, and uses topic ids.
 package main
 
 import (
@@ -70,7 +71,7 @@ func produce(args lines.Args) (any, error) {
 	return nil, producer.ProduceSync(within, records...).FirstErr()
 }
 
-// poll takes `count` records; what is beyond that is not taken.
+// poll passes exactly `count` records to `take`, and does not consume any further records.
 func poll(consumer *kgo.Client, count int, take func(*kgo.Record) error) error {
 	within, cancel := background()
 	defer cancel()
@@ -257,7 +258,8 @@ func offsetForTime(within context.Context, admin *kadm.Client, args lines.Args) 
 	if err != nil {
 		return nil, err
 	}
-	// It gives the end of the log, without a timestamp, where no record is as late.
+	// If no record is at or after the timestamp, franz-go returns the log end offset with a
+	// timestamp of -1.
 	if one := found[args.Topic][0]; one.Timestamp != -1 {
 		return one.Offset, one.Err
 	}

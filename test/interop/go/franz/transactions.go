@@ -8,14 +8,15 @@ import (
 	"flotilla/interop/lines"
 )
 
-// A session sends the offsets of what it has polled, and goes back to the committed ones after an abort.
+// A GroupTransactSession commits the offsets of the polled records as part of the transaction.
+// After an abort, it rewinds to the committed offsets.
 var sessions = map[string]*kgo.GroupTransactSession{}
 
 func sessionOf(args lines.Args) (*kgo.GroupTransactSession, error) {
 	if session := sessions[args.Producer]; session != nil {
 		return session, nil
 	}
-	// A session needs a group, also when it reads nothing.
+	// A session requires a consumer group, even if it does not consume anything.
 	group, input := args.Producer, args.Topic
 	if args.Group != "" {
 		group, input = args.Group, args.Input
@@ -64,7 +65,8 @@ func closeProducer(args lines.Args) (any, error) {
 	return nil, nil
 }
 
-// readCommitted keeps the markers, because only they tell where the client stands.
+// readCommitted also fetches the transaction markers, because they are the only way to tell that
+// the consumer's position has reached the end offset.
 func readCommitted(args lines.Args) (any, error) {
 	consumer, err := client(kgo.ConsumePartitions(from(args.Topic, kgo.NewOffset().AtStart())),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.KeepControlRecords())

@@ -1,4 +1,5 @@
-// kafka-go as a client of `npm run suite -- interop`. It sends no software name, and has no idempotent or transactional producer.
+// The kafka-go client for `npm run suite -- interop`. kafka-go does not send a client software
+// name, and has no idempotent or transactional producer.
 package main
 
 import (
@@ -102,7 +103,8 @@ func readFrom(ctx context.Context, client *kafka.Client, args lines.Args) (any, 
 	}
 }
 
-// readToEnd uses batches, because only they tell the position behind a gap.
+// readToEnd uses the batch API, because only that API reports the consumer's position after a gap
+// in the offsets.
 func readToEnd(ctx context.Context, _ *kafka.Client, args lines.Args) (any, error) {
 	conn, err := kafka.DialLeader(ctx, "tcp", brokers[0], args.Topic, 0)
 	if err != nil {

@@ -1,5 +1,6 @@
-// Package lines is what the Go clients of `npm run suite -- interop` have in common: requests come as JSON lines on standard input,
-// answers go to standard output. test/interop/client.ts says what each request means.
+// Package lines is the code shared by the Go clients for `npm run suite -- interop`. A client reads
+// requests from stdin and writes responses to stdout, one JSON object per line.
+// test/interop/client.ts documents each request.
 package lines
 
 import (
@@ -18,7 +19,7 @@ const largeBytes = 1024
 
 var Codecs = []string{"none", "gzip", "snappy", "lz4", "zstd"}
 
-// Args has what any of the requests may ask for.
+// Args holds the arguments of all request types.
 type Args struct {
 	Topic      string
 	Topics     map[string]int
@@ -69,7 +70,8 @@ type Record struct {
 
 type Operation func(Args) (any, error)
 
-// Unsupported is an error for a feature that the client lacks. The runner names it, and does not count it as a failure.
+// Unsupported is the error for a feature that the client library lacks. The test runner reports it,
+// but does not count it as a failure.
 type Unsupported string
 
 func (reason Unsupported) Error() string { return string(reason) }
@@ -93,7 +95,8 @@ func shownBytes(bytes []byte) *string {
 	return &text
 }
 
-// Shown is how every client shows what it has read. Bytes that are nil are null.
+// Shown converts a consumed record to the JSON format that all interop clients report. A nil byte
+// slice becomes null.
 func Shown(record Record) any {
 	headers := [][]any{}
 	for _, header := range record.Headers {
@@ -109,7 +112,7 @@ func decoded(text *string) ([]byte, error) {
 	return base64.StdEncoding.DecodeString(*text)
 }
 
-// Corpus gives what is to be written.
+// Corpus reads the records to produce from a file that has one JSON object per line.
 func Corpus(path string) ([]Record, error) {
 	bytes, err := os.ReadFile(path)
 	if err != nil {
@@ -144,7 +147,7 @@ func Corpus(path string) ([]Record, error) {
 	return records, nil
 }
 
-// Version of a module that this program was built with.
+// Version returns the version of a module that this program was built with.
 func Version(module string) string {
 	info, _ := debug.ReadBuildInfo()
 	for _, one := range info.Deps {
@@ -155,7 +158,7 @@ func Version(module string) string {
 	return "?"
 }
 
-// Serve answers until standard input ends.
+// Serve handles requests until stdin is closed.
 func Serve(operations map[string]Operation) {
 	in := bufio.NewReader(os.Stdin)
 	out := json.NewEncoder(os.Stdout)

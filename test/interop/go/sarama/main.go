@@ -1,4 +1,5 @@
-// sarama as a client of `npm run suite -- interop`. It sends what it knows of the broker that Config.Version names.
+// The sarama client for `npm run suite -- interop`. sarama chooses its API versions based on the
+// Kafka release in Config.Version.
 package main
 
 import (
@@ -72,7 +73,8 @@ func produce(args lines.Args) (any, error) {
 	return nil, producer.SendMessages(messages)
 }
 
-// take gives `count` messages from `offset` on, or says how many came.
+// take returns `count` messages, starting at `offset`. If fewer arrive in time, it returns an error
+// that says how many did.
 func take(topic string, offset int64, count int) ([]*sarama.ConsumerMessage, error) {
 	consumer, err := sarama.NewConsumer(brokers, config())
 	if err != nil {
@@ -123,7 +125,8 @@ func readFrom(args lines.Args) (any, error) {
 	return string(messages[0].Value), nil
 }
 
-// readToEnd also waits a moment for records that should not exist: sarama does not report its position behind a gap.
+// readToEnd reads the expected records, and then waits a second for any unexpected ones. It cannot
+// stop at the end offset, because sarama does not report its position after a gap in the offsets.
 func readToEnd(args lines.Args) (any, error) {
 	consumer, err := sarama.NewConsumer(brokers, config())
 	if err != nil {
@@ -151,7 +154,7 @@ func readToEnd(args lines.Args) (any, error) {
 	}
 }
 
-// member takes messages, and commits each, until there are enough.
+// member is a consumer group handler that commits each message, and stops after `count` messages.
 type member struct {
 	values chan string
 	count  int

@@ -56,7 +56,8 @@ func closeProducer(args lines.Args) (any, error) {
 	return nil, producers[args.Producer].Close()
 }
 
-// readCommitted also takes what came with the expected records: sarama does not tell where it stands.
+// readCommitted returns the expected number of records, plus any others that were fetched with
+// them. It cannot stop at the end offset, because sarama does not report the consumer's position.
 func readCommitted(args lines.Args) (any, error) {
 	settings := config()
 	settings.Consumer.IsolationLevel = sarama.ReadCommitted
