@@ -49,11 +49,14 @@ interface Load {
 }
 
 const LOADS: Readonly<Record<string, Load>> = {
-  small: { name: '1 KiB, one a batch', measure: producing({ batchBytes: 1, inFlight: 256 }) },
+  small: {
+    name: '1 KiB, one record per batch',
+    measure: producing({ batchBytes: 1, inFlight: 256 }),
+  },
   medium: { name: '1 KiB in 16 KiB', measure: producing({ batchBytes: 16 * KIB }) },
   large: { name: '1 KiB in 1 MiB', measure: producing({ batchBytes: MIB }) },
   many: {
-    name: '1 KiB, one a batch, 100 partitions',
+    name: '1 KiB, one record per batch, 100 partitions',
     measure: producing({ batchBytes: 1, inFlight: 256, partitionCount: 100 }),
   },
   read: { name: 'reading 16 KiB batches, per MiB', measure: reading(16 * KIB) },
@@ -63,10 +66,10 @@ const LOADS: Readonly<Record<string, Load>> = {
 
 const program = new Command('builds')
   .argument('<builds...>', 'main.js of each build, the oldest first')
-  .option('--rounds <n>', 'of all loads', Number, 5)
-  .option('--seconds <s>', 'of each run', Number, 2)
-  .option('--warm <s>', 'of the first load before the rounds, while V8 compiles', Number, 0)
-  .option('--partitions <n>', 'of the load `idle`', Number, 1000)
+  .option('--rounds <n>', 'number of rounds, each of which runs every load', Number, 5)
+  .option('--seconds <s>', 'duration of each run', Number, 2)
+  .option('--warm <s>', 'duration of the warm-up with the first load, while V8 compiles', Number, 0)
+  .option('--partitions <n>', 'number of partitions for the `idle` load', Number, 1000)
   .option('--loads <names>', `of ${Object.keys(LOADS).join(', ')}`, 'small,medium,large,read')
   .parse();
 
@@ -87,7 +90,7 @@ async function main(builds: readonly string[], flags: Flags): Promise<void> {
       await Promise.all(clusters.map((one) => one.createTopic('idle', flags.partitions)));
     }
     const measured = await measureAll(clusters, chosen, flags);
-    console.log('| CPU of the brokers | build | us | against the build before | rounds |');
+    console.log('| broker CPU | build | us | relative to the previous build | rounds |');
     console.log('| --- | --: | --: | --: | --- |');
     for (const [at, { name }] of chosen.entries()) console.log(renderRows(name, measured[at]!));
   } finally {
@@ -200,6 +203,6 @@ async function quietModules() {
 }
 
 function known<T>(figure: T | undefined): T {
-  if (figure === undefined) throw new Error('the brokers do not tell their CPU time');
+  if (figure === undefined) throw new Error('the brokers do not report their CPU time');
   return figure;
 }

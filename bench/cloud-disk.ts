@@ -28,11 +28,16 @@ interface Sample {
 
 const program = new Command('cloud-disk')
   .argument('<builds...>', 'main.js of each build; ratios are relative to the first')
-  .option('--sync-ms <ms>', 'added to each sync', parseAmount(0, 1000), 3)
-  .option('--brokers <n>', 'also the replication factor', parseInteger(1, 5), 3)
+  .option('--sync-ms <ms>', 'delay added to each sync', parseAmount(0, 1000), 3)
+  .option(
+    '--brokers <n>',
+    'number of brokers, which is also the replication factor',
+    parseInteger(1, 5),
+    3,
+  )
   .option('--loads <names>', `any of ${Object.keys(LOADS).join(', ')}`, 'many')
-  .option('--rounds <n>', 'after one round of warm-up', parseInteger(1, 100), 5)
-  .option('--seconds <s>', 'of each run', parseAmount(0.5, 600), 2)
+  .option('--rounds <n>', 'number of rounds after one warm-up round', parseInteger(1, 100), 5)
+  .option('--seconds <s>', 'duration of each run', parseAmount(0.5, 600), 2)
   .parse();
 const options = program.opts<{
   syncMs: number;

@@ -42,11 +42,26 @@ interface Setup {
 
 const options = new Command('cores')
   .addOption(new Option('--load <name>', 'batch size').choices(Object.keys(LOADS)).default('16KiB'))
-  .option('--brokers <n>', 'per machine, compared with 1', parseInteger(2, 8), 4)
-  .option('--share <cores>', 'for each broker', parseAmount(0.1, 1), 0.25)
-  .option('--warmup <s>', 'per broker, without a limit', parseAmount(0.1, 600), 5)
-  .option('--rounds <n>', 'of both clusters', parseInteger(1, 100), 5)
-  .option('--seconds <s>', 'of each run', parseAmount(1, 600), 5)
+  .option(
+    '--brokers <n>',
+    'brokers per machine, compared with one broker per machine',
+    parseInteger(2, 8),
+    4,
+  )
+  .option('--share <cores>', 'CPU limit of each broker, in cores', parseAmount(0.1, 1), 0.25)
+  .option(
+    '--warmup <s>',
+    'warm-up time per broker, without the CPU limit',
+    parseAmount(0.1, 600),
+    5,
+  )
+  .option(
+    '--rounds <n>',
+    'number of rounds, each of which measures both clusters',
+    parseInteger(1, 100),
+    5,
+  )
+  .option('--seconds <s>', 'duration of each run', parseAmount(1, 600), 5)
   .parse()
   .opts<
     { load: keyof typeof LOADS } & Record<

@@ -52,11 +52,11 @@ async function show(name: string, run: () => Promise<number>): Promise<void> {
   const [least, median, most] = [times[0]!, times[Math.floor(RUNS / 2)]!, times.at(-1)!];
   const load = loadavg()[0]!.toFixed(1);
   console.log(
-    `${name}: median ${median.toFixed(0)} ms of ${RUNS}, ${least.toFixed(0)} to ${most.toFixed(0)} ms, load average ${load}`,
+    `${name}: median ${median.toFixed(0)} ms over ${RUNS} runs, range ${least.toFixed(0)} to ${most.toFixed(0)} ms, load average ${load}`,
   );
 }
 
 process.env['KAFKAJS_NO_PARTITIONER_WARNING'] = '1';
-await show('startCluster, one broker, to the first record of kafkajs', inProcess);
-await show('a broker process, to the first record of kafkajs', ownProcess);
+await show('time from startCluster (one broker) to the first kafkajs record', inProcess);
+await show('time from starting a broker process to the first kafkajs record', ownProcess);
 process.exit();

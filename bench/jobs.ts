@@ -106,7 +106,7 @@ async function measureJobs(system: JobSystem): Promise<void> {
     });
     const perSecond = Math.round((count * 1000) / (performance.now() - firstMs));
     console.log(
-      `${system.name}, ${concurrency} at a time: ${perSecond} jobs/s (${count} jobs), ${outOfOrder} out of the order of their key`,
+      `${system.name}, ${concurrency} at a time: ${perSecond} jobs/s (${count} jobs), ${outOfOrder} out of order within their key`,
     );
   }
 }

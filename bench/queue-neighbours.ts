@@ -133,7 +133,7 @@ async function measure(roundCount: number): Promise<void> {
         0.5,
       );
     const commits = `commit p50 ${median('p50').toFixed(1)} ms, p99 ${median('p99').toFixed(1)} ms`;
-    const queue = `${median('jobsPerSecond').toFixed(0)} jobs/s, ${median('recordsPerJob').toFixed(3)} records a job`;
+    const queue = `${median('jobsPerSecond').toFixed(0)} jobs/s, ${median('recordsPerJob').toFixed(3)} records per job`;
     console.log(`${place}: ${commits}${at === 0 ? '' : `; ${queue}`}`);
   }
   for (const what of ['p50', 'p99'] as const) {
@@ -143,7 +143,9 @@ async function measure(roundCount: number): Promise<void> {
       quantile(ratios, 0.5),
       Math.max(...ratios),
     ].map((one) => one.toFixed(2));
-    console.log(`same against other partition, ${what}: ${median} (${least} to ${most})`);
+    console.log(
+      `same partition relative to another partition, ${what}: ${median} (${least} to ${most})`,
+    );
   }
   console.log(`${roundCount} rounds, load average ${loadavg()[0]!.toFixed(1)}`);
 }

@@ -141,7 +141,7 @@ function report(systems: readonly System[], rounds: readonly Map<string, number>
   const spread = (values: number[], show: (value: number) => string): string =>
     `${show(median(values))} (${show(Math.min(...values))} to ${show(Math.max(...values))})`;
   for (const what of rounds[0]![0]!.keys()) {
-    console.log(`${what}, and the ratio to the last system; median (least to most)`);
+    console.log(`${what}, and the ratio to the last system; median (min to max)`);
     for (const [at, { name }] of systems.entries()) {
       const rates = rounds.map((round) => round[at]!.get(what)!);
       const ratios = rounds.map((round, i) => rates[i]! / round.at(-1)!.get(what)!);
@@ -159,13 +159,13 @@ async function main(path: string): Promise<void> {
   await using one = await ClusterProcesses.start({ brokers: 1, settings });
   await using usual = await BullMqOnRedis.start(path, 'snapshots');
   await using always = await BullMqOnRedis.start(path, 'always');
-  const kept = 'every confirmed job and acknowledgement is there';
+  const kept = 'every confirmed job and acknowledgement survives';
   const systems = [
-    flotilla('Flotilla, 3 brokers', `${kept}, also if one disk is lost`, three),
+    flotilla('Flotilla, 3 brokers', `${kept}, even if one disk is lost`, three),
     flotilla('Flotilla, 1 broker', kept, one),
     bullMq(
-      'BullMQ, Redis as it comes',
-      'all since the last snapshot is lost: 1 to 60 minutes',
+      'BullMQ, Redis with default settings',
+      'everything since the last snapshot is lost (1 to 60 minutes)',
       usual,
     ),
     bullMq('BullMQ, appendfsync always', kept, always),
@@ -183,7 +183,7 @@ async function main(path: string): Promise<void> {
 const path = bullMqPath();
 if (path === undefined) throw new Error('BullMQ is not installed: npm run bench -- --install');
 if (![ROUNDS, JOBS].every((count) => Number.isInteger(count) && count > 0)) {
-  throw new Error('ROUNDS and JOBS are whole numbers of 1 or more.');
+  throw new Error('ROUNDS and JOBS must be positive integers.');
 }
 await main(path);
 process.exit(0);

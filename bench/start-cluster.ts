@@ -54,7 +54,7 @@ async function inProcesses(): Promise<Bed> {
   await cluster.createTopic(TOPIC, PARTITIONS);
   const still = new Set<number>();
   const leader = (): Promise<number> =>
-    cluster.until('a leader that runs', async () => {
+    cluster.until('a running broker is the leader', async () => {
       const awake = cluster.nodeIds.find((id) => cluster.isRunning(id) && !still.has(id));
       const [topic] = await cluster.ask((client) => client.describeTopics([TOPIC]), awake);
       const found = topic?.partitions[0]?.leader;
@@ -129,7 +129,7 @@ async function timesOf(runs: number, run: () => Promise<number>): Promise<string
   for (let n = 0; n < runs; n += 1) times.push(await run());
   times.sort((a, b) => a - b);
   const [median, most] = [times[Math.floor(runs / 2)]!, times.at(-1)!];
-  return `median ${median.toFixed(0)} ms of ${runs}, from ${times[0]!.toFixed(0)} to ${most.toFixed(0)} ms`;
+  return `median ${median.toFixed(0)} ms over ${runs} runs, range ${times[0]!.toFixed(0)} to ${most.toFixed(0)} ms`;
 }
 
 async function startTime(options: ClusterOptions): Promise<number> {
@@ -153,7 +153,9 @@ for (const storage of ['memory', 'disk'] as const) {
   for (const brokers of [1, 3]) {
     const options: ClusterOptions = { brokers, storage, topics: { [TOPIC]: PARTITIONS } };
     const times = await timesOf(RUNS, () => startTime(options));
-    console.log(`startCluster, ${brokers} broker(s), ${storage}, 3 partitions led: ${times}`);
+    console.log(
+      `startCluster, ${brokers} broker(s), ${storage}, until 3 partitions have leaders: ${times}`,
+    );
   }
 }
 const name = `${TESTS.length} tests, a three-broker cluster each`;

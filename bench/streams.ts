@@ -203,7 +203,7 @@ async function throughput(): Promise<void> {
     }
   }
   console.log(
-    `Appends/s to ${COMPARED_STREAMS} streams, ${IN_FLIGHT} in flight; median (least to most):`,
+    `Appends/s to ${COMPARED_STREAMS} streams, ${IN_FLIGHT} in flight; median (min to max):`,
   );
   for (const { name, rates } of systems) {
     const [middle, least, most] = [median(rates), Math.min(...rates), Math.max(...rates)];
@@ -263,11 +263,14 @@ async function many(): Promise<void> {
   // Read the last 100 streams, which is enough to reach every partition of the streams topic.
   for (let at = Math.max(count - 100, 0); at < count; at += 1) {
     const url = urlOf(cluster, 1, `/v1/stream/${nameOf(at)}`);
-    await cluster.until('it is served', async () => (await (await fetch(url)).text()) === 'hello');
+    await cluster.until(
+      'the stream is available',
+      async () => (await (await fetch(url)).text()) === 'hello',
+    );
   }
   const servedMs = performance.now() - startedMs;
   await showMemory('after a restart');
-  console.log(`They are served ${showSeconds(servedMs)} after the broker's start.`);
+  console.log(`The streams are available ${showSeconds(servedMs)} after the broker starts.`);
 }
 
 const part = new Map(Object.entries({ latency, throughput, readers, many })).get(PART);

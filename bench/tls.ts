@@ -24,7 +24,7 @@ import { freePorts, HOST } from '../test/support/free-ports.ts';
 const KIB = 1024;
 const BROKERS = 3;
 const LOADS = [
-  { name: '1 KiB, one a batch', batchBytes: 1 },
+  { name: '1 KiB, one record per batch', batchBytes: 1 },
   { name: '1 KiB in 16 KiB', batchBytes: 16 * KIB },
   { name: '1 KiB in 1 MiB', batchBytes: KIB * KIB },
 ] as const;
@@ -48,8 +48,8 @@ interface Figures {
 }
 
 const { rounds, seconds } = new Command('tls')
-  .option('--rounds <n>', 'of all rows', Number, 5)
-  .option('--seconds <s>', 'of each run', Number, 3)
+  .option('--rounds <n>', 'number of rounds, each of which measures every row', Number, 5)
+  .option('--seconds <s>', 'duration of each run', Number, 3)
   .parse()
   .opts<{ rounds: number; seconds: number }>();
 
@@ -148,7 +148,7 @@ async function measureLoad(
 }
 
 function figuresOf({ megabytesPerSecond, brokers, client }: BenchReport): [number, number, number] {
-  if (brokers === undefined) throw new Error('the brokers do not tell their CPU time');
+  if (brokers === undefined) throw new Error('the brokers do not report their CPU time');
   return [megabytesPerSecond, brokers.cpuMicrosPerBatch, client.cpuMicrosPerBatch];
 }
 
@@ -157,9 +157,9 @@ function renderTable(measured: readonly Figures[]): string {
     'Load',
     'TLS for',
     'MB/s',
-    'of that without',
-    'CPU of brokers a batch',
-    'CPU of client a batch',
+    'relative to plaintext',
+    'broker CPU per batch',
+    'client CPU per batch',
   ];
   const table = [head, head.map((_, at) => (at < 2 ? '---' : '--:'))];
   for (const { name } of LOADS) {

@@ -29,7 +29,7 @@ const directory = mkdtempSync(join(tmpdir(), 'flotilla-direct-'));
 const path = join(directory, 'segment');
 
 try {
-  console.log('| bytes a write | page cache, us of CPU | O_DIRECT | ratio |');
+  console.log('| bytes per write | page cache, us of CPU | O_DIRECT | ratio |');
   console.log('| --: | --: | --: | --: |');
   for (const size of SIZES) {
     const rounds: [number, number][] = [];

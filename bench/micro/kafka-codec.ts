@@ -68,7 +68,7 @@ measure('encode Fetch 12, one batch of 16 KiB', batch.length, () => {
   return encodeResponse(fetchCall, fetched).length;
 });
 const fetchedFrame = frameOf(encodeResponse(fetchCall, fetched));
-measure('decode the response to it', batch.length, () => {
+measure('decode the Fetch response', batch.length, () => {
   return decodeResponse('Fetch', 12, fetchedFrame).correlationId;
 });
 

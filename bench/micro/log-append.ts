@@ -78,7 +78,7 @@ function watch(log: SegmentedLog): (offset: number) => Promise<void> {
   let synced = 0;
   let wake = (): void => undefined;
   const unexpected = (): never => {
-    throw new Error('the log did something that this benchmark did not ask for');
+    throw new Error('the log reported an event that this benchmark does not expect');
   };
   log.listen({
     persisted(position) {

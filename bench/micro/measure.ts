@@ -17,7 +17,7 @@ export function measure(name: string, bytesPerCall: number, call: () => number):
   };
   while (run() < ROUND_MS) calls *= 2;
   const nanos = median(Array.from({ length: ROUNDS }, () => (run() / calls) * 1e6));
-  if (Number.isNaN(sum)) throw new Error(`${name} gives no number`);
+  if (Number.isNaN(sum)) throw new Error(`${name} did not return a number`);
   print(name, nanos, bytesPerCall);
 }
 

@@ -44,7 +44,7 @@ for (const producers of [1, 100, 10_000]) {
   const batches = Array.from({ length: producers }, (_, id) => batchOf(id, 0, 1));
   const sequences = new Int32Array(producers);
   let end = 0;
-  measure(`judge, note, commit; ${producers} producers`, 0, () => {
+  measure(`check, record and commit a batch; ${producers} producers`, 0, () => {
     const id = end % producers;
     const batch = batches[id]!;
     const baseSequence = sequences[id]!;

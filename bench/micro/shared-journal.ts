@@ -40,8 +40,8 @@ for (const logs of [1, 10, 100]) {
       return sorted[ROUNDS >> 1]!.toFixed(2);
     };
     console.log(
-      `${logs} logs, batches of ${batchBytes} B: with a journal ${median((one) => one.speed)} times the commits, ` +
-        `${median((one) => one.cpu)} of the CPU time for each`,
+      `${logs} logs, batches of ${batchBytes} B: a journal gives ${median((one) => one.speed)} times the commit rate, ` +
+        `at ${median((one) => one.cpu)} times the CPU time per commit`,
     );
   }
 }

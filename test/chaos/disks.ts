@@ -83,7 +83,7 @@ export class Disks {
 export async function untilStopped(pid: number): Promise<void> {
   const deadlineMs = performance.now() + STOPPED_MS_MAX;
   while (!isStopped(pid)) {
-    if (performance.now() > deadlineMs) throw new Error(`Process ${pid} does not stand still.`);
+    if (performance.now() > deadlineMs) throw new Error(`Process ${pid} did not pause.`);
     await sleep(POLL_MS);
   }
 }

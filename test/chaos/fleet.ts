@@ -28,7 +28,7 @@ export class Fleet {
   /** Must be called whenever a broker exits. */
   ended(nodeId: number, how: string): void {
     if (this.isOver || this.mayEnd.has(nodeId)) return;
-    this.problems.push(`broker ${nodeId} ended by itself: ${how}`);
+    this.problems.push(`broker ${nodeId} exited unexpectedly: ${how}`);
     this.start(nodeId);
   }
 
@@ -111,8 +111,8 @@ export class Fleet {
     for (const nodeId of this.nodeIds) {
       const look = this.cluster.ask((client) => client.clusterHealth(), nodeId);
       const health = await Promise.race([look.catch(() => undefined), sleep(LOOK_MS_MAX)]);
-      if (health === undefined) return `broker ${nodeId} does not answer`;
-      if (!health.isHealthy) return `broker ${nodeId} says: ${health.reasons.join(' ')}`;
+      if (health === undefined) return `broker ${nodeId} does not respond`;
+      if (!health.isHealthy) return `broker ${nodeId} reports: ${health.reasons.join(' ')}`;
     }
     return undefined;
   }

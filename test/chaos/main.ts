@@ -43,11 +43,11 @@ async function run(options: RunOptions): Promise<number> {
   const reaper = startReaper(directory);
   markChildren(directory);
   const stop = (signal: string): void => {
-    console.log(`${signal}: removing what this run has made`);
+    console.log(`${signal}: removing the resources that this run created`);
     void reaper.reap().then(() => process.exit(INTERRUPTED));
   };
   process.once('SIGINT', () => stop('interrupted'));
-  process.once('SIGTERM', () => stop('told to stop'));
+  process.once('SIGTERM', () => stop('terminated'));
   console.log(`seed ${options.seed}`);
   try {
     const verdict = await runChaos(options, directory, (line) => console.log(line));

@@ -113,7 +113,7 @@ export class Namespaces {
 function freeNumber(): number {
   const taken = readdirSync('/sys/class/net');
   const free = LAST_CHARACTERS.filter((last) => !taken.includes(`${INTERFACE}${last}`));
-  if (free.length === 0) throw new Error('All names of interfaces are taken by other runs.');
+  if (free.length === 0) throw new Error('All network interface names are in use by other runs.');
   return LAST_CHARACTERS.indexOf(free[0]!);
 }
 

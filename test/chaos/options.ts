@@ -50,7 +50,7 @@ export function parseOptions(args: readonly string[], anySeed: number): RunOptio
         return `There is no fault "${unknownFault}". Choose from: ${FAULT_NAMES.join(', ')}.`;
       }
       faults = wanted as FaultName[];
-    } else return `"${name}" is not understood.`;
+    } else return `Unknown argument "${name}".`;
   }
   const forMs = minutes === undefined ? (isSmoke ? SMOKE_MS : MINUTES * 60_000) : minutes * 60_000;
   return { seed, forMs, faults, pace: isSmoke ? SMOKE_PACE : PACE };

@@ -31,11 +31,11 @@ export function reportLines(seed: number, verdict: Verdict): string[] {
     `${(verdict.faultMs / 60_000).toFixed(1)} minutes, ${total} faults: ${byKind}`,
     `${images} power-cut images, ${losses} of which lost a file that was not synced`,
     `${count(figures.acknowledged)} records acknowledged of ${count(figures.sent)} sent: ` +
-      `${of('lost-write', 'unseen')} lost, ${of('duplicate')} twice, ` +
-      `${count(figures.unknown)} of unknown outcome, ${count(figures.refused)} refused`,
+      `${of('lost-write', 'unseen')} lost, ${of('duplicate')} duplicated, ` +
+      `${count(figures.unknown)} with an unknown outcome, ${count(figures.refused)} rejected`,
     `${count(figures.polled)} polled, ${count(figures.commits)} commits`,
-    `longest without an acknowledgement: ${seconds(ms)} (${log}, from ${seconds(fromMs)}); ` +
-      `longest until healthy after a fault: ${seconds(verdict.longestRecoveryMs)}`,
+    `longest time without an acknowledgement: ${seconds(ms)} (${log}, from ${seconds(fromMs)}); ` +
+      `longest time to become healthy after a fault: ${seconds(verdict.longestRecoveryMs)}`,
     ...(verdict.kept === undefined ? [] : [`kept: ${verdict.kept}`]),
     `seed ${seed}: ${violations.length + problems.length} violations`,
   ];

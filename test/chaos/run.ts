@@ -63,7 +63,7 @@ export async function runChaos(
     if (whyNot !== undefined) skipped.set(name, whyNot);
   }
   const names = options.faults.filter((name) => !skipped.has(name));
-  if (names.length === 0) throw new Error('None of these faults can be made here.');
+  if (names.length === 0) throw new Error('None of these faults can be injected on this machine.');
   const run = await Run.start(options, directory, { tools, tell });
   try {
     await run.go(names);
@@ -132,7 +132,7 @@ class Run {
     }
     await this.workload.finish().catch((error: unknown) => {
       const [sentence] = String(error).split('\n');
-      this.world.fleet.problems.push(`not everything could be read in the end: ${sentence}`);
+      this.world.fleet.problems.push(`the final read did not complete: ${sentence}`);
     });
   }
 
@@ -196,7 +196,9 @@ class Run {
     const text = begun.map((one) => one.text).join(' during: ');
     if (reason !== undefined) {
       const { problems } = this.world.fleet;
-      problems.push(`not well ${HEALTH_MS_MAX} ms after fault ${number} (${text}): ${reason}`);
+      problems.push(
+        `the cluster is still unhealthy ${HEALTH_MS_MAX} ms after fault ${number} (${text}): ${reason}`,
+      );
     }
     this.tell(
       `${String(number).padStart(3)} ${names.join(' + ')}: ${text}; healthy after ${recoveryMs} ms`,

@@ -40,7 +40,7 @@ class TrustingReader extends WireReader {
 
 const allocates: Target = {
   name: 'canary-allocation',
-  what: 'a list is allocated as long as it says',
+  what: 'a list is allocated with its declared length, which is not checked',
   refusals: [MalformedBytes],
   weight: 0,
   seeds: metadataSeeds,
@@ -77,7 +77,7 @@ const throwsAnother: Target = {
  */
 const neverEnds: Target = {
   name: 'canary-slow',
-  what: 'a step of no bytes makes no way',
+  what: 'a step of zero bytes makes no progress',
   refusals: [MalformedBytes],
   weight: 0,
   seeds: metadataSeeds,
@@ -102,7 +102,7 @@ function processorMs(since: NodeJS.CpuUsage): number {
  */
 const behindChecksum: Target = {
   name: 'canary-checksum',
-  what: 'a bug behind the checksum of a batch: a records count of 65,536 and more is cut to 16 bits',
+  what: 'a bug that needs a valid batch checksum: a record count of 65,536 or more is truncated to 16 bits',
   refusals: [MalformedBytes],
   weight: 0,
   seeds: batch.seeds.bind(batch),
@@ -120,7 +120,7 @@ const behindChecksum: Target = {
 /** Loses the sign when it encodes a number between -32,768 and -1. */
 const losesSign: Target = {
   name: 'canary-round-trip',
-  what: 'an encoder that forgets the sign of an int16',
+  what: 'an encoder that drops the sign of an int16',
   refusals: [MalformedBytes],
   weight: 0,
   seeds: () => [seedOf(new ByteWriter().int16(5).int32(9).finish())],
@@ -139,7 +139,7 @@ const losesSign: Target = {
 /** Two varint readers that disagree, because this one handles only 31 bits. */
 const disagrees: Target = {
   name: 'canary-differential',
-  what: 'two readers of a varint, of which one cuts it to 31 bits',
+  what: 'two varint decoders, one of which truncates the value to 31 bits',
   refusals: [MalformedBytes],
   weight: 0,
   seeds: () => [seedOf(Uint8Array.of(0x96, 0x01, 7, 7, 7, 7))],

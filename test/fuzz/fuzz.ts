@@ -143,7 +143,7 @@ class Run {
   private count({ isAccepted, feature }: Verdict, input: Uint8Array, number: number): void {
     if (isAccepted) this.accepted += 1;
     else if (number < this.source.seedCount) {
-      throw new Finding('refused-seed', `a valid input is refused: ${feature}`);
+      throw new Finding('refused-seed', `a valid input was rejected: ${feature}`);
     }
     if (this.features.has(feature)) return;
     this.features.add(feature);

@@ -24,13 +24,15 @@ export function readKept(path: string): KeptInput {
   const target = /^# target: (\S+)$/m.exec(text)?.[1];
   const why = /^# why: (.+)$/m.exec(text)?.[1];
   if (target === undefined || why === undefined) {
-    throw new Error(`${path} must say "# target: NAME" and "# why: ..." before its hex`);
+    throw new Error(
+      `${path} must have the lines "# target: NAME" and "# why: ..." before its hex data`,
+    );
   }
   return { target, why, input: fromHex(text.replaceAll(/#.*|\s/g, '')) };
 }
 
 export function fromHex(hex: string): Uint8Array {
-  if (!/^(?:[0-9a-f]{2})*$/i.test(hex)) throw new Error('an input is written as hex');
+  if (!/^(?:[0-9a-f]{2})*$/i.test(hex)) throw new Error('an input must be written in hex');
   return Uint8Array.from(Buffer.from(hex, 'hex'));
 }
 

@@ -32,9 +32,9 @@ export async function runCases(
     return topic;
   };
   const cases: Record<string, () => Promise<string | void>> = {
-    'makes, shows and deletes a topic': () => administersTopics(client, cluster),
+    'creates, describes and deletes a topic': () => administersTopics(client, cluster),
     'reads and changes configs': () => administersConfigs(client, cluster),
-    'consumes in a group, and goes on where it has committed': async () => {
+    'consumes in a group, and resumes from the committed offsets': async () => {
       const topic = await make('group', 3);
       const group = `group-${client.name}`;
       await client.call('produce', { topic, codec: 'none', path });
@@ -57,7 +57,7 @@ export async function runCases(
       const left = await client.call('listGroups', {});
       assert.ok(!left.includes(group), 'the group is gone');
     },
-    'consumes what matches a pattern': async () => {
+    'consumes the topics that match a pattern': async () => {
       const topic = await make('pattern', 1);
       await client.call('produce', { topic, codec: 'none', path });
       const group = `pattern-${client.name}`;
@@ -65,11 +65,12 @@ export async function runCases(
       const values = await client.call('consumePattern', { pattern, group, count: RECORDS });
       assert.deepEqual(values, all);
     },
-    'finds offsets by time, and the ends of the log': async () => {
+    'looks up offsets by timestamp, and the log start and end offsets': async () => {
       const topic = await make('times', 1);
       await client.call('produce', { topic, codec: 'none', path });
       assert.deepEqual(await client.call('offsets', { topic }), { low: 0, high: RECORDS });
-      if (!client.setsTimestamps) return 'by time: with the other cases of this client';
+      if (!client.setsTimestamps)
+        return "lookup by timestamp is covered by this client's own cases";
       const at = (timestamp: number) => client.call('offsetForTime', { topic, timestamp });
       const lastMs = FIRST_MS + (RECORDS - 1) * STEP_MS;
       const times = [FIRST_MS - 1, FIRST_MS, FIRST_MS + 1, FIRST_MS + 10, lastMs, lastMs + 1];
@@ -82,12 +83,12 @@ export async function runCases(
       const topic = `times-${client.name}`;
       assert.equal(await client.call('readFrom', { topic, offset: 37 }), 'value-37');
     },
-    'writes with sequences (idempotence)': async () => {
+    'produces with idempotence enabled': async () => {
       const topic = await make('sequences', 1);
       await client.call('produce', { topic, codec: 'none', path, idempotent: true });
       assert.deepEqual(await client.call('offsets', { topic }), { low: 0, high: RECORDS });
     },
-    'goes on writing with sequences when the topic is deleted and made again': async () => {
+    'keeps producing with idempotence after the topic is deleted and recreated': async () => {
       const topic = await make('again', 1);
       const values = Array.from({ length: 5 }, (_, at) => `value-${at}`);
       await client.call('keepProducing', { topic, values });
@@ -123,7 +124,7 @@ async function administersTopics(client: InteropClient, cluster: ClusterProcesse
   await assert.rejects(
     client.call('createTopic', { topic, partitions: 3, replicas: 3, configs: {} }).then((made) => {
       // If the topic already exists, kafkajs returns false instead of throwing.
-      if (made === false) throw new Error('it was there');
+      if (made === false) throw new Error('the topic already exists');
     }),
   );
   await client.call('createPartitions', { topic, count: 5 });
@@ -148,7 +149,7 @@ async function administersConfigs(client: InteropClient, cluster: ClusterProcess
   assert.equal(before['retention.ms'], '86400000');
   assert.equal(before['max.message.bytes'], '1048588');
   await client.call('alterConfig', { topic, name: 'max.message.bytes', value: '2000000' });
-  await cluster.until('the change is seen', async () => {
+  await cluster.until('the change is visible', async () => {
     const after = await client.call('describeConfigs', { topic });
     return after['max.message.bytes'] === '2000000';
   });
@@ -170,7 +171,7 @@ function kafkaPythonCases(
     [2, 5, 0],
   ];
   const told = versions.map((apiVersion) => {
-    const name = `writes and reads when it is told that this is Kafka ${apiVersion.join('.')}`;
+    const name = `produces and consumes when it is configured for Kafka ${apiVersion.join('.')}`;
     const run = async (): Promise<void> => {
       const topic = await make(`told-${apiVersion.join('.')}`, 1);
       await client.call('produce', { topic, codec: 'gzip', path, apiVersion });
@@ -180,7 +181,7 @@ function kafkaPythonCases(
     return [name, run] as const;
   });
   const guesses = async (): Promise<string> => await client.call('inferredVersion', {});
-  return { 'guesses what this is': guesses, ...Object.fromEntries(told) };
+  return { 'infers the broker version': guesses, ...Object.fromEntries(told) };
 }
 
 function sum(numbers: readonly number[]): number {

@@ -231,7 +231,7 @@ export function localClient(traits: ClientTraits, handlers: Handlers): InteropCl
     ...traitsOf(traits),
     async call(op, args) {
       const handler = handlers[op];
-      if (handler === undefined) throw new Unsupported(`${traits.name} has no ${op}`);
+      if (handler === undefined) throw new Unsupported(`${traits.name} does not support ${op}`);
       return await handler(args);
     },
   };

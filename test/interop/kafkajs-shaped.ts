@@ -253,7 +253,8 @@ class KafkajsShaped {
     const found: KafkaMessage[] = [];
     const atEnd = deferred<void>();
     let last = '';
-    const complain = (): void => atEnd.reject(new Error(`it stands behind ${last} of ${end}`));
+    const complain = (): void =>
+      atEnd.reject(new Error(`the consumer stopped at ${last}, before the end offset ${end}`));
     const patience = setTimeout(complain, WAIT_MS_MAX);
     consumer.on(consumer.events.END_BATCH_PROCESS, ({ payload }) => {
       last = payload.lastOffset;
@@ -335,7 +336,9 @@ function* inSends(records: readonly InteropRecord[]): Iterable<InteropRecord[]> 
 }
 
 const TRAITS = {
-  exceptions: ['headers of one name are written and shown together, whatever stood between them'],
+  exceptions: [
+    'headers with the same name are grouped together, even if other headers were between them',
+  ],
   writable: (record: InteropRecord) => ({ ...record, headers: grouped(record.headers) }),
   visible: (record: Shown) => ({ ...record, h: grouped(record.h) }),
 };

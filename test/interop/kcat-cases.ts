@@ -45,27 +45,29 @@ class KcatCases {
       assert.deepEqual(names, this.cluster.kafkaAddresses.toSorted());
       assert.deepEqual(new Set(replicas.map(({ id }) => id)), new Set([1, 2, 3]));
     },
-    '-Q finds the first offset of a time or later': async () => {
+    '-Q finds the first offset at or after a timestamp': async () => {
       const lastMs = FIRST_MS + (RECORDS - 1) * STEP_MS;
       const times = [0, FIRST_MS - 1, FIRST_MS, FIRST_MS + 1, FIRST_MS + 50, lastMs, lastMs + 1];
       const offsets: number[] = [];
       for (const time of times) offsets.push(await offsetAt(this.kcat, this.topic, time));
       assert.deepEqual(offsets, [0, 0, 0, 1, 5, RECORDS - 1, -1]);
     },
-    '-C -e reads to the end and ends': async () => {
+    '-C -e reads to the end and exits': async () => {
       assert.deepEqual(await this.consume('-e'), this.values);
     },
-    '-o with beginning, end, an offset, a distance from the end, times': async () => {
-      assert.deepEqual(await this.consume('-e', '-o', 'beginning', '-c', '3'), this.sent(0, 3));
-      assert.deepEqual(await this.consume('-e', '-o', 'end'), []);
-      assert.deepEqual(await this.consume('-e', '-o', '35'), this.sent(35));
-      assert.deepEqual(await this.consume('-e', '-o', '-4'), this.sent(RECORDS - 4));
-      const [from, to] = [`s@${FIRST_MS + 95}`, `e@${FIRST_MS + 150}`];
-      assert.deepEqual(await this.consume('-e', '-o', from), this.sent(10));
-      assert.deepEqual(await this.consume('-e', '-o', from, '-o', to), this.sent(10, 15));
-    },
-    '-G: two members share the partitions of a topic, the next goes on': () => this.balances(),
-    '-z writes what it says, with every codec': async () => {
+    '-o with beginning, end, an absolute offset, an offset from the end, and timestamps':
+      async () => {
+        assert.deepEqual(await this.consume('-e', '-o', 'beginning', '-c', '3'), this.sent(0, 3));
+        assert.deepEqual(await this.consume('-e', '-o', 'end'), []);
+        assert.deepEqual(await this.consume('-e', '-o', '35'), this.sent(35));
+        assert.deepEqual(await this.consume('-e', '-o', '-4'), this.sent(RECORDS - 4));
+        const [from, to] = [`s@${FIRST_MS + 95}`, `e@${FIRST_MS + 150}`];
+        assert.deepEqual(await this.consume('-e', '-o', from), this.sent(10));
+        assert.deepEqual(await this.consume('-e', '-o', from, '-o', to), this.sent(10, 15));
+      },
+    '-G: two members share the partitions of a topic, and a later member resumes from their offsets':
+      () => this.balances(),
+    '-z compresses with the requested codec, for every codec': async () => {
       for (const codec of CODECS) {
         const topic = `kcat-${codec}`;
         await this.cluster.createTopic(topic);
@@ -79,7 +81,7 @@ class KcatCases {
         assert.deepEqual(await this.kcat.run(args), input);
       }
     },
-    '-P takes keys and headers from standard input, -T repeats what it sends': async () => {
+    '-P reads keys and headers from standard input, and -T echoes what it sends': async () => {
       const topic = await this.newTopic('kcat-stdin');
       const args = ['-P', '-T', '-t', topic, '-K', ':', '-H', 'a=1', '-H', 'b=2'];
       const sent = await this.kcat.run(args, Buffer.from('k1:v1\nk2:v2\n'));
@@ -89,19 +91,19 @@ class KcatCases {
       const [object] = lines(await this.kcat.run(['-C', '-q', '-e', '-J', '-t', topic]));
       assert.deepEqual(JSON.parse(object!).headers, ['a', '1', 'b', '2']);
     },
-    'writes with sequences, and without an answer (acks 0)': async () => {
+    'produces with idempotence, and with acks=0': async () => {
       for (const setting of ['enable.idempotence=true', 'acks=0', 'acks=1']) {
         const topic = await this.newTopic(`kcat-${setting.replace('=', '-')}`);
         await this.kcat.run(['-P', '-t', topic, '-X', setting], Buffer.from('a\nb\nc\n'));
-        await this.cluster.until('all three are there', async () => {
+        await this.cluster.until('all three records have arrived', async () => {
           const read = lines(await this.kcat.run(['-C', '-q', '-e', '-t', topic]));
           return read.join() === 'a,b,c';
         });
       }
     },
-    'is told in words what is wrong': () => this.refuses(),
-    '-P commits a transaction when its input ends, and the next kcat aborts one that is left': () =>
-      this.transacts(),
+    'reports readable error messages': () => this.refuses(),
+    '-P commits a transaction when its input ends, and the next kcat aborts one that was left open':
+      () => this.transacts(),
     'shows the new leader after a kill -9': () => this.showsNewLeader(),
   };
 
@@ -145,7 +147,7 @@ class KcatCases {
     const rest = await member('-e');
     const values = new Set([...first, ...second, ...rest].map((line) => line.split(' ')[1]));
     assert.equal(values.size, 300);
-    assert.ok(first.length + second.length > 0, 'the two members have read');
+    assert.ok(first.length + second.length > 0, 'neither member consumed a record');
     assert.deepEqual(await member('-e'), []);
     return `${first.length} and ${second.length} records`;
   }
@@ -202,7 +204,7 @@ class KcatCases {
         return ![...brokers, ...isrs].some(({ id }) => id === killed);
       });
       assert.deepEqual(await this.consume('-e'), this.values);
-      return `broker ${leader} after ${killed}`;
+      return `the leader moved from broker ${killed} to broker ${leader}`;
     } finally {
       await this.cluster.restart(killed);
       await this.cluster.waitHealthy();

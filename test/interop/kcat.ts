@@ -69,7 +69,8 @@ export class Kcat {
 
   async run(args: readonly string[], input?: Uint8Array): Promise<Buffer> {
     const { stdout, stderr, code } = await this.attempt(args, input);
-    if (code !== 0) throw new Error(`kcat ${args.join(' ')} ended with ${code}: ${stderr.trim()}`);
+    if (code !== 0)
+      throw new Error(`kcat ${args.join(' ')} exited with code ${code}: ${stderr.trim()}`);
     return stdout;
   }
 
@@ -182,7 +183,7 @@ function handlersOf(kcat: Kcat): Handlers {
   };
   return {
     produce: async ({ topic, codec, path, maxBytes, idempotent }) => {
-      if (idempotent) throw new Unsupported('shown with the other cases of kcat');
+      if (idempotent) throw new Unsupported('covered by the kcat-specific cases');
       const more = maxBytes === undefined ? [] : ['-X', `message.max.bytes=${maxBytes}`];
       for (const records of runs(readCorpus(path))) {
         const args = ['-P', '-t', topic, '-z', codec, ...more, ...produceArguments(records[0]!)];
@@ -208,7 +209,7 @@ function handlersOf(kcat: Kcat): Handlers {
       ),
     readToEnd: async ({ topic }) => (await linesToEnd(topic, '%o')).map(Number),
     readCommitted: ({ topic }) => linesToEnd(topic, '%s'),
-    beginTransaction: () => Promise.reject(new Unsupported('shown with the other cases of kcat')),
+    beginTransaction: () => Promise.reject(new Unsupported('covered by the kcat-specific cases')),
     listTopics: async () =>
       (await kcat.json<KcatMetadata>(['-L', '-J'])).topics.map(({ topic }) => topic),
     describeTopic: async ({ topic }) => {

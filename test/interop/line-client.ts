@@ -53,7 +53,7 @@ class LineProcess {
       this.child.once('close', () => resolve());
     });
     void this.ended.then(() => {
-      const error = `the process has ended: ${this.errors.trim()}`;
+      const error = `the process has exited: ${this.errors.trim()}`;
       for (const [id, settle] of this.waiting) settle({ id, error });
       this.waiting.clear();
     });

@@ -70,7 +70,7 @@ export async function runLoginCases(
 async function refusalOf(client: InteropClient, login: Login): Promise<string> {
   const outcome = await client.call('logIn', login).catch((error: unknown) => error as Error);
   if (outcome instanceof Unsupported) throw outcome;
-  assert.ok(outcome instanceof Error, 'a wrong secret is refused');
+  assert.ok(outcome instanceof Error, 'a wrong secret is rejected');
   return said(outcome).replaceAll(/\s+/g, ' ').slice(0, SHOWN_CHARACTERS);
 }
 

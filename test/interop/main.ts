@@ -90,7 +90,7 @@ async function runAll(
   }
   // These come last, because one kills a broker, and leaders keep moving for a while after that.
   if (clients.some(({ name }) => name === 'kcat')) {
-    tell('\nkcat by itself');
+    tell('\nkcat-specific cases');
     await runKcatCases(cluster, reference, results);
   }
   tell('\nlogins over TLS');

@@ -79,7 +79,7 @@ async function writeAll(writer: InteropClient, options: MatrixOptions): Promise<
   const expected = await write({ ...request, ...raised, ...options });
   if (expected !== undefined) written.push({ writer, what: NEEDS_RAISED, topic, expected });
   for (const codec of CODECS.filter((one) => !writer.writes.includes(one)))
-    results.skip(`${writer.name} writes no ${codec}`);
+    results.skip(`${writer.name} cannot produce with ${codec}`);
   return written;
 }
 
@@ -113,7 +113,7 @@ async function write(one: Write): Promise<Shown[] | undefined> {
   return expected.map((record, at) => {
     const t = read[topic]![at]!.t;
     if (t < beganMs - 1 || t > Date.now() + 1)
-      results.fail(`${writer.name} has written at ${t}, not when it was called`);
+      results.fail(`${writer.name} set the timestamp ${t}, which is not the time of the call`);
     return { ...record, t };
   });
 }
@@ -169,7 +169,7 @@ function tellTable(
     return [writer.name, what, hashOf(expected), ...cells];
   });
   tell('');
-  tell('written by, codec, hash of what was sent; read by:');
+  tell('producer, codec and hash of the records sent, followed by the consumers:');
   const heads = ['', '', '', ...clients.map(({ name }) => name)];
   for (const line of table([heads, ...rows])) tell(`  ${line}`);
   tell('');

@@ -27,7 +27,8 @@ interface Stage {
 }
 
 const CASES: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
-  'goes from the classic protocol to the new one and back, with its offsets': changesProtocols,
+  'migrates from the classic protocol to the consumer protocol and back, and keeps its offsets':
+    changesProtocols,
   'subscribes by a regex that the broker resolves': subscribesByRegex,
   'accepts, releases and rejects in a share group with dead letters': worksOffQueue,
 };
@@ -94,7 +95,7 @@ async function worksOffQueue({ client, cluster, topic, produce }: Stage): Promis
   const once = ALL.map((value) => `${value} 1`);
   const first = await client.call('consumeShared', { ...work, count: RECORDS + 2 });
   assert.deepEqual(first.toSorted(), [...once, 'value-1 2', 'value-1 3'].toSorted());
-  const dead = await cluster.until('both are dead letters', async () => {
+  const dead = await cluster.until('both records are in the dead-letter topic', async () => {
     const values = (await contentsOf(cluster, letters)).flatMap(valuesOf);
     return values.length >= 2 && values;
   });

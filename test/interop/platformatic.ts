@@ -315,5 +315,5 @@ export async function platformaticClient(
 }
 
 export const NO_SNAPPY_FRAMES =
-  'snappy in the frames of snappy-java (of Java, sarama and kafka-python) cannot be read';
+  'it cannot read the snappy-java framing, which Java, sarama and kafka-python use';
 export const BARE_SNAPPY: InteropClient['snappy'] = { writes: 'bare', reads: ['bare'] };

@@ -28,8 +28,8 @@ export async function runTransactionCases(
     'commits and aborts records of two partitions, with the offset of a group': () =>
       commitsAndAborts(client, cluster, writer),
     'is fenced by a newer producer with its transactional id': () => isFenced(client, cluster),
-    'reads committed records only, waits at an open transaction, and passes markers': () =>
-      readsCommitted(client, cluster, writer),
+    'reads only committed records, waits at an open transaction, and skips transaction markers':
+      () => readsCommitted(client, cluster, writer),
   };
   for (const [name, run] of Object.entries(cases)) await results.try(`${client.name} ${name}`, run);
 }
@@ -108,7 +108,7 @@ async function isFenced(client: InteropClient, cluster: ClusterProcesses): Promi
   await using newer = producerOf(client, topic, 'newer');
   await older.begin(['older']);
   await newer.begin(['newer']);
-  const refusal = await older.commit().then(() => 'it has committed', said);
+  const refusal = await older.commit().then(() => 'the commit succeeded', said);
   assert.match(refusal, /fenced|epoch|newer/i);
   await newer.commit();
   assert.deepEqual((await settledContentsOf(cluster, topic)).map(valuesOf), [['newer']]);

@@ -49,7 +49,7 @@ class Worker extends JavaProcess {
    * if the request fails, for example because the worker is still starting.
    */
   async get(path: string): Promise<unknown> {
-    if (!this.isRunning) throw new Error(`a worker has ended: ${this.lastWords}`);
+    if (!this.isRunning) throw new Error(`a worker has exited: ${this.lastWords}`);
     const answer = await fetch(`http://${this.id}${path}`).catch(() => undefined);
     return answer?.ok === true ? answer.json() : undefined;
   }
@@ -95,9 +95,12 @@ export async function showConnect(cluster: ClusterProcesses): Promise<string> {
     });
   };
   await using first = start(ports[0]);
-  await cluster.until('the first worker answers', async () => !!(await first.get('/connectors')));
+  await cluster.until('the first worker responds', async () => !!(await first.get('/connectors')));
   await using second = start(ports[1]);
-  await cluster.until('the second worker answers', async () => !!(await second.get('/connectors')));
+  await cluster.until(
+    'the second worker responds',
+    async () => !!(await second.get('/connectors')),
+  );
   const files = 'org.apache.kafka.connect.file.FileStream';
   const source = { 'connector.class': `${files}SourceConnector`, file: from, topic: 'lines' };
   const sink = {
@@ -106,24 +109,24 @@ export async function showConnect(cluster: ClusterProcesses): Promise<string> {
     topics: 'lines',
     'consumer.override.isolation.level': 'read_committed',
   };
-  await cluster.until('the source is there', () => first.connect('source', source));
-  await cluster.until('the sink is there', () => first.connect('sink', sink));
+  await cluster.until('the source connector is created', () => first.connect('source', source));
+  await cluster.until('the sink connector is created', () => first.connect('sink', sink));
   await arrive('at first');
   // Submit the sink's config a second time, so that each of Connect's internal topics has an
   // outdated record for compaction to remove.
-  await cluster.until('the sink is set up again', () => first.connect('sink', sink));
+  await cluster.until('the sink connector is reconfigured', () => first.connect('sink', sink));
   const compacted = await compact(cluster, ...TOPICS);
   const busy = await first.workerOf('source');
   const [killed, left] = busy === second.id ? [second, first] : [first, second];
   await killed.kill();
-  await arrive('without one worker');
+  await arrive('after one worker is killed');
   await cluster.kill9(await cluster.leaderOf({ topic: 'connect-offsets', partition: 0 }));
-  await arrive('without one broker');
+  await arrive('after one broker is killed');
   await using again = start(killed === first ? ports[0] : ports[1]);
   await cluster.until('the worker is back', async () => !!(await again.get('/connectors/source')));
   await left.kill();
-  await arrive('with the worker that came back alone');
+  await arrive('when only the restarted worker is running');
   const committed = (await settledContentsOf(cluster, 'lines')).flatMap(valuesOf);
   assert.deepEqual(committed, readFileSync(from, 'utf8').split('\n').slice(0, -1));
-  return `${written} lines, each once in the topic; one worker and one broker killed, then the other worker; ${compacted}`;
+  return `${written} lines, each in the topic exactly once, after killing one worker, one broker and then the other worker; ${compacted}`;
 }

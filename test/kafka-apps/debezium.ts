@@ -34,6 +34,7 @@ export async function showDebezium(cluster: ClusterProcesses): Promise<string> {
   const compacted = await compact(cluster, 'debezium-offsets');
   await using _ = start();
   for (let at = 0; at < LINES_EACH; at += 1) await arrive();
-  if (got.length !== written) throw new Error(`${got.length} lines came, ${written} were written`);
+  if (got.length !== written)
+    throw new Error(`${got.length} lines arrived, but ${written} were written`);
   return `${written} lines, each once; ${compacted}`;
 }

@@ -55,7 +55,10 @@ class Stage {
   }
 
   async readOnce(): Promise<void> {
-    await this.cluster.until('all is read', async () => this.read.length >= this.written.length);
+    await this.cluster.until(
+      'all records are consumed',
+      async () => this.read.length >= this.written.length,
+    );
     assert.deepEqual(this.read.toSorted(), this.written.toSorted());
   }
 
@@ -103,7 +106,7 @@ export async function showConsumerTools(cluster: ClusterProcesses): Promise<stri
   await stage.worksAs('classic', 1);
   await classic.interrupt();
   assert.match(await groups(`--describe --group ${GROUP}`), /workers jobs 0 3 3 0 /);
-  return 'a classic console consumer is joined by one with the new protocol and left again, and they read each record once; kafka-groups and kafka-consumer-groups show the group';
+  return 'a console consumer with the new protocol joins and leaves the group of a classic one, and each record is read once; kafka-groups and kafka-consumer-groups show the group';
 }
 
 export async function showShareTools(cluster: ClusterProcesses): Promise<string> {

@@ -58,7 +58,7 @@ export class Program implements AsyncDisposable {
     const answer = new Promise<string>((resolve) => this.lines.once('line', resolve));
     this.child.stdin!.write(`${line}\n`);
     const ended = this.ended.then(() => {
-      throw new Error(`the program has ended: ${this.lastWords}`);
+      throw new Error(`the program has exited: ${this.lastWords}`);
     });
     return Promise.race([answer, ended]);
   }

@@ -53,7 +53,7 @@ async function showTable(cluster: ClusterProcesses, { topic, program }: Table): 
       `every key has ${round} records`,
       async () => isCounted() || !running.isRunning,
     );
-    if (!isCounted()) throw new Error(`the program has ended: ${running.lastWords}`);
+    if (!isCounted()) throw new Error(`the program has exited: ${running.lastWords}`);
   };
   await using before = start();
   for (let round = 1; round <= ROUNDS; round += 1) await count(before, round);

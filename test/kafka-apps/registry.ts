@@ -28,7 +28,7 @@ export async function showRegistry(cluster: ClusterProcesses): Promise<string> {
   const compacted = await compact(cluster, '_schemas');
   await using again = start();
   const found = await again.ask('list');
-  if (found !== known) throw new Error(`${found} after a restart, and ${known} before`);
+  if (found !== known) throw new Error(`${found} after the restart, but ${known} before it`);
   await again.ask('register orders-0 3 "double"');
-  return `${SUBJECTS} subjects came back; ${compacted}`;
+  return `${SUBJECTS} subjects were restored; ${compacted}`;
 }

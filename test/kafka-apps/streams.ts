@@ -37,5 +37,5 @@ export async function showStreams(cluster: ClusterProcesses): Promise<string> {
   if (restored !== `${RECORDS} ${RECORDS}`) throw new Error(`restored: ${restored}`);
   await after.ask(`write ${RECORDS}`);
   await count(after, 2 * RECORDS);
-  return `two tables of ${RECORDS} counted records restored from their changelogs, and counted on; ${compacted}`;
+  return `two tables that had counted ${RECORDS} records were restored from their changelogs, and counting continued; ${compacted}`;
 }

@@ -83,7 +83,7 @@ async function converse(only: readonly string[]): Promise<Pick<Findings, 'kafka'
   for (const name of only) {
     const run = CONVERSATIONS[name]!;
     await Promise.all([run(ofKafka), run(ofFlotilla)]);
-    tell(`${name}: ${ofKafka.answers.size} answers so far`);
+    tell(`${name}: ${ofKafka.answers.size} responses so far`);
   }
   ofKafka.close();
   ofFlotilla.close();

@@ -47,7 +47,7 @@ export class Side {
     draft: RequestDraft<Name>,
   ): Promise<ResponseBody<Name> | undefined> {
     const key = `${api} ${version}, ${title}`;
-    if (this.answers.has(key)) throw new Error(`"${key}" was asked already`);
+    if (this.answers.has(key)) throw new Error(`the request "${key}" has already been sent`);
     const body = await this.askQuietly(api, version, draft);
     this.answers.set(key, body === undefined ? 'disconnected' : comparable(body, this.words));
     return body;

@@ -61,11 +61,11 @@ export async function testChart(sandbox: Sandbox): Promise<void> {
   try {
     await step('the chart validates its values', checkValues);
     await release.check('install', () => release.install());
-    await release.check('roll to new IP addresses', () => release.roll());
-    await release.check('grow to five', () => release.grow());
+    await release.check('rolling restart with new IP addresses', () => release.roll());
+    await release.check('scale up to five brokers', () => release.grow());
     await release.check('lose one volume', () => release.heal(0));
     await release.check('lose two volumes of five', () => release.healTwo());
-    await release.check('shrink to three', () => release.shrink());
+    await release.check('scale down to three brokers', () => release.shrink());
     await step('lose two volumes of three', () => release.loseMajority());
   } finally {
     runner.stop();
@@ -160,7 +160,7 @@ class Release {
     });
     assert(
       old.every((pod, ordinal) => pod === this.pod(ordinal)),
-      'growing restarted a broker',
+      'scaling up restarted a broker',
     );
   }
 

@@ -82,7 +82,7 @@ class SteadyProducer {
     await this.running;
     const { errors } = this;
     if (errors.length > 0)
-      throw new Error(`${errors.length} sends failed; the first: ${errors[0]}`);
+      throw new Error(`${errors.length} sends failed; the first error was: ${errors[0]}`);
   }
 }
 
@@ -120,7 +120,10 @@ async function copyTo(
 ): Promise<number> {
   const before = await cluster.ask(replicasOf);
   const added = replicas.filter((id) => !before.includes(id));
-  if (added.length !== 1) throw new Error(`${before.join(', ')} is not where the move begins.`);
+  if (added.length !== 1)
+    throw new Error(
+      `The replicas ${before.join(', ')} are not the expected ones at the start of the reassignment.`,
+    );
   return move(cluster, replicas, rate);
 }
 
@@ -149,7 +152,7 @@ async function move(
  */
 async function lead(cluster: ClusterProcesses, id: number): Promise<void> {
   const partition = { topic: TOPIC, partition: 0 };
-  await cluster.until(`broker ${id} leads`, async () => {
+  await cluster.until(`broker ${id} is the leader`, async () => {
     if ((await cluster.leaderOf(partition)) === id) return true;
     await cluster.ask((client) => client.transferLeadership(partition, nodeId(id)));
     return false;
@@ -178,7 +181,7 @@ async function checkAll(
       next += 1;
       if (next > filled) {
         const value = decoder.decode(record.value);
-        if (!missing.delete(value)) throw new Error(`${value} is there twice.`);
+        if (!missing.delete(value)) throw new Error(`${value} is duplicated.`);
       } else if (record.value?.length !== BATCH.valueBytes)
         throw new Error(`${next - 1} is damaged.`);
     }
@@ -213,13 +216,13 @@ export async function showBigMove(tell: (line: string) => void): Promise<string>
   const limitedMs = await copyTo(cluster, [4, 2, 3], limit);
   p99.push(producer.takeP99());
   await producer.stop();
-  tell(`moved with a limit in ${showSeconds(limitedMs)}; reads everything`);
+  tell(`moved with a throttle in ${showSeconds(limitedMs)}; now reading all records`);
   await lead(cluster, 3);
   await checkAll(client, producer.acknowledged);
   const shown = (ms: number): string => `${showSeconds(ms)} (${showMegabytes(rateOf(ms))}/s)`;
   return (
-    `${showMegabytes(bytes)} moved in ${shown(freeMs)}, and with a limit of ${showMegabytes(limit)}/s in ${shown(limitedMs)}; ` +
+    `${showMegabytes(bytes)} moved in ${shown(freeMs)}, and in ${shown(limitedMs)} with a throttle of ${showMegabytes(limit)}/s; ` +
     `p99 of a producer with ${showCount((1000 * RECORDS_A_SEND) / SEND_EVERY_MS)} records/s: ${p99[0]} before, ${p99[1]} during the move, ` +
-    `${p99[2]} during the one with a limit; ${showCount(producer.acknowledged.size)} records acknowledged, 0 lost, 0 twice`
+    `${p99[2]} during the throttled move; ${showCount(producer.acknowledged.size)} records acknowledged, 0 lost, 0 duplicated`
   );
 }

@@ -20,7 +20,7 @@ export async function refuseCompaction(cluster: ClusterProcesses): Promise<void>
     (broker) => broker.alterTopicConfig('numbers', configs),
   ];
   for (const change of changes) {
-    const refusal = await cluster.ask(change).then(() => 'it was not refused', String);
+    const refusal = await cluster.ask(change).then(() => 'the request was not rejected', String);
     if (!refusal.includes('npx flotilla cluster upgrade --finalize')) throw new Error(refusal);
   }
 }
@@ -52,7 +52,7 @@ export async function compactTable(cluster: ClusterProcesses): Promise<string> {
   const { sizes } = await cluster.ask((broker) => partitionSizes(broker, TABLE));
   if (sizes[0]?.compaction?.lastPassMs === undefined) throw new Error(JSON.stringify(sizes));
   if (new Set(left).size !== KEYS) throw new Error(`keys were lost: ${left.join(', ')}`);
-  return `${left.length} of ${sizes[0].endOffset} records of a table are left`;
+  return `${left.length} of the ${sizes[0].endOffset} records in a compacted topic remain`;
 }
 
 async function write(

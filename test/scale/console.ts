@@ -68,7 +68,7 @@ export async function showConsole(tell: (line: string) => void): Promise<string>
   await Promise.all(loops);
   await producer.close();
   const [alone, watched] = [sums.alone / ROUNDS, sums.watched / ROUNDS];
-  return `${PAGES} open pages (${changes} changes): ${showMegabytes(watched)} a second with them, ${showMegabytes(alone)} without, ratio ${(watched / alone).toFixed(2)}`;
+  return `${PAGES} open pages (${changes} changes): ${showMegabytes(watched)}/s with the pages open and ${showMegabytes(alone)}/s without them, ratio ${(watched / alone).toFixed(2)}`;
 }
 
 function watchAll(page: FlotillaConnection, onView: () => void): void {

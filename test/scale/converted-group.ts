@@ -74,7 +74,7 @@ export class ConvertedGroup implements AsyncDisposable {
       records += offset!;
     }
     await this[Symbol.asyncDispose]();
-    return `a group changed to the new protocol while it read all ${showCount(records)} records, ${this.repeated} of them again`;
+    return `a group migrated to the new protocol while it consumed all ${showCount(records)} records, ${this.repeated} of them more than once`;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

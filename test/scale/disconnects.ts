@@ -54,8 +54,8 @@ export async function showDisconnects(tell: (line: string) => void): Promise<str
   );
   if (offset !== sent) throw new Error(`${sent} records were sent and the log ends at ${offset}`);
   return (
-    `${showCount(cuts)} connections cut at random and ${kills} kills of the leader: ${showCount(sent)} records sent, each is in the log once ` +
-    `(it ends at ${showCount(sent)}), and the consumer saw 1 to ${showCount(reader.next - 1)}, each once, in order; from a kill to the next record read: ${showTimes(stillMs)}`
+    `${showCount(cuts)} connections cut at random and ${kills} leader kills: ${showCount(sent)} records were sent, and each is in the log exactly once ` +
+    `(the log end offset is ${showCount(sent)}); the consumer received records 1 to ${showCount(reader.next - 1)} once each and in order; time from a kill to the next consumed record: ${showTimes(stillMs)}`
   );
 }
 
@@ -172,7 +172,7 @@ async function killLeader(cluster: ClusterProcesses, reader: CountingReader): Pr
   const nodeId = await cluster.leaderOf(PARTITION);
   const killedAtMs = await cluster.kill9(nodeId);
   const before = reader.next;
-  await until(() => reader.next > before, 'something is read after the kill', reader);
+  await until(() => reader.next > before, 'a record is consumed after the kill', reader);
   const stillMs = performance.now() - killedAtMs;
   await sleep(DOWN_MS);
   await cluster.restart(nodeId);
@@ -185,7 +185,9 @@ async function until(done: () => boolean, what: string, reader: CountingReader):
   while (!done()) {
     reader.assertSound();
     if (performance.now() > deadlineMs) {
-      throw new Error(`Not within ${STILL_MS_MAX} ms: ${what}; ${reader.next - 1} were read`);
+      throw new Error(
+        `Timed out after ${STILL_MS_MAX} ms waiting until ${what}; ${reader.next - 1} records were consumed`,
+      );
     }
     await sleep(5);
   }

@@ -58,7 +58,8 @@ async function readOne(client: FlotillaConnection): Promise<void> {
 export function follow(batches: readonly Uint8Array[], from: number): number {
   let next = from;
   for (const batch of batches) {
-    if (baseOffsetAt(batch) !== next) throw new Error(`wanted ${next}, got ${baseOffsetAt(batch)}`);
+    if (baseOffsetAt(batch) !== next)
+      throw new Error(`expected offset ${next}, but got ${baseOffsetAt(batch)}`);
     next += lastOffsetDeltaAt(batch) + 1;
   }
   return next;

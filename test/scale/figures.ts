@@ -15,7 +15,7 @@ export function percentile(values: readonly number[], share: number): number {
  */
 export function showTimes(timesMs: readonly number[]): string {
   const whole = [median(timesMs), Math.max(...timesMs)].map(Math.round);
-  return `median ${whole[0]} ms, max ${whole[1]} ms of ${timesMs.length}`;
+  return `median ${whole[0]} ms, max ${whole[1]} ms over ${timesMs.length} samples`;
 }
 
 export function showCount(count: number): string {

@@ -164,7 +164,7 @@ export class CommitWatch {
         });
       } catch (error) {
         if (!(error instanceof BrokerError) || !error.retriable) {
-          this.fault ??= `asking for the committed offsets failed: ${String(error)}`;
+          this.fault ??= `fetching the committed offsets failed: ${String(error)}`;
         }
       }
       await sleep(20);

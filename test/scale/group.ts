@@ -60,8 +60,8 @@ export async function showGroup(tell: (line: string) => void): Promise<string> {
   const { looks, committed } = await watch.stop();
   return (
     `a group of three over ${PARTITIONS} partitions at ${RECORDS_PER_SECOND} records/s: ${showCount(acknowledged.size)} acknowledged records, all consumed ` +
-    `(${showCount(group.consumed - acknowledged.size)} more than once); committed offsets looked at ${showCount(looks)} times, never went back, ${showCount(committed)} committed in the end; ` +
-    `rebalances, from the first member that noticed to all partitions owned: ${rebalancesMs.join(', ')}; acknowledgements: ${showTimes(producer.latenciesMs)}; no crash`
+    `(${showCount(group.consumed - acknowledged.size)} more than once); the committed offsets were checked ${showCount(looks)} times and never decreased, and ${showCount(committed)} were committed in the end; ` +
+    `rebalance times, from when the first member noticed until all partitions were assigned: ${rebalancesMs.join(', ')}; acknowledgements: ${showTimes(producer.latenciesMs)}; no crash`
   );
 }
 
@@ -163,7 +163,8 @@ class Group implements AsyncDisposable {
     const deadlineMs = performance.now() + WAIT_MS_MAX;
     while (!done()) {
       if (this.crash !== undefined) throw new Error(`a member crashed: ${this.crash}`);
-      if (performance.now() > deadlineMs) throw new Error(`Not within ${WAIT_MS_MAX} ms: ${what}`);
+      if (performance.now() > deadlineMs)
+        throw new Error(`Timed out after ${WAIT_MS_MAX} ms waiting until ${what}`);
       await sleep(5);
     }
   }

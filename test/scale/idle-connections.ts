@@ -52,8 +52,8 @@ export async function showIdleConnections(tell: (line: string) => void): Promise
   if (lostIdle > 0) throw new Error(`${lostIdle} of ${CONNECTIONS} idle connections were lost`);
   return [
     `${showCount(CONNECTIONS)} idle connections to one broker, opened in ${showSeconds(openedMs)}, none lost in ${IDLE_MS / 1000} s:`,
-    `${showMegabytes(resident)} of memory in all, producers and readers went on (${showCount(history.figures.acknowledged)} records);`,
-    `acknowledgement p50 ${aloneMs.p50} ms without and ${amongMs.p50} ms among them, p99 ${aloneMs.p99} and ${amongMs.p99} ms`,
+    `${showMegabytes(resident)} of memory in total, and producers and consumers kept running (${showCount(history.figures.acknowledged)} records);`,
+    `acknowledgement p50 is ${aloneMs.p50} ms without the idle connections and ${amongMs.p50} ms with them, p99 is ${aloneMs.p99} and ${amongMs.p99} ms`,
   ].join(' ');
 }
 

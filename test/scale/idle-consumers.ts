@@ -26,7 +26,7 @@ export async function showIdleConsumers(tell: (line: string) => void): Promise<s
   return [
     `${GROUPS} groups with a consumer each on ${showCount(PARTITIONS)} partitions without traffic:`,
     `the broker uses ${withSessions.among} % of a core with fetch sessions and ${without.among} % without them;`,
-    `before the consumers come, ${withSessions.alone} % and ${without.alone} %`,
+    `before the consumers connect, it uses ${withSessions.alone} % and ${without.alone} %`,
   ].join(' ');
 }
 
@@ -54,7 +54,9 @@ async function shareOfCore(
   const consumers = await Promise.all(groups.map((group) => IdleConsumer.start(address!, group)));
   const among = await measure();
   const memory = showMegabytes(residentBytes(pid));
-  tell(`${slots} sessions at most: ${among} % of a core, ${alone} % before; ${memory}`);
+  tell(
+    `with at most ${slots} fetch sessions: ${among} % of a core, and ${alone} % before the consumers connect; ${memory}`,
+  );
   for (const consumer of consumers) consumer.stop();
   return { alone, among };
 }

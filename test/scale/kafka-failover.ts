@@ -27,7 +27,7 @@ export async function showKafkaFailover(tell: (line: string) => void): Promise<s
     const awayMs = Math.round(performance.now() - killedAtMs);
     await cluster.waitHealthy();
     tell(
-      `kill ${kill + 1}: broker ${nodeId}, away for ${awayMs} ms; retries so far: ${showRetries()}`,
+      `kill ${kill + 1}: broker ${nodeId}, down for ${awayMs} ms; retries so far: ${showRetries()}`,
     );
   }
   for (let round = 0; round < ROLLING_RESTARTS; round += 1) {
@@ -45,9 +45,9 @@ export async function showKafkaFailover(tell: (line: string) => void): Promise<s
   const { produce, consume, admin } = clients.longestMs;
   return (
     `kafkajs with its default retries through ${KILLS} kills of leaders and coordinators and ${ROLLING_RESTARTS} rolling restarts: ` +
-    `${showCount(clients.acknowledged)} acknowledged records, all consumed; ${showCount(clients.answered)} answers to the admin, ${clients.broken} questions that broke with their connection and that kafkajs asks only once; nothing else failed, no CRASH; ` +
+    `${showCount(clients.acknowledged)} acknowledged records, all consumed; ${showCount(clients.answered)} admin responses, and ${clients.broken} admin requests that lost their connection and that kafkajs does not retry; nothing else failed, no CRASH; ` +
     `retries at most ${retriesMax()} of ${RETRIES} (${showRetries()}); longest gap between acknowledgements of a partition ${Math.round(produce)} ms, ` +
-    `between records read ${Math.round(consume)} ms, between answers to the admin ${Math.round(admin)} ms`
+    `between consumed records ${Math.round(consume)} ms, between admin responses ${Math.round(admin)} ms`
   );
 }
 

@@ -71,7 +71,7 @@ export async function showKafkaGroup(tell: (line: string) => void): Promise<stri
   const { looks, committed } = await watch.stop();
   return (
     `kafkajs, a group of three over ${PARTITIONS} partitions at ${RECORDS_PER_SECOND} records/s: ${showCount(acknowledged.size)} acknowledged records, all consumed ` +
-    `(${showCount(group.consumed - acknowledged.size)} more than once); committed offsets looked at ${showCount(looks)} times, never went back, ${showCount(committed)} committed in the end; ` +
+    `(${showCount(group.consumed - acknowledged.size)} more than once); the committed offsets were checked ${showCount(looks)} times and never decreased, and ${showCount(committed)} were committed in the end; ` +
     `rebalances: ${rebalances.join(', ') || 'none'}; no CRASH; retries at most: ${retries} of 5; acknowledgements: ${showTimes(producer.latenciesMs.slice(0, acknowledgedBefore))}; ${away}`
   );
 }
@@ -103,8 +103,8 @@ async function tellAway(cluster: ClusterProcesses, group: KafkajsGroup): Promise
   await sleep(AWAY_MS);
   const { length } = group.crashes;
   await cluster.restart(nodeId);
-  await group.waitOwned('a coordinator that was away');
-  return `when the coordinator's broker stays away for ${AWAY_MS / 1000} s: ${length} CRASH events with restart, by kafkajs's own design, and nothing lost`;
+  await group.waitOwned('the restart of the coordinator');
+  return `when the coordinator's broker stays down for ${AWAY_MS / 1000} s: ${length} CRASH events with a restart, as kafkajs is designed to do, and no records lost`;
 }
 
 async function killFor(
@@ -224,7 +224,8 @@ class KafkajsGroup implements AsyncDisposable {
 async function until(done: () => boolean, what: string): Promise<void> {
   const deadlineMs = performance.now() + WAIT_MS_MAX;
   while (!done()) {
-    if (performance.now() > deadlineMs) throw new Error(`Not within ${WAIT_MS_MAX} ms: ${what}`);
+    if (performance.now() > deadlineMs)
+      throw new Error(`Timed out after ${WAIT_MS_MAX} ms waiting until ${what}`);
     await sleep(5);
   }
 }

@@ -5,7 +5,7 @@ import { showCount } from './figures.ts';
 const KILLS = 10;
 
 export async function showKafkaIdempotent(tell: (line: string) => void): Promise<string> {
-  if (!hasKcat()) return 'skipped: there is no kcat (apt-get install kcat)';
+  if (!hasKcat()) return 'skipped: kcat is not installed (apt-get install kcat)';
   await using cluster = await ClusterProcesses.start();
   const size = { kills: KILLS, linesBetween: 2000, downMs: 500 };
   const { records, epochs } = await runIdempotentKcat(cluster, size, tell);

@@ -83,7 +83,7 @@ export async function showKafkajsMoves(tell: (line: string) => void): Promise<st
 
 async function transfer(cluster: ClusterProcesses, count: number): Promise<void> {
   const partition = { topic: TOPIC.topic, partition: count % TOPIC.partitions };
-  await cluster.until('a leader hands over', async () => {
+  await cluster.until('a leader transfers its leadership', async () => {
     const leader = await cluster.leaderOf(partition);
     const next = ((leader % cluster.nodeIds.length) + 1) as NodeId;
     await cluster.ask((client) => client.transferLeadership(partition, next));

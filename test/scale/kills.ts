@@ -36,7 +36,7 @@ export async function showLeaderKills(tell: (line: string) => void): Promise<str
   assertNone(violations);
   const isInTime =
     Math.max(...timesMs) <= 2 * ELECTION_TIMEOUT_MS && median(timesMs) <= ELECTION_TIMEOUT_MS;
-  const line = `${KILLS} kills of the leader: ${showFigures(figures)}; next acknowledged record: ${showTimes(timesMs)} (election time-out ${ELECTION_TIMEOUT_MS} ms)`;
+  const line = `${KILLS} kills of the leader: ${showFigures(figures)}; time to the next acknowledged record: ${showTimes(timesMs)} (election timeout ${ELECTION_TIMEOUT_MS} ms)`;
   if (!isInTime) throw new Error(line);
   return line;
 }
@@ -71,7 +71,7 @@ export function showFigures(figures: HistoryFigures): string {
   const { acknowledged, unknown, refused, seen, inLog } = figures;
   return (
     `${showCount(acknowledged)} acknowledged records all read back, in order, at their offsets; ` +
-    `${showCount(inLog)} in the log, none that was not sent; ${showCount(unknown)} of unknown outcome; ${showCount(refused)} refused, ` +
-    `none of which is in the log; ${showCount(seen)} seen by readers meanwhile, all at their offsets in the end`
+    `${showCount(inLog)} in the log, all of which had been sent; ${showCount(unknown)} with an unknown outcome; ${showCount(refused)} rejected, ` +
+    `none of which is in the log; ${showCount(seen)} consumed during the run, all still at the same offsets in the end`
   );
 }

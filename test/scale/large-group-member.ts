@@ -138,7 +138,9 @@ export class LargeGroupMember {
   private passing(request: string, errorCode: number): ErrorName {
     const found = PASSING.find((name) => ERRORS[name].code === errorCode);
     if (found === undefined)
-      throw new MemberEnded(`A member was ended: ${request} has error ${errorCode}`);
+      throw new MemberEnded(
+        `A member was removed from the group: ${request} failed with error ${errorCode}`,
+      );
     return found;
   }
 }

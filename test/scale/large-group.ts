@@ -56,7 +56,9 @@ export async function showLargeGroup(tell: (line: string) => void): Promise<stri
   if (owned.length !== partitions.length || new Set(owned).size !== partitions.length) {
     throw new Error(`${owned.length} of ${partitions.length} partitions are owned.`);
   }
-  tell(`all ${members.length} are stable ${showSeconds(rebalanceMs)} after the last one came`);
+  tell(
+    `all ${members.length} members are stable ${showSeconds(rebalanceMs)} after the last one joined`,
+  );
   const memory = cluster.nodeIds.map((id) => showMegabytes(residentBytes(cluster.pidOf(id)!)));
   const ownMemory = showMegabytes(process.memoryUsage.rss());
   await checkQuiet(cluster, generation);
@@ -65,8 +67,8 @@ export async function showLargeGroup(tell: (line: string) => void): Promise<stri
   await Promise.all(members.map((one) => one.stop()));
   return [
     `${showCount(MEMBERS)} members over as many connections, each subscribed to ${TOPICS} topics:`,
-    `a rebalance takes ${showSeconds(rebalanceMs)} until all are stable, ${showSeconds(lastJoinMs)} of it until the last heartbeat has told its member; the coordinator uses ${showSeconds(usedMs)} of CPU for it;`,
-    `each of ${showCount(partitions.length)} partitions has one owner, nobody was ended, and nobody rebalances when the coordinator is killed;`,
+    `a rebalance takes ${showSeconds(rebalanceMs)} until all members are stable, of which ${showSeconds(lastJoinMs)} pass before the last member is notified by its heartbeat; the coordinator uses ${showSeconds(usedMs)} of CPU for it;`,
+    `each of the ${showCount(partitions.length)} partitions has one owner, no member was removed, and killing the coordinator causes no rebalance;`,
     `memory of the brokers ${memory.join(', ')}, of all members together ${ownMemory}`,
   ].join(' ');
 }

@@ -45,7 +45,8 @@ export async function showLargeTable(tell: (line: string) => void): Promise<stri
   let passes = 0;
   let endedMs = startedMs;
   while (performance.now() - endedMs < 10_000 || passes === 0) {
-    if (performance.now() - startedMs > PASS_MS_MAX) throw new Error('no pass has ended');
+    if (performance.now() - startedMs > PASS_MS_MAX)
+      throw new Error('no compaction pass has finished');
     await sleep(100);
     memory = Math.max(memory, residentBytes(cluster.pidOf(1)!));
     const found = cluster.logOf(1).match(/log-compacted/g)?.length ?? 0;
@@ -62,7 +63,7 @@ export async function showLargeTable(tell: (line: string) => void): Promise<stri
   return [
     `${showCount(KEYS)} keys of ${VALUE_BYTES} B, each written twice:`,
     `${passes} passes in ${showSeconds(endedMs - startedMs)}, with ${showMegabytes(memory - memoryBefore)} of memory at most.`,
-    `A producer with ${RECORDS_PER_SECOND} records/s waits ${p99Before.toFixed(1)} ms before and ${p99During.toFixed(1)} ms meanwhile (p99), ${(p99During / p99Before).toFixed(2)} times as long`,
+    `For a producer at ${RECORDS_PER_SECOND} records/s, p99 latency is ${p99Before.toFixed(1)} ms before compaction and ${p99During.toFixed(1)} ms during it (${(p99During / p99Before).toFixed(2)} times as long)`,
   ].join(' ');
 }
 

@@ -40,7 +40,7 @@ export async function showLongLog(tell: (line: string) => void): Promise<string>
   const killedMs = await untilWritten(cluster);
   return [
     `one partition with ${showCount(RECORDS)} records, ${showMegabytes(RECORDS * RECORD_BYTES)}: memory ${showMegabytes(memory[0]!)} after a tenth and ${showMegabytes(memory.at(-1)!)} after all;`,
-    `from the start of the broker to the next acknowledged record ${showSeconds(cleanMs)} after a clean stop, and ${showSeconds(killedMs)} after kill -9 while it was written`,
+    `time from broker start to the next acknowledged record: ${showSeconds(cleanMs)} after a clean shutdown, and ${showSeconds(killedMs)} after a kill -9 during writes`,
   ].join(' ');
 }
 

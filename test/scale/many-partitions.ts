@@ -34,19 +34,19 @@ export async function showManyPartitions(tell: (line: string) => void): Promise<
   const idle = await idleOf(cluster);
   tell(idle);
   await cluster.kill9(2);
-  const led = await time('led by others', () => cluster.waitLed());
+  const led = await time('failover to other brokers', () => cluster.waitLed());
   cluster.startBroker(2);
   const whole = await time('whole again', () => cluster.waitHealthy());
   for (const nodeId of cluster.nodeIds) await cluster.stopBroker(nodeId);
   cluster.startAll();
-  const started = await time('all started again', async () => {
+  const started = await time('restart of all brokers', async () => {
     await cluster.waitReady();
     await cluster.waitLed();
   });
   return [
-    `${showCount(TOPICS * PARTITIONS_EACH)} partitions with three replicas on three brokers: made in ${made}; ${idle};`,
-    `after the kill of a broker all had leaders within ${led}, and ${whole} after its next start all was well;`,
-    `after a stop of all brokers, all had leaders ${started} after the start`,
+    `${showCount(TOPICS * PARTITIONS_EACH)} partitions with three replicas on three brokers: created in ${made}; ${idle};`,
+    `after a broker was killed, all partitions had leaders within ${led}, and the cluster was healthy ${whole} after that broker restarted;`,
+    `after all brokers were stopped, all partitions had leaders ${started} after the restart`,
   ].join(' ');
 }
 
@@ -57,5 +57,5 @@ async function idleOf(cluster: ClusterProcesses): Promise<string> {
   await sleep(IDLE_MS);
   const shares = pids.map((pid, i) => (((cpuMs(pid) - before[i]!) * 100) / IDLE_MS).toFixed(1));
   const memory = pids.map((pid) => showMegabytes(residentBytes(pid)));
-  return `idle, the brokers use ${shares.join(', ')} % of a core and ${memory.join(', ')}`;
+  return `when idle, the brokers use ${shares.join(', ')} % of a core and ${memory.join(', ')}`;
 }

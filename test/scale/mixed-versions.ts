@@ -98,7 +98,7 @@ export async function showMixedVersions(tell: (line: string) => void): Promise<s
     }
   }
   const count = Object.keys(REQUESTS).length;
-  return `one broker of ${RELEASE.commit} beside two of this release: each answers all ${count} operations`;
+  return `one broker at ${RELEASE.commit} and two at this release: each responds to all ${count} operations`;
 }
 
 /**

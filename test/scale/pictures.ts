@@ -44,14 +44,14 @@ const SETTLE_MS = 3000;
  */
 export async function showPictures(tell: (line: string) => void): Promise<string> {
   if (chromiumPath === undefined)
-    throw new Error('there is no Chromium (apt-get install chromium)');
+    throw new Error('Chromium is not installed (apt-get install chromium)');
   const rig = await ConsoleRig.start({ topics: SHOP_TOPICS, config: CONFIG, storage: 'disk' });
   const end = new AbortController();
   try {
     const shop = runShop(rig.cluster, end.signal);
     await sleep(BEFORE_FAULT_MS);
     await changeLeader(rig.cluster);
-    tell(`the pictures follow in ${AFTER_FAULT_MS / 1000} s`);
+    tell(`taking the screenshots in ${AFTER_FAULT_MS / 1000} s`);
     await sleep(AFTER_FAULT_MS);
     for (const picture of PICTURES) await take(rig, picture);
     end.abort();

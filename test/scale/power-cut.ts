@@ -47,9 +47,10 @@ export async function showPowerCuts(tell: (line: string) => void): Promise<strin
     const remark = hasLostSomething ? '' : ' (the unsynced canary had been written back by then)';
     tell(`power cut ${round}: ${showFigures((await history.check()).figures)}${remark}`);
   }
-  if (losses === 0) throw new Error('No copy lost what was not synced: these were no power cuts.');
+  if (losses === 0)
+    throw new Error('No disk copy lost any unsynced data, so the power cuts were not simulated.');
   const all = await Promise.all(histories.map(async (history) => (await history.check()).figures));
-  return `${ROUNDS} power cuts of all brokers, ${losses} of which took an unsynced canary file: ${showFigures(sumOf(all))}; from the start to leaders everywhere: ${showTimes(timesMs)}`;
+  return `${ROUNDS} power cuts of all brokers, ${losses} of which lost an unsynced canary file: ${showFigures(sumOf(all))}; time from the restart until every partition has a leader: ${showTimes(timesMs)}`;
 }
 
 function sumOf(all: readonly HistoryFigures[]): HistoryFigures {

@@ -47,7 +47,9 @@ class Observations {
     const before = this.last.get(partition);
     this.last.set(partition, { by, atMs, offset });
     if (offset !== (before?.offset ?? -1) + 1) {
-      this.faults.push(`partition ${partition} has ${offset} after ${before?.offset}`);
+      this.faults.push(
+        `partition ${partition} delivered offset ${offset} after offset ${before?.offset}`,
+      );
     }
     if (before === undefined) return;
     const kind = before.by === by ? 'stayed' : 'moved';
@@ -98,8 +100,8 @@ async function restartAll(kafka: Kafka, protocol: Protocol): Promise<string> {
   const { stillMs, gapMsMax, movedGapsMs, begun, gained } = seen;
   const line =
     `${protocol}: ${MEMBERS} restarts in ${showSeconds(tookMs)}; ` +
-    `each member stood still for ${showSeconds(median(stillMs))} in all (median; at most ${showSeconds(Math.max(...stillMs))}); ` +
-    `partitions that stayed were stopped ${showCount(begun - gained)} times, longest gap ${showSeconds(gapMsMax.stayed)} (${showSeconds(quietMs)} without restarts); ` +
+    `each member was paused for ${showSeconds(median(stillMs))} in total (median; at most ${showSeconds(Math.max(...stillMs))}); ` +
+    `partitions that kept their owner were paused ${showCount(begun - gained)} times, longest gap ${showSeconds(gapMsMax.stayed)} (${showSeconds(quietMs)} without restarts); ` +
     `${showCount(movedGapsMs.length)} moves with a gap of ${showSeconds(median(movedGapsMs))} (median; at most ${showSeconds(gapMsMax.moved)})`;
   ended.abort();
   await feeding;

@@ -190,7 +190,7 @@ async function deliverWhile(
       );
       for (const record of batches.flatMap((batch) => [...iterateRecords(batch)])) {
         const id = Number(new TextDecoder().decode(record.value));
-        if (record.timestampMs < dueMs[id]!) violations.push(`record ${id} came early`);
+        if (record.timestampMs < dueMs[id]!) violations.push(`record ${id} arrived early`);
         seen[id]!.push(Date.now() - dueMs[id]!);
         offset = record.offset + 1;
       }

@@ -43,7 +43,7 @@ export async function showSlowConsumers(tell: (line: string) => void): Promise<s
   const fast = new Consumer(kafkaPort, 0, Infinity);
   await sleep(ALONE_MS);
   const alone = (fast.takeBytes() * 1000) / ALONE_MS;
-  tell(`the fast one alone reads ${showMegabytes(alone)}/s`);
+  tell(`on its own, the fast consumer reads ${showMegabytes(alone)}/s`);
   const others = Array.from(
     { length: SILENT + SLOW },
     (_, at) => new Consumer(kafkaPort, at, at < SILENT ? 0 : SLOW_BYTES_PER_SECOND),
@@ -58,8 +58,8 @@ export async function showSlowConsumers(tell: (line: string) => void): Promise<s
   for (const consumer of [fast, ...others]) consumer.stop();
   const figures = [
     `${SILENT} consumers that do not read and ${SLOW} that read ${showMegabytes(SLOW_BYTES_PER_SECOND)}/s, each asking for 50 MiB at a time, ${showMegabytes(PARTITIONS * BATCHES * BATCH_BYTES)} in the log:`,
-    `the broker takes at most ${showMegabytes(most)} (${showMegabytes(before)} before);`,
-    `${slow.length} slow ones went on, and a fast one read ${showMegabytes((among * 1000) / MEASURED_MS)}/s (${showMegabytes(alone)}/s alone)`,
+    `the broker uses at most ${showMegabytes(most)} (${showMegabytes(before)} before);`,
+    `${slow.length} slow consumers kept reading, and a fast one read ${showMegabytes((among * 1000) / MEASURED_MS)}/s (${showMegabytes(alone)}/s on its own)`,
   ].join(' ');
   if (most > MEMORY_MAX) throw new Error(`more than ${showMegabytes(MEMORY_MAX)}: ${figures}`);
   return figures;

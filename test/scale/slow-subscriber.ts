@@ -46,7 +46,9 @@ export async function showSlowSubscriber(tell: (line: string) => void): Promise<
     among.push(await readAll(fast));
     mostAmong = Math.max(mostAmong, memory.takeMost());
     for (const reader of slow) await reader.end();
-    tell(`${showSeconds(alone.at(-1)!)} alone, ${showSeconds(among.at(-1)!)} among slow ones`);
+    tell(
+      `${showSeconds(alone.at(-1)!)} without slow subscribers, ${showSeconds(among.at(-1)!)} with them`,
+    );
   }
   memory.stop();
   await Promise.all(fast.map((client) => client.close()));
@@ -62,10 +64,10 @@ export async function showSlowSubscriber(tell: (line: string) => void): Promise<
   const rate = (times: readonly number[]): string =>
     `${showMegabytes((FAST * RECORDS * RECORD_BYTES * 1000) / median(times))}/s`;
   return [
-    `${FAST} subscribers of one partition, each reading all ${showCount(RECORDS)} records: ${rate(alone)} in all without and ${rate(among)} with two slow ones beside them (median of ${RUNS});`,
+    `${FAST} subscribers of one partition, each reading all ${showCount(RECORDS)} records: ${rate(alone)} in total without slow subscribers, and ${rate(among)} with two of them (median of ${RUNS});`,
     `broker memory at most ${showMegabytes(mostAlone)} without and ${showMegabytes(mostAmong)} with them;`,
-    `the one without credit was paused at ${showCount(pausedAt)} records and then read on to the end without a gap;`,
-    `the one that did not read its socket was closed after ${showSeconds(closedMs)} with 1013 (limit ${STALL_MS / 1000} s)`,
+    `the subscriber without credit was paused at ${showCount(pausedAt)} records, and then read to the end without a gap;`,
+    `the subscriber that did not read its socket was disconnected after ${showSeconds(closedMs)} with close code 1013 (limit ${STALL_MS / 1000} s)`,
   ].join(' ');
 }
 

@@ -36,7 +36,7 @@ export async function showStart(): Promise<string> {
   return [
     `start to ready: ${showTimes(timesMs.ready)};`,
     `start to the first acknowledged record: ${showTimes(timesMs.acknowledged)};`,
-    `on a directory that is there: ${showTimes(timesMs.readyAgain)}, and ${showTimes(timesMs.acknowledgedAgain)};`,
+    `with an existing data directory: ${showTimes(timesMs.readyAgain)}, and ${showTimes(timesMs.acknowledgedAgain)};`,
     `Ctrl-C until all processes are gone: ${showTimes(timesMs.stop)}`,
   ].join(' ');
 }

@@ -26,10 +26,12 @@ export async function showText(moves: number): Promise<string> {
   await moveLeader(cluster, PARTITION, moves);
   const consumed = await consumeAll(cluster, PARTITION.topic);
   const digest = sha256(consumed.stdout);
-  if (digest !== text.sha256) throw new Error(`in ${text.sha256}, out ${digest}`);
+  if (digest !== text.sha256)
+    throw new Error(`the input has the SHA-256 ${text.sha256}, but the output has ${digest}`);
   const offsets = await consumeAll(cluster, PARTITION.topic, '-f', String.raw`%o\n`);
   const last = lastOfDenseOffsets(offsets.stdout);
-  if (last !== text.lines - 1) throw new Error(`the last offset is ${last} of ${text.lines} lines`);
+  if (last !== text.lines - 1)
+    throw new Error(`the last offset is ${last}, but ${text.lines} lines were produced`);
   return [
     `${showCount(text.lines)} lines, ${showMegabytes(text.bytes.length)}, ${moves} leader changes before and ${moves} between:`,
     `sha256 ${digest.slice(0, 16)}... in and out, offsets 0 to ${last} without a gap;`,

@@ -25,7 +25,7 @@ export async function refuseTransactions(
   const init = { kind: 'init', transactionalId: TOPIC, timeoutMs: 60_000 } as const;
   const refusal = await cluster
     .ask((broker) => broker.transaction(init))
-    .then(() => 'it was not refused', String);
+    .then(() => 'the request was not rejected', String);
   assert.match(refusal, /npx flotilla cluster upgrade --finalize/);
   tell(refusal);
   const producer = producerOf(cluster);
@@ -59,5 +59,5 @@ export async function runTransactions(cluster: ClusterProcesses): Promise<string
   for (const partition of await settledContentsOf(cluster, TOPIC)) {
     assert.deepEqual(valuesOf(partition), committed);
   }
-  return `readers see the ${committed.length} committed of ${TRANSACTIONS} transactions`;
+  return `consumers see only the ${committed.length} committed transactions out of ${TRANSACTIONS}`;
 }

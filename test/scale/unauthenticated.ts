@@ -37,7 +37,7 @@ export async function showUnauthenticated(tell: (line: string) => void): Promise
   const user = { user: USER.username, mechanism: 'SCRAM-SHA-256', credential } as const;
   await cluster.ask((broker) => broker.ask(changeUsers, { set: [user], removed: [] }));
   const url = urlForUsers(cluster.place(1));
-  const known = await cluster.until('the user is known', () => connect(url, { sasl: SASL }));
+  const known = await cluster.until('the user exists', () => connect(url, { sasl: SASL }));
   const before = residentBytes(cluster.pidOf(1)!);
   const alone = await measure(known, url);
   const pendingLogins: WebSocket[] = [];
@@ -47,7 +47,7 @@ export async function showUnauthenticated(tell: (line: string) => void): Promise
     pendingLogins.push(...(await Promise.all(next)));
   }
   tell(
-    `${showCount(UNAUTHENTICATED_CLIENTS)} strangers after ${showSeconds(performance.now() - startedAtMs)}`,
+    `${showCount(UNAUTHENTICATED_CLIENTS)} unauthenticated clients after ${showSeconds(performance.now() - startedAtMs)}`,
   );
   const among = await measure(known, url);
   const resident = residentBytes(cluster.pidOf(1)!) - before;
@@ -56,9 +56,9 @@ export async function showUnauthenticated(tell: (line: string) => void): Promise
   await known.close();
   await cluster.waitHealthy();
   return [
-    `${showCount(UNAUTHENTICATED_CLIENTS)} connections to one broker that never log in, of which ${showCount(left)} were there to the end: ${showMegabytes(resident)} of memory;`,
-    `acknowledgement p50 ${alone.writes.p50} ms without and ${among.writes.p50} ms among them, p99 ${alone.writes.p99} and ${among.writes.p99} ms;`,
-    `${LOGINS} new logins, p50 ${alone.logins.p50} and ${among.logins.p50} ms, p99 ${alone.logins.p99} and ${among.logins.p99} ms, none refused`,
+    `${showCount(UNAUTHENTICATED_CLIENTS)} unauthenticated connections to one broker, of which ${showCount(left)} stayed open until the end: ${showMegabytes(resident)} of memory;`,
+    `acknowledgement p50 is ${alone.writes.p50} ms without these connections and ${among.writes.p50} ms with them, p99 is ${alone.writes.p99} and ${among.writes.p99} ms;`,
+    `${LOGINS} new logins, p50 ${alone.logins.p50} and ${among.logins.p50} ms, p99 ${alone.logins.p99} and ${among.logins.p99} ms, none rejected`,
   ].join(' ');
 }
 

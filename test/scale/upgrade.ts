@@ -94,8 +94,8 @@ async function upgradeFromThreads(tell: (line: string) => void): Promise<string>
   await cluster.stopBroker(2);
   if (cluster.nodeIds.some(hasJournals)) throw new Error('thread journals are left');
   return (
-    `three brokers from ${WITH_THREADS.commit} with threads: 2 to this release under load, one after kill -9: ` +
-    `${showCount(figures.acknowledged)} records acknowledged, 0 lost, ${figures.refused} refused, ${figures.unknown} unknown; no thread journal is left`
+    `three brokers running ${WITH_THREADS.commit} with threads, 2 of them upgraded to this release under load (one after kill -9): ` +
+    `${showCount(figures.acknowledged)} records acknowledged, 0 lost, ${figures.refused} rejected, ${figures.unknown} with an unknown outcome; no thread journal is left`
   );
 }
 
@@ -125,7 +125,7 @@ async function upgradeFrom(release: OldRelease, tell: (line: string) => void): P
     const refusal = await cluster
       .client()
       .then((one) => one.ask(movePartitions, { moves: move, reason: 'too early' }))
-      .then(() => 'it was not refused', String);
+      .then(() => 'the request was not rejected', String);
     if (!refusal.includes('cluster upgrade --finalize')) throw new Error(refusal);
   }
   await refuseCompaction(cluster);
@@ -154,10 +154,10 @@ async function upgradeFrom(release: OldRelease, tell: (line: string) => void): P
   });
   const said = `${old.stdout}${old.stderr}`;
   if (old.status !== 1 || !said.includes('has format version')) {
-    throw new Error(`${commit} did not refuse the data of a finished upgrade: ${said}`);
+    throw new Error(`${commit} did not reject the data of a finalized upgrade: ${said}`);
   }
   return (
-    `three brokers from ${commit} to this release, back, and up again under load: ` +
-    `${showCount(figures.acknowledged)} records acknowledged, 0 lost, ${figures.refused} refused, ${figures.unknown} unknown; once the upgrade was finished, a partition moved, ${transacted}, ${converted}, and ${compacted}`
+    `three brokers upgraded from ${commit} to this release, rolled back, and upgraded again under load: ` +
+    `${showCount(figures.acknowledged)} records acknowledged, 0 lost, ${figures.refused} rejected, ${figures.unknown} with an unknown outcome; once the upgrade was finalized, a partition moved, ${transacted}, ${converted}, and ${compacted}`
   );
 }

@@ -192,7 +192,7 @@ function watchHeads(bucket: MemoryBucket): readonly string[] {
       latest.set(key, { version, end, named: namedBy(bucket, key) });
     }
     const missing = latest.get(headKey)?.named.find((one) => !bucket.objects.has(one));
-    if (missing !== undefined) violations.push(`${missing} is named but missing`);
+    if (missing !== undefined) violations.push(`${missing} is referenced but missing`);
   };
   return violations;
 }

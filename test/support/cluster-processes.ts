@@ -288,7 +288,7 @@ export class ClusterProcesses implements AsyncDisposable {
   async restart(nodeId: number): Promise<void> {
     if (this.isRunning(nodeId)) await this.stopBroker(nodeId);
     this.startBroker(nodeId);
-    await this.until(`broker ${nodeId} answers`, async () => {
+    await this.until(`broker ${nodeId} responds`, async () => {
       this.assertRuns(nodeId);
       await (await this.client(nodeId)).close();
       return true;
@@ -374,7 +374,7 @@ export class ClusterProcesses implements AsyncDisposable {
   async createTopic(name: string, partitionCount = 1, configs = {}): Promise<void> {
     const replicationFactor = this.places.length;
     const topic = { name, partitionCount, replicationFactor, configs };
-    await this.until(`topic ${name} is made`, async () => {
+    await this.until(`topic ${name} is created`, async () => {
       try {
         await this.ask((client) => client.createTopic(topic));
       } catch (error) {
@@ -406,9 +406,12 @@ export class ClusterProcesses implements AsyncDisposable {
       (nodeId) => `broker ${nodeId}: ${this.logOf(nodeId).slice(-LOG_SHOWN_CHARACTERS)}`,
     );
     const why = last instanceof Error ? ` ${firstLine(last.message)}` : '';
-    throw new Error([`Not within ${waitMsMax} ms: ${what}.${why}`, ...logs].join('\n'), {
-      cause: last,
-    });
+    throw new Error(
+      [`Timed out after ${waitMsMax} ms waiting until ${what}.${why}`, ...logs].join('\n'),
+      {
+        cause: last,
+      },
+    );
   }
 
   async stop(): Promise<void> {
@@ -425,7 +428,7 @@ export class ClusterProcesses implements AsyncDisposable {
 
   private async end(nodeId: number, signal: NodeJS.Signals): Promise<void> {
     const child = this.running.get(nodeId);
-    if (child === undefined) throw new Error(`Broker ${nodeId} does not run.`);
+    if (child === undefined) throw new Error(`Broker ${nodeId} is not running.`);
     child.signal(signal);
     await child.ended;
   }
@@ -439,7 +442,7 @@ class BrokerDied extends Error {
   constructor(nodeId: number, log: string) {
     const end = log.slice(-LOG_SHOWN_CHARACTERS);
     const why = end.match(/^Error: .*$/m)?.[0] ?? end.trimEnd().split('\n').at(-1);
-    super(`Broker ${nodeId} ended by itself: ${why}\nIts log ends with:\n${end}`);
+    super(`Broker ${nodeId} exited unexpectedly: ${why}\nIts log ends with:\n${end}`);
   }
 }
 

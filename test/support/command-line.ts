@@ -31,7 +31,7 @@ export function commandLine<T extends Options>({
     const parsed = parseArgs({ args, options, allowPositionals: true });
     const [unexpectedArgument] = takesNames ? [] : parsed.positionals;
     if (unexpectedArgument === undefined) return parsed;
-    console.error(`"${unexpectedArgument}" is not understood.\n\n${usage}`);
+    console.error(`Unexpected argument "${unexpectedArgument}".\n\n${usage}`);
   } catch (error) {
     // Keep only the first sentence of Node's message. The rest explains how to pass a name that
     // begins with a dash.

@@ -58,11 +58,11 @@ async function recover(world: SeededPods, wiped: ReadonlySet<Pod>): Promise<Outc
   const mustHeal = wiped.size <= 1;
   world.start(...world.pods);
   if (await world.until(() => world.isHealthy(), mustHeal ? 90_000 : 8000)) return 'healed';
-  if (mustHeal) throw new Error('the cluster did not heal');
+  if (mustHeal) throw new Error('the cluster did not recover');
   world.wipe(...world.pods);
   world.start(...world.pods);
   if (await world.until(() => world.isHealthy())) return 'lost-majority';
-  throw new Error('empty brokers did not found a cluster');
+  throw new Error('the empty brokers did not form a cluster');
 }
 
 /** Resolves with the pods that lost their disks. */

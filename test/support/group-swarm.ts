@@ -206,7 +206,9 @@ export class GroupSwarm {
     if (joined.isMemberIdRequired) return this.join(joined.memberId);
     const { generationId, leader, members } = joined;
     if (generationId < before) {
-      throw new Error(`generation ${before} was there, and then one joined ${generationId}`);
+      throw new Error(
+        `generation ${before} had already been seen when a member joined generation ${generationId}`,
+      );
     }
     this.newestGeneration = Math.max(this.newestGeneration, generationId);
     const known = this.generations.get(generationId);
@@ -237,7 +239,9 @@ export class GroupSwarm {
     const part = new TextDecoder().decode((outcome.value as { assignment: Uint8Array }).assignment);
     const assigned = this.generations.get(generationId)?.assigned.get(memberId);
     if (part !== assigned) {
-      throw new Error(`${memberId} got "${part}" in ${generationId}, assigned was "${assigned}"`);
+      throw new Error(
+        `${memberId} received "${part}" in generation ${generationId}, but was assigned "${assigned}"`,
+      );
     }
     return part;
   }
@@ -348,7 +352,7 @@ export class GroupSwarm {
     this.simulation.network.heal();
     const endMs = this.simulation.now + 30_000;
     do {
-      if (this.simulation.now > endMs) throw new Error('the brokers do not come back');
+      if (this.simulation.now > endMs) throw new Error('the brokers did not restart');
       await this.pause(200);
       this.fleet.startDown();
     } while (
@@ -365,7 +369,7 @@ export class GroupSwarm {
           name: 'done',
           value: await work(this.cluster.broker(id)),
         }));
-        if (!isWell) throw new Error('a cluster that is well answers');
+        if (!isWell) throw new Error('a healthy cluster did not respond');
       }
       const groups = await this.listAt(id);
       for (const groupId of COMMITTERS) {

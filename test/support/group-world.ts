@@ -39,7 +39,7 @@ export function groupsReplica({ cluster }: World, id: number): Replica {
   for (const replica of replicas.allReplicas()) {
     if (replica.options.name === `${GROUPS_TOPIC}/${partition}`) return replica;
   }
-  throw new Error('there is no replica of it');
+  throw new Error('no broker has a replica of the partition');
 }
 
 export function groupsPartition(): { topic: string; partition: number } {

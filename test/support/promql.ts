@@ -20,7 +20,7 @@ export function askedBy(expr: string): Asked {
   for (TOKEN.lastIndex = 0; expr.slice(TOKEN.lastIndex).trim() !== '';) {
     const at = TOKEN.lastIndex;
     const { name, sign, text } = TOKEN.exec(expr)?.groups ?? {};
-    if (TOKEN.lastIndex === 0) throw new Error(`not understood at ${at}: ${expr}`);
+    if (TOKEN.lastIndex === 0) throw new Error(`syntax error at ${at}: ${expr}`);
     const inside = open.at(-1);
     if (name !== undefined && (inside === '{' || inside === 'by')) labels.push(name);
     else if (name !== undefined && name !== 'by' && !isWord(name)) metrics.push(name);
@@ -29,12 +29,12 @@ export function askedBy(expr: string): Asked {
     if (sign === ')' || sign === '}') {
       const opened = open.pop();
       if (opened === undefined || (opened === '{') !== (sign === '}')) {
-        throw new Error(`not closed in order: ${expr}`);
+        throw new Error(`mismatched brackets: ${expr}`);
       }
     }
     before = name ?? sign ?? text ?? '';
   }
-  if (open.length > 0) throw new Error(`not closed: ${expr}`);
+  if (open.length > 0) throw new Error(`unclosed bracket: ${expr}`);
   return { metrics, labels };
 }
 

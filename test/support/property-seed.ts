@@ -13,7 +13,7 @@ const SEED = 1;
 
 const { PROPERTY_SEED: seed, PROPERTY_PATH: path } = process.env;
 if (seed !== undefined && !/^-?\d+$/.test(seed)) {
-  throw new Error(`PROPERTY_SEED takes a whole number, not "${seed}".`);
+  throw new Error(`PROPERTY_SEED must be an integer, not "${seed}".`);
 }
 fc.configureGlobal({
   seed: seed === undefined ? SEED : Number(seed),

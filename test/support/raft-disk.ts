@@ -146,9 +146,15 @@ export class RaftDisk implements LogIndex {
       return isWanted ? (partOf(entry, from, upTo) ?? []) : [];
     });
     const first = entries[0];
-    invariant(first !== undefined, 'a leader sends what is in its log');
-    invariant(isSamePosition(first.prev, from), 'a leader sends from a boundary on');
-    invariant(isSamePosition(entries.at(-1)!.end, upTo), 'a leader sends up to a boundary');
+    invariant(first !== undefined, 'a leader sends only entries that are in its log');
+    invariant(
+      isSamePosition(first.prev, from),
+      'the range that a leader sends starts at an entry boundary',
+    );
+    invariant(
+      isSamePosition(entries.at(-1)!.end, upTo),
+      'the range that a leader sends ends at an entry boundary',
+    );
     return entries;
   }
 
@@ -205,7 +211,7 @@ export function runsOf(entries: readonly LogEntry[]): TermRun[] {
 function baseAt(log: LogContent, position: Position): LogBase {
   if (isSamePosition(position, log.base.position)) return log.base;
   const entry = entryAt(log, position);
-  invariant(entry !== undefined, 'a base is a boundary');
+  invariant(entry !== undefined, 'the log base is at an entry boundary');
   let configuration: Configuration = log.base.configuration;
   for (const other of log.entries) {
     const isBelow = isAtOrBefore(other.end, position);

@@ -137,7 +137,10 @@ export class RaftProperties {
     const isPreVote = message.kind === 'request-vote' && message.isPreVote;
     const isPreVoteAnswer = message.kind === 'request-vote-response' && message.isPreVote;
     if (!isPreVote && !isPreVoteAnswer) {
-      invariant(message.term <= hardState.currentTerm, 'a term is durable before it is spoken of');
+      invariant(
+        message.term <= hardState.currentTerm,
+        'a term is durable before it is sent in a message',
+      );
     }
     if (message.kind === 'append-entries-response' && message.result.kind === 'success') {
       const { matchIndex } = message.result;

@@ -112,7 +112,7 @@ export class RaftSchedule {
       if (leader?.canPropose() === 'yes' && ticks % 50 === 40) world.propose(world.leader!);
       if (ticks > 100 && this.isAgreed()) return;
     }
-    invariant(false, `the healed group agrees; ${this.show()}`);
+    invariant(false, `the group converges after the faults have ended; ${this.show()}`);
   }
 
   private show(): string {

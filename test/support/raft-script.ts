@@ -11,19 +11,20 @@
  *   cluster voters=1,2>2,3    Starts the servers with the given configuration.
  *   cluster 3 servers=4       Also starts server 4, which is not a member yet.
  *   cluster 3 append=16       Limits AppendEntries to 16 bytes. A non-batch entry counts as 64.
- *   cluster 3 window=99       Limits the bytes in flight to 99.
- *   server 2 term=7 vote=1    Restarts server 2 with this term and vote.
- *   server 2 log=1 s4 4*3     Restarts server 2 with this log. Add base=(3,0)^2 to set its start.
- *   quiet                     Suppresses the output of the block.
+ *   cluster 3 window=99       Limits the bytes in flight to each follower to 99.
+ *   server 2 term=7 vote=1    Restarts server 2 on a new disk with this term and vote.
+ *   server 2 log=1 s4 4*3     Restarts server 2 on a new disk with this log.
+ *   server 2 base=(3,0)^2     Restarts server 2 on a new disk whose log starts at this point.
+ *   quiet                     Drops the output of the whole block, wherever it appears in it.
  *   campaign 1                Makes server 1 start an election.
- *   elect 1                   Runs `campaign 1`, and then delivers all messages.
+ *   elect 1                   Runs `campaign 1`, and then `stabilize`.
  *   tick 1 30                 Advances server 1 by 30 ticks.
- *   tick all 5                Advances all servers by 5 ticks, delivering messages after each tick.
- *   heartbeat 1               Advances server 1 by one tick at which heartbeats are due.
+ *   tick all 5                Advances all running servers by 5 ticks, with `stabilize` after each.
+ *   heartbeat 1               Gives server 1 a heartbeat tick without advancing the trace clock.
  *   propose 1 3               Proposes a batch of three records on server 1.
  *   deliver 1->2              Delivers the oldest pending message from server 1 to server 2.
  *   deliver 1->2 all          Delivers all pending messages on that link.
- *   drop 1->2                 Drops the oldest message.
+ *   drop 1->2                 Drops the oldest message on that link.
  *   repeat 1->2               Delivers the oldest message, and leaves a duplicate pending.
  *   swap 1->2                 Moves the newest message to the front of the queue.
  *   save 1->2                 Removes the oldest message, and saves it for `replay`.
@@ -34,20 +35,20 @@
  *   release 2                 Completes all held log writes, and stops holding them.
  *   release 2 1               Completes only the oldest held log write.
  *   hold-term 2               Keeps server 2's writes of its term and vote from completing.
- *   release-term 2            Completes those writes.
- *   fill 2                    Makes the disk of server 2 full.
- *   free 2                    Frees space on that disk.
+ *   release-term 2            Completes those writes, and stops holding them.
+ *   fill 2                    Fills the disk of server 2, which holds its log writes.
+ *   free 2                    Frees space on that disk, and completes the held log writes.
  *   crash 2                   Crashes server 2.
  *   restart 2                 Restarts server 2.
- *   cut 2                     Isolates server 2, so that messages to and from it are lost.
- *   heal                      Reconnects all isolated servers.
- *   disconnect 2 1            Tells server 2 that its connection to server 1 has closed.
+ *   cut 2                     Makes `stabilize` drop all messages to and from server 2.
+ *   heal                      Undoes every `cut`.
+ *   disconnect 2 1            Notifies server 2 that its connection to server 1 has closed.
  *   members 1 1,2+3           Asks leader 1 to change to voters 1 and 2, with learner 3.
  *   transfer 1 2              Asks leader 1 to transfer leadership to server 2.
  *   read 1 7                  Starts a ReadIndex request with id 7 on server 1.
  *   retain 1 (3,0)            Moves the log start of server 1 to (3,0), as retention would.
- *   compact 1 (3,0)           Removes all batches up to (3,0), as compaction would.
- *   report 2 (1,0)^1          Reports (1,0)^1 as durable to server 2's Raft core, even if it is not.
+ *   compact 1 (3,0)           Removes server 1's batches up to (3,0), as compaction would.
+ *   report 2 (1,0)^1          Reports (1,0)^1 to server 2 as durable, even if it is not.
  *   log 1                     Prints the log of server 1.
  *   state 1                   Prints the Raft state of server 1.
  */

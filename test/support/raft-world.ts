@@ -196,7 +196,7 @@ export class RaftWorld {
    */
   stabilize(accept: (packet: Packet) => boolean = () => true): void {
     for (let round = 0; ; round += 1) {
-      invariant(round < 2000, 'the servers come to rest');
+      invariant(round < 2000, 'the servers eventually stop sending messages');
       const index = this.pool.findIndex(accept);
       if (index < 0) return;
       this.deliverAt(index);

@@ -123,7 +123,7 @@ export class ResumingReader {
       for (const record of iterateRecords(batch)) {
         if (record.offset < this.next) continue;
         if (record.offset !== this.next) {
-          this.violations.push(`wanted ${this.next}, got ${record.offset}`);
+          this.violations.push(`expected offset ${this.next}, but got ${record.offset}`);
         }
         this.values.push(new TextDecoder().decode(record.value));
         this.next = record.offset + 1;
@@ -139,7 +139,9 @@ export class ResumingReader {
       this.next = continuity.from;
     } else {
       if (continuity.from !== this.next) {
-        this.violations.push(`at ${this.next}, told of a gap from ${continuity.from}`);
+        this.violations.push(
+          `at offset ${this.next}, the reader was notified of a gap from ${continuity.from}`,
+        );
       }
       this.next = continuity.to;
     }

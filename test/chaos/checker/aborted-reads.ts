@@ -18,7 +18,8 @@ export function findAbortedReads(history: readonly Event[]): Violation[] {
     const { process, log } = event;
     for (const { offset, ids } of event.runs) {
       for (const [at, id] of ids.entries()) {
-        const why = sentTo.get(id) === log ? refused.has(id) && 'refused' : 'not sent there';
+        const why =
+          sentTo.get(id) === log ? refused.has(id) && 'refused' : 'not sent to that partition';
         if (why === false) continue;
         const text = `${process} polled record ${id} at ${offset + at}, which was ${why}`;
         violations.push({ kind: 'aborted-read', log, text });

@@ -24,7 +24,7 @@ export function findCommitFaults(history: readonly Event[]): Violation[] {
       const { group, log, offset } = event;
       const end = polledEnd.get(`${group} ${log}`) ?? 0;
       if (offset > end) {
-        const text = `${group} committed ${offset} and has polled up to ${end}`;
+        const text = `${group} committed offset ${offset}, but has only polled up to ${end}`;
         violations.push({ kind: 'commit-of-unread', log, text });
       }
       raise(known, `${group} ${log}`, offset);
@@ -33,7 +33,7 @@ export function findCommitFaults(history: readonly Event[]): Violation[] {
       const { process, group, log, offset } = event;
       const least = whenAsked.get(process)?.get(`${group} ${log}`);
       if (least !== undefined && (offset === null || offset < least)) {
-        const text = `${group} had committed ${least}, and ${process} is told ${offset}`;
+        const text = `${group} had committed offset ${least}, but ${process} fetched the committed offset ${offset}`;
         violations.push({ kind: 'commit-went-back', log, text });
       }
       if (offset !== null) raise(known, `${group} ${log}`, offset);

@@ -52,13 +52,13 @@ function missedBy({ reader, log, start, end, ids }: Reading, place: RecordOffset
   const violations: Violation[] = [];
   for (const [id, offset] of place.offsetOf) {
     const isWithin = offset >= start && offset < end;
-    const text = `record ${id} is at ${offset}; ${reader} read ${start} to ${end} without it`;
+    const text = `record ${id} is at offset ${offset}, but ${reader} read offsets ${start} to ${end} without receiving it`;
     if (isWithin && ids.get(offset) !== id) violations.push({ kind: 'lost-write', log, text });
     if (offset >= end) violations.push({ kind: 'unseen', log, text });
   }
   for (let offset = start; offset < end; offset += 1) {
     if (ids.has(offset) || place.idAt.has(offset)) continue;
-    violations.push({ kind: 'unseen', log, text: `${reader} found nothing at ${offset}` });
+    violations.push({ kind: 'unseen', log, text: `${reader} found no record at offset ${offset}` });
   }
   return violations;
 }
@@ -66,7 +66,7 @@ function missedBy({ reader, log, start, end, ids }: Reading, place: RecordOffset
 function withoutOffset(log: string, place: RecordOffsets): Violation[] {
   return [...place.acknowledged]
     .filter((id) => !place.offsetOf.has(id))
-    .map((id) => ({ kind: 'unseen', log, text: `record ${id} was acknowledged, never polled` }));
+    .map((id) => ({ kind: 'unseen', log, text: `record ${id} was acknowledged but never polled` }));
 }
 
 function readingsOf(history: readonly Event[]): Reading[] {

@@ -28,7 +28,7 @@ export function findOutOfOrder(history: readonly Event[]): Violation[] {
     const { process, log, first, count, offset } = event;
     const floor = sent.get(first)?.floor ?? 0;
     if (offset < floor) {
-      const text = `record ${first} is at ${offset}, and ${floor - 1} was acknowledged before it was sent`;
+      const text = `record ${first} is at offset ${offset}, but offset ${floor - 1} was acknowledged before the record was sent`;
       violations.push({ kind: 'out-of-order', log, text });
     }
     endOf.set(log, Math.max(endOf.get(log) ?? 0, offset + count));
@@ -48,7 +48,7 @@ function disorderOf(key: string, receipts: { first: number; offset: number }[]):
   for (const [at, receipt] of byCall.entries()) {
     const before = byCall[at - 1];
     if (before === undefined || receipt.offset > before.offset) continue;
-    const text = `${process} sent ${before.first} before ${receipt.first}, which are at ${before.offset} and ${receipt.offset}`;
+    const text = `${process} sent record ${before.first} before record ${receipt.first}, but their offsets are ${before.offset} and ${receipt.offset}`;
     violations.push({ kind: 'out-of-order', log, text });
   }
   return violations;

@@ -65,11 +65,14 @@ function note(
   if (offsetBefore === undefined) place.offsetOf.set(id, offset);
   if (idBefore === undefined) place.idAt.set(offset, id);
   if (idBefore !== undefined && idBefore !== id) {
-    const text = `offset ${offset} is of record ${idBefore}, and of record ${id}`;
+    const text = `offset ${offset} holds both record ${idBefore} and record ${id}`;
     return { kind: 'inconsistent-offset', text };
   }
   if (offsetBefore !== undefined && offsetBefore !== offset) {
-    return { kind: 'duplicate', text: `record ${id} is at ${offsetBefore}, and at ${offset}` };
+    return {
+      kind: 'duplicate',
+      text: `record ${id} is at both offset ${offsetBefore} and offset ${offset}`,
+    };
   }
   return undefined;
 }

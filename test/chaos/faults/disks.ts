@@ -68,11 +68,11 @@ export const failingSync: Fault = {
     fleet.allowEnd(victim);
     const hasFailed = await failSync(world, victim, nth);
     const losesPower = random.chance(0.5);
-    const then = losesPower ? 'then a power cut of it' : 'then restarted';
+    const then = losesPower ? 'then it loses power' : 'then restarted';
     return {
       text: hasFailed
-        ? `EIO for fdatasync ${nth} of a thread of broker ${victim}, ${then}`
-        : `no fdatasync ${nth} of broker ${victim} within ${INJECTED_MS_MAX} ms, ${then}`,
+        ? `fdatasync call ${nth} in a thread of broker ${victim} fails with EIO, ${then}`
+        : `fdatasync call ${nth} of broker ${victim} did not happen within ${INJECTED_MS_MAX} ms, ${then}`,
       end: async () => {
         if (losesPower) await cutPower(world, [victim]);
         else await recover(world, victim);

@@ -26,7 +26,10 @@ export const delay: Fault = {
     const most = least + random.integer(SLOW_MS.least, SLOW_MS.most);
     const links = network.links();
     for (const link of links) link.delay(least, most);
-    return { text: `${least} to ${most} ms between brokers`, end: healing(links, false) };
+    return {
+      text: `${least} to ${most} ms of latency between brokers`,
+      end: healing(links, false),
+    };
   },
 };
 
@@ -41,7 +44,7 @@ export const reorder: Fault = {
     const timer = setInterval(() => anyOf(random, links).tear(), everyMs);
     const heal = healing(links, false);
     return {
-      text: `0 to ${SLOW_MS.most} ms between brokers, a connection torn every ${everyMs} ms`,
+      text: `0 to ${SLOW_MS.most} ms of latency between brokers, and a connection is cut every ${everyMs} ms`,
       end: () => {
         clearInterval(timer);
         heal();
@@ -59,7 +62,7 @@ export const oneWay: Fault = {
     link.hold(from! < to! ? 'there' : 'back');
     const isLost = random.chance(0.5);
     return {
-      text: `nothing from ${from} to ${to} (${fate(isLost)} in the end)`,
+      text: `traffic from ${from} to ${to} is blocked (${fate(isLost)} in the end)`,
       end: healing([link], isLost),
     };
   },
@@ -74,7 +77,10 @@ export const partialPartition: Fault = {
     const link = network.between(a!, b!);
     link.hold('there', 'back');
     const isLost = random.chance(0.5);
-    return { text: `${a} apart from ${b} (${fate(isLost)})`, end: healing([link], isLost) };
+    return {
+      text: `network partition between ${a} and ${b} (${fate(isLost)})`,
+      end: healing([link], isLost),
+    };
   },
 };
 
@@ -86,7 +92,7 @@ export const isolate: Fault = {
     const links = network.links(victim);
     for (const link of links) link.hold('there', 'back');
     const isLost = random.chance(0.5);
-    return { text: `broker ${victim} alone (${fate(isLost)})`, end: healing(links, isLost) };
+    return { text: `broker ${victim} is isolated (${fate(isLost)})`, end: healing(links, isLost) };
   },
 };
 
@@ -97,7 +103,7 @@ export const fullPartition: Fault = {
     const links = network.links();
     for (const link of links) link.hold('there', 'back');
     const isLost = random.chance(0.5);
-    return { text: `every broker alone (${fate(isLost)})`, end: healing(links, isLost) };
+    return { text: `every broker is isolated (${fate(isLost)})`, end: healing(links, isLost) };
   },
 };
 

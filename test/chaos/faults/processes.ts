@@ -31,7 +31,7 @@ export const pause: Fault = {
   begin: async ({ world: { fleet, topics }, random }) => {
     const victim = await fleet.pickVictim(random, topics);
     fleet.pause(victim);
-    return { text: `broker ${victim} stands still (SIGSTOP)`, end: () => fleet.resume(victim) };
+    return { text: `broker ${victim} is paused (SIGSTOP)`, end: () => fleet.resume(victim) };
   },
 };
 
@@ -69,7 +69,7 @@ export const restartStorm: Fault = {
       shuffled(random, fleet.nodeIds).map((nodeId) => storm({ world, random }, nodeId)),
     );
     const count = counts.reduce((sum, one) => sum + one, 0);
-    return { text: `storm of ${count} kills and starts of all brokers`, end: DONE };
+    return { text: `${count} rapid kills and restarts of all brokers`, end: DONE };
   },
 };
 

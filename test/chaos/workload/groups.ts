@@ -68,7 +68,7 @@ export class OurMember implements Client {
       around.reportProblem(`${name} crashed: ${showError(payload.error)}`),
     );
     this.consumer.on(events.GAP, ({ payload }) =>
-      around.reportProblem(`${name} is told of a gap: ${JSON.stringify(payload)}`),
+      around.reportProblem(`${name} was notified of a gap: ${JSON.stringify(payload)}`),
     );
     this.running = this.run(around, { name, group, topic });
   }
@@ -216,7 +216,9 @@ async function ask(
     }
   } catch (error) {
     if (!(error instanceof BrokerError) || !error.retriable) {
-      reportProblem(`${name} could not ask for the commits of ${group}: ${showError(error)}`);
+      reportProblem(
+        `${name} could not fetch the committed offsets of ${group}: ${showError(error)}`,
+      );
     }
   } finally {
     await client.close();

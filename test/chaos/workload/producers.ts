@@ -162,7 +162,7 @@ export class KafkaJSProducer implements Client {
           const receipts = await producer.send({ topic, messages, timeout: 5000 });
           // If the partition moves during a send, kafkajs can drop the batch and still resolve,
           // with an empty result. Treat that as a failed send.
-          if (receipts.length === 0) throw new Error('kafkajs names no partition');
+          if (receipts.length === 0) throw new Error('kafkajs returned no partition');
           return receipts[0]?.baseOffset;
         }, false);
         await sleep(PAUSE_MS);

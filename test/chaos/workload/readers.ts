@@ -34,7 +34,7 @@ export class Follower implements Client {
       reportProblem(`${name} crashed: ${showError(payload.error)}`),
     );
     this.consumer.on(events.GAP, ({ payload }) =>
-      reportProblem(`${name} is told of a gap: ${JSON.stringify(payload)}`),
+      reportProblem(`${name} was notified of a gap: ${JSON.stringify(payload)}`),
     );
     for (const { topic, partition } of logs) {
       const log = showTopicPartition({ topic, partition });

@@ -51,7 +51,7 @@ const MARKS: readonly Mark[] = [
 
 export const batch: Target = {
   name: 'batch',
-  what: 'validateIncomingBatch, then the records; what was taken can be read, and built again from its records',
+  what: 'validateIncomingBatch; an accepted batch can be read, and rebuilt from its records',
   refusals: [MalformedBytes, BrokerError, CodecMissing],
   weight: 160,
   seeds: () => {
@@ -61,17 +61,20 @@ export const batch: Target = {
   run: (input) => {
     const header = validateIncomingBatch(input, LIMITS);
     if (!crcIsTrue(input))
-      throw new Finding('differential', 'a batch was taken with a false checksum');
+      throw new Finding('differential', 'a batch with an invalid checksum was accepted');
     const compression = header.attributes & COMPRESSION_MASK;
     const records = readTaken(input);
     if (records.length !== header.recordsCount) {
-      throw new Finding('differential', `${header.recordsCount} records became ${records.length}`);
+      throw new Finding(
+        'differential',
+        `the header declares ${header.recordsCount} records, but ${records.length} were read`,
+      );
     }
     if (compression === 0) requireProportion(records, input);
     // Skip the round-trip check if a timestamp is above 2^53. Such a timestamp is rounded when it
     // is decoded, and BatchBuilder cannot encode it.
     if (records.every(({ timestampMs }) => Number.isSafeInteger(timestampMs))) {
-      requireSame(records, rebuilt(records), 'the records built again');
+      requireSame(records, rebuilt(records), 'the rebuilt records');
     }
     stampLogAppendTime(input, LIMITS.nowMs);
     return accepted(
@@ -141,7 +144,7 @@ function headered(records: Parameters<BatchBuilder['append']>[0][]): Uint8Array 
 /** Raft's control entries, which also arrive from other brokers and from files. */
 export const marker: Target = {
   name: 'marker',
-  what: 'decodeMarker; encoded again it is the same',
+  what: 'decodeMarker, with a round trip',
   refusals: [MalformedBytes],
   weight: 60,
   seeds: () =>

@@ -78,7 +78,7 @@ async function requests(): Promise<readonly Seed[]> {
 
 export const clusterRequest: Target = {
   name: 'cluster-request',
-  what: 'readOperation; a permission that is kept as an entry is read as the same',
+  what: 'readOperation; a permission survives a round trip through its stored entry',
   refusals: [BrokerError],
   weight: 60,
   seeds: requests,

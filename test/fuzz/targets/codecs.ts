@@ -50,7 +50,7 @@ async function seedsOf(type: Type): Promise<Seed[]> {
 function codecTarget(name: string, type: Type): Target {
   return {
     name: `codec-${name}`,
-    what: `decompressBatch of ${name}, never more than its bound`,
+    what: `decompressBatch with ${name}; the output never exceeds the size limit`,
     refusals: [KafkaJSError, MalformedBytes],
     weight: 3,
     inputBytesMax: 8192,
@@ -59,10 +59,10 @@ function codecTarget(name: string, type: Type): Target {
       const batch = await decompressBatch(replaceRecords(PLAIN, input, type), toBytes, BYTES_MAX);
       const bytes = batch.length - BATCH_HEADER_BYTES;
       if (bytes > BYTES_MAX)
-        throw new Finding('allocation', `${bytes} bytes, at most ${BYTES_MAX}`);
+        throw new Finding('allocation', `${bytes} bytes exceed the limit of ${BYTES_MAX}`);
       const again = decompressRecords(type, input, BYTES_MAX + 128 * 1024);
       if (Buffer.compare(again, batch.subarray(BATCH_HEADER_BYTES)) !== 0) {
-        throw new Finding('differential', 'the broker reads other records');
+        throw new Finding('differential', 'the broker reads different records');
       }
       return accepted(`2^${Math.ceil(Math.log2(bytes + 1))} bytes`);
     },

@@ -27,7 +27,7 @@ const RECORD = {
 
 export const messageFilter: Target = {
   name: 'console-filter',
-  what: 'parseFilter of the search field, and its answer for a record',
+  what: 'parseFilter for the search field, and the result of applying the filter to a record',
   refusals: [FilterError],
   weight: 20,
   inputBytesMax: 1200,
@@ -48,7 +48,7 @@ export const messageFilter: Target = {
 
 export const messageJson: Target = {
   name: 'console-json',
-  what: 'jsonLines and valuesAt of a value; JSON.parse takes the same texts',
+  what: 'jsonLines and valuesAt on a value; JSON.parse accepts the same inputs',
   refusals: [],
   weight: 20,
   inputBytesMax: 3000,

@@ -136,7 +136,7 @@ const KINDS: readonly FileKind[] = [
 /** The first byte selects the file type. */
 export const logFiles: Target = {
   name: 'log-files',
-  what: 'log-start, rewrite, swap, clean-stop, producer-state, compacted; encoded again they are the same',
+  what: 'the log-start, rewrite, swap, clean-stop, producer-state and compacted files, with a round trip',
   refusals: [LogDamage],
   weight: 80,
   seeds: () =>
@@ -168,7 +168,7 @@ function sampleSegment(): Segment {
 /** The input is the two-byte length of `.index`, followed by `.index` and `.timeindex`. */
 export const indexFiles: Target = {
   name: 'index-files',
-  what: 'decodeIndexFiles (segment summary, epochs, offset and time index); encoded again they are the same',
+  what: 'decodeIndexFiles (segment summary, epochs, offset and time index), with a round trip',
   refusals: [LogDamage],
   weight: 80,
   seeds: () => {
@@ -214,7 +214,7 @@ const [HEADER_BYTES, SYNC_MARK_AT, SYNC_MARK_BYTES, BLOCKS_AT] = [16, 4096, 12, 
  */
 export const hardState: Target = {
   name: 'hard-state',
-  what: 'decodeHardStateFile; what it gives, written anew, is the same',
+  what: 'decodeHardStateFile, with a round trip',
   refusals: [StorageRefused],
   weight: 20,
   seeds: () => {
@@ -305,7 +305,7 @@ const META: MetaProperties = {
 
 export const metaProperties: Target = {
   name: 'meta-properties',
-  what: 'decodeMeta; encoded again it is the same',
+  what: 'decodeMeta, with a round trip',
   refusals: [StorageRefused],
   weight: 40,
   seeds: () => [seedOf(encodeMeta(META)), seedOf(encodeMeta({ ...META, voters: [] }))],
@@ -321,7 +321,7 @@ const START = { start: 7, startId: META.clusterId, mark: 2 };
 
 export const startsFile: Target = {
   name: 'starts-file',
-  what: 'decodeStarts; encoded again it is the same',
+  what: 'decodeStarts, with a round trip',
   refusals: [StorageRefused],
   weight: 20,
   seeds: () => {
@@ -333,7 +333,7 @@ export const startsFile: Target = {
   },
   run: (input) => {
     const file = decodeStarts(input, '/data/starts');
-    requireSame(file, decodeStarts(encodeStarts(file), '/data/starts'), 'what is known of starts');
+    requireSame(file, decodeStarts(encodeStarts(file), '/data/starts'), 'the decoded starts file');
     return accepted(`${Math.min(file.own.length, 3)} starts`);
   },
   repair: repairText,

@@ -61,7 +61,7 @@ const OPERATIONS: ForwardedOperations = {
 
 export const forwardRequest: Target = {
   name: 'forward-request',
-  what: 'handleForwarded over operations that say yes: every answer can be read, and says by name what is wrong',
+  what: 'handleForwarded with operations that always succeed: every response can be decoded, and errors are named',
   refusals: [],
   weight: 60,
   seeds: () => frameSeeds('peer', 'flotilla.peer.v1', 'ForwardRequest', TOPIC_ID),
@@ -70,7 +70,7 @@ export const forwardRequest: Target = {
     const { error, response } = ForwardResponse.decode(answer.body);
     if (!error) return accepted(String(response));
     if (error.name !== 'UNKNOWN_SERVER_ERROR') return refused(String(error.name));
-    throw new Finding('exception', `answered with: ${error.message}`);
+    throw new Finding('exception', `the response was: ${error.message}`);
   },
 };
 
@@ -93,7 +93,7 @@ const QUESTIONS: readonly ((remote: RemoteBroker) => Promise<unknown>)[] = [
 
 export const forwardResponse: Target = {
   name: 'forward-response',
-  what: 'RemoteBroker, asked everything: it takes the answer, or says in a typed error that it cannot',
+  what: 'every method of RemoteBroker: it either accepts the response or throws a typed error',
   refusals: [],
   weight: 60,
   seeds: () => frameSeeds('peer', 'flotilla.peer.v1', 'ForwardResponse'),

@@ -45,7 +45,10 @@ export const clientFrame: Target = {
     comparePieces(input, frame);
     if (envelope.kind === 'refused') return accepted(`refused ${envelope.why}`);
     if (frame[envelope.kind] === null || frame[envelope.kind] === undefined) {
-      throw new Finding('differential', `the envelope says ${envelope.kind}, the body has none`);
+      throw new Finding(
+        'differential',
+        `the envelope has kind ${envelope.kind}, but the body has no kind`,
+      );
     }
     return accepted(envelope.kind);
   },
@@ -92,12 +95,15 @@ export function withBothRuntimes<T extends object>(
     ours = decode(input);
   } catch (error) {
     if (theirs === undefined) throw error;
-    throw new Finding('differential', `only the tables read it; ${(error as Error).message}`);
+    throw new Finding(
+      'differential',
+      `only the table-driven decoder accepts the frame; ${(error as Error).message}`,
+    );
   }
   if (theirs === undefined) {
     const why = (refusal as Error).message;
     if (STRICTER.test(why)) throw new MalformedBytes(why);
-    throw new Finding('differential', `only the generated code reads it; ${why}`);
+    throw new Finding('differential', `only the generated decoder accepts the frame; ${why}`);
   }
   requireProportion(ours, input);
   const [first, second] = [code.encode(ours).finish(), table.encode(theirs).finish()];
@@ -115,5 +121,8 @@ function comparePieces(input: Uint8Array, frame: ClientFrame): void {
   const again = message.decode();
   const { ClientFrame: code } = flotilla.v1;
   if (isSameBytes(code.encode(again).finish(), code.encode(frame).finish())) return;
-  throw new Finding('differential', `cut at ${cut} it is ${show(again)}`);
+  throw new Finding(
+    'differential',
+    `when split at byte ${cut}, the frame decodes to ${show(again)}`,
+  );
 }

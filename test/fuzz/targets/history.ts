@@ -21,7 +21,7 @@ const EVENTS = [
 
 export const historyFile: Target = {
   name: 'history-file',
-  what: 'textOfLine and decodeEvent: what they take is the same when it is written again, and can be shown',
+  what: 'textOfLine and decodeEvent: an accepted event survives a round trip and can be displayed',
   refusals: [],
   weight: 20,
   seeds: () => [seedOf(encodeLines(EVENTS.map(encodeEvent)))],

@@ -120,7 +120,7 @@ export const httpEvent: Target = {
     const [first, ...lines] = namedEvent('data', text).split(/\r\n|\r|\n/);
     const data = lines.slice(0, -2);
     if (first !== 'event: data' || data.some((line) => !line.startsWith('data:'))) {
-      throw new Finding('differential', 'the text has escaped from its event');
+      throw new Finding('differential', 'part of the text is outside the data lines of its event');
     }
     const decoded = data.map((line) => line.replace(/^data: ?/, '')).join('\n');
     requireSame(decoded, text.replaceAll(/\r\n?/g, '\n'), 'the text');

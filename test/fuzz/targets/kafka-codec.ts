@@ -36,7 +36,7 @@ const CALL_BYTES = 4;
 
 export const kafkaRequest: Target = {
   name: 'kafka-request',
-  what: 'decodeRequest of every API and version; encoded again it is the same',
+  what: 'decodeRequest for every API and version, with a round trip',
   refusals: [MalformedBytes],
   weight: 120,
   seeds: () => [...goldenRequests(), ...requestSeeds()],
@@ -53,7 +53,7 @@ export const kafkaRequest: Target = {
 
 export const kafkaResponse: Target = {
   name: 'kafka-response',
-  what: 'decodeResponse of every API and version, as our client half reads it; encoded again it is the same',
+  what: 'decodeResponse for every API and version, as our Kafka client reads it, with a round trip',
   refusals: [MalformedBytes],
   weight: 100,
   seeds: responseSeeds,

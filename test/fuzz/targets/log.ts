@@ -150,7 +150,7 @@ async function readAll(log: SegmentedLog): Promise<number> {
     if (!isSamePosition(entry.prev, at)) {
       throw new Finding(
         'differential',
-        `an entry at ${showPosition(entry.prev)}, not ${showPosition(at)}`,
+        `an entry starts at ${showPosition(entry.prev)} instead of ${showPosition(at)}`,
       );
     }
     at = entry.end;
@@ -163,7 +163,7 @@ async function readAll(log: SegmentedLog): Promise<number> {
 
 export const logRecovery: Target = {
   name: 'log-recovery',
-  what: 'recovery of a whole directory (segments, seals, indexes, epochs, checkpoints); what opens can be read, written and opened again',
+  what: 'recovery of a whole directory (segments, seals, indexes, epochs, checkpoints); a log that opens can be read, written and reopened',
   // MalformedBytes is an expected error here. The fuzzer can create invalid records with a valid
   // checksum, and a lookup by timestamp throws when it decodes them. A real log cannot contain such
   // records, because the broker rejects them when they are produced.
@@ -183,14 +183,20 @@ export const logRecovery: Target = {
       await write(log, recorder, [maker.termStart(), maker.batch()]);
     }
     if (recorder.failures.length > 0) {
-      throw new Finding('differential', `opened, and cannot be written: ${recorder.failures[0]}`);
+      throw new Finding(
+        'differential',
+        `the log opened but cannot be written: ${recorder.failures[0]}`,
+      );
     }
     const end = log.lastPosition;
     await log.close();
     const again = await openLog(disk);
     if (!isSamePosition(again.lastPosition, end)) {
       const [was, is] = [showPosition(end), showPosition(again.lastPosition)];
-      throw new Finding('round-trip', `it ended at ${was}, and at ${is} when opened again`);
+      throw new Finding(
+        'round-trip',
+        `the log ended at ${was}, but ends at ${is} after it was reopened`,
+      );
     }
     await again.close();
     return accepted(

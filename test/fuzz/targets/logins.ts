@@ -29,13 +29,13 @@ const decoder = new TextDecoder();
 /** An unauthenticated request must never reach the broker. */
 const UNTOUCHED = new Proxy({} as BrokerApi, {
   get: (_, method) => () => {
-    throw new Finding('differential', `a stranger reached ${String(method)}`);
+    throw new Finding('differential', `an unauthenticated client reached ${String(method)}`);
   },
 });
 
 export const unauthenticatedWs: Target = {
   name: 'ws-stranger',
-  what: 'a connection of the WebSocket door that has not logged in: no request of it reaches the broker',
+  what: 'an unauthenticated connection to the WebSocket listener: none of its requests reaches the broker',
   refusals: [FrameTooLong],
   weight: 3,
   seeds: () => {
@@ -73,7 +73,7 @@ export const unauthenticatedWs: Target = {
 /** The input is the Authorization, Cookie and Origin headers, one per line. */
 export const loginHeaders: Target = {
   name: 'login-headers',
-  what: 'Authorization header and cookie of a request: one token or password, or a refusal; no cookie of a foreign page',
+  what: 'the Authorization header and cookie of a request: they yield one token or password, or are rejected; cross-origin cookies are never used',
   refusals: [BrokerError],
   weight: 6,
   seeds: () =>
@@ -116,10 +116,10 @@ export const loginHeaders: Target = {
     const fields = shown.split('\u0001').map((field) => field.replace(/[\w.~+/=-]+$/, ''));
     const isBearer = fields.join('|') === 'OAUTHBEARER n,,|auth=Bearer ||';
     if (shown.startsWith('OAUTHBEARER') && !isBearer) {
-      throw new Finding('differential', `a token became ${JSON.stringify(shown)}`);
+      throw new Finding('differential', `a token was parsed as ${JSON.stringify(shown)}`);
     }
     if (shown !== '' && !authorization && origin === 'https://foreign.example') {
-      throw new Finding('differential', 'the cookie of a foreign page was used');
+      throw new Finding('differential', 'the cookie of a cross-origin request was used');
     }
     return accepted(shown.slice(0, 5));
   },
@@ -128,7 +128,7 @@ export const loginHeaders: Target = {
 /** Fuzzes the JSON in a token's `flotilla_grants` claim. */
 export const tokenGrants: Target = {
   name: 'token-grants',
-  what: 'claim flotilla_grants of a token: grants of known fields, or a refusal',
+  what: 'the flotilla_grants claim of a token: it yields grants with known fields, or is rejected',
   refusals: [BrokerError],
   weight: 6,
   seeds: () =>
@@ -141,7 +141,7 @@ export const tokenGrants: Target = {
     const target = { kind: 'topic', name: 'orders' } as const;
     const mayRead = isGranted(grants, 'read', target);
     if (!mayRead && isGranted(grants, 'all', target)) {
-      throw new Finding('differential', 'everything is granted, and not to read');
+      throw new Finding('differential', 'all operations are granted, but reading is not');
     }
     return accepted(`${mayRead} ${allowedKeysOf(grants, 'read', 'orders')?.prefixes.length}`);
   },

@@ -28,7 +28,7 @@ const PREFIX_BYTES = 8;
 
 export const peerHello: Target = {
   name: 'peer-hello',
-  what: 'decodeHello; encoded again it is the same',
+  what: 'decodeHello, with a round trip',
   refusals: [MalformedBytes],
   weight: 40,
   seeds: () =>
@@ -55,7 +55,7 @@ export const peerHello: Target = {
 
 export const peerFrame: Target = {
   name: 'peer-frame',
-  what: 'decodePeerFrame: all of Raft, beats, leaderships, forwarded requests; encoded again it is the same',
+  what: 'decodePeerFrame for all Raft messages, heartbeats, leadership updates and forwarded requests, with a round trip',
   refusals: [MalformedBytes],
   weight: 100,
   seeds: peerSeeds,

@@ -22,7 +22,7 @@ export function roundTrip<T>({
   return (input) => {
     const value = decode(input);
     requireProportion(value, input);
-    requireSame(value, decode(encode(value)), 'what was decoded');
+    requireSame(value, decode(encode(value)), 'the decoded value');
     return accepted(kindOf?.(value) ?? 'taken');
   };
 }

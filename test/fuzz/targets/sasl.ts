@@ -58,7 +58,7 @@ async function exchangeFor(letter: string): Promise<MechanismExchange> {
 /** The input is a letter that selects the mechanism, followed by one message per line. */
 export const saslMessages: Target = {
   name: 'sasl-messages',
-  what: 'the messages of SCRAM, PLAIN and OAUTHBEARER: only the right secret makes a client the user',
+  what: 'SCRAM, PLAIN and OAUTHBEARER messages: only the correct secret authenticates a client',
   refusals: [BrokerError],
   weight: 6,
   seeds: () =>
@@ -77,7 +77,7 @@ export const saslMessages: Target = {
       const message = end < 0 ? rest : rest.subarray(0, end);
       const { identity } = await exchange.answer(message);
       if (identity !== undefined && !/user|pencil|a\.b\.c/.test(Buffer.from(input).toString())) {
-        throw new Finding('differential', `${identity.name} came in without a secret`);
+        throw new Finding('differential', `${identity.name} authenticated without a secret`);
       }
       if (end < 0 || identity !== undefined) return accepted(`${round} ${identity !== undefined}`);
       rest = rest.subarray(end + 1);
@@ -94,7 +94,7 @@ const UNTOUCHED = new Proxy({} as LocalBroker, {
     if (part === 'own') return UNTOUCHED;
     if (part === 'hasModernGroups' || part === 'hasTransactions') return () => true;
     return () => {
-      throw new Finding('differential', `a stranger reached ${String(part)}`);
+      throw new Finding('differential', `an unauthenticated client reached ${String(part)}`);
     };
   },
 });
@@ -120,7 +120,7 @@ function requests(): Uint8Array[] {
 
 export const unauthenticatedKafka: Target = {
   name: 'kafka-stranger',
-  what: 'a connection to the Kafka listener that has not logged in: no request of it reaches the broker',
+  what: 'an unauthenticated connection to the Kafka listener: none of its requests reaches the broker',
   refusals: [FrameTooLong],
   weight: 3,
   seeds: () => conversations(requests().map((bytes) => seedOf(bytes))),

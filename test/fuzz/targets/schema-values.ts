@@ -78,7 +78,7 @@ function outcomeOf(shown: readonly (string | undefined)[]): ReturnType<typeof ac
 
 export const schemaValue: Target = {
   name: 'schema-value',
-  what: 'showRegistered of Avro and Protobuf: JSON, or the reason why not',
+  what: 'showRegistered with Avro and Protobuf values: it returns JSON or explains why it cannot',
   refusals: [],
   weight: 10,
   inputBytesMax: 3000,
@@ -101,7 +101,7 @@ export const schemaValue: Target = {
 
 export const schemaText: Target = {
   name: 'schema-text',
-  what: 'showRegistered with a mutated Avro or Protobuf schema: JSON, or the reason why not',
+  what: 'showRegistered with a mutated Avro or Protobuf schema: it returns JSON or explains why it cannot',
   refusals: [],
   weight: 3,
   inputBytesMax: 3000,

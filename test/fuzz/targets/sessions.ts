@@ -92,7 +92,7 @@ function requireNoFault(errors: readonly { event: string; fields: unknown }[]): 
 
 export const kafkaSession: Target = {
   name: 'kafka-session',
-  what: 'a whole connection to the Kafka listener: framing, every handler, every answer can be decoded',
+  what: 'a whole connection to the Kafka listener, covering framing and every handler; every response can be decoded',
   refusals: [FrameTooLong],
   weight: 3,
   seeds: () => {
@@ -137,10 +137,14 @@ function checkAnswer(answer: Uint8Array, asked: readonly Uint8Array[]): void {
     } catch (error) {
       if (frame !== requests.at(-1)) continue;
       const call = `${request.name} ${request.version}`;
-      throw new Finding('round-trip', `the answer of ${call}: ${(error as Error).message}`, error);
+      throw new Finding(
+        'round-trip',
+        `the response to ${call}: ${(error as Error).message}`,
+        error,
+      );
     }
   }
-  throw new Finding('differential', 'an answer to nothing');
+  throw new Finding('differential', 'a response has no matching request');
 }
 
 function isAnswerOf(answer: Uint8Array, request: Uint8Array): boolean {
@@ -151,7 +155,7 @@ const HELLO = encodeRequest(900_001, { hello: { protocolVersionMin: 1, protocolV
 
 export const wsSession: Target = {
   name: 'ws-session',
-  what: 'a whole connection of the WebSocket door behind its hello: every request, subscriptions, groups; every answer can be decoded',
+  what: 'a whole connection to the WebSocket listener after the handshake, covering every request, subscriptions and groups; every response can be decoded',
   refusals: [FrameTooLong],
   weight: 3,
   seeds: () =>

@@ -98,7 +98,7 @@ const ANSWERS: readonly CoordinatorAnswer[] = [
 
 export const shareRequest: Target = {
   name: 'share-request',
-  what: 'decodeCall, and with it decodeShareRequest; encoded again it is the same',
+  what: 'decodeCall, including decodeShareRequest, with a round trip',
   refusals: [MalformedBytes],
   weight: 40,
   seeds: () => CALLS.map(encodeCall).map(withMarks),
@@ -107,7 +107,7 @@ export const shareRequest: Target = {
 
 export const shareResponse: Target = {
   name: 'share-response',
-  what: 'decodeAnswer, and with it decodeShareResponse; encoded again it is the same',
+  what: 'decodeAnswer, including decodeShareResponse, with a round trip',
   refusals: [MalformedBytes],
   weight: 30,
   seeds: () => ANSWERS.map(encodeAnswer).map(withMarks),
@@ -116,7 +116,7 @@ export const shareResponse: Target = {
 
 export const shareState: Target = {
   name: 'share-state',
-  what: 'decodeDelivery; encoded again it is the same',
+  what: 'decodeDelivery, with a round trip',
   refusals: [MalformedBytes],
   weight: 20,
   seeds: () => [withMarks(STATE)],
@@ -125,7 +125,7 @@ export const shareState: Target = {
 
 export const shareSnapshot: Target = {
   name: 'share-snapshot',
-  what: 'GroupImage.fromSnapshot with the records of a share group; the snapshot of the image is the image',
+  what: 'GroupImage.fromSnapshot with the records of a share group; the image survives a snapshot round trip',
   refusals: [MalformedBytes, GroupLogTooNew],
   weight: 30,
   seeds: () => {

@@ -53,7 +53,7 @@ const EXPIRATION_MS = 1000;
 
 export const producerTable: Target = {
   name: 'producer-table',
-  what: 'decodeProducerTable; encoded again it is the same',
+  what: 'decodeProducerTable, with a round trip',
   refusals: [MalformedBytes],
   weight: 60,
   seeds: () => [
@@ -112,7 +112,7 @@ const OFFSET = { offset: 4_294_967_298, leaderEpoch: 5, metadata: 'm', committed
 /** The input is a length-prefixed key followed by the value. A missing value is a tombstone. */
 export const offsetsRecord: Target = {
   name: 'offsets-record',
-  what: 'GroupImage.replay of __consumer_offsets; the snapshot of the image is the image',
+  what: 'GroupImage.replay of __consumer_offsets; the image survives a snapshot round trip',
   refusals: [MalformedBytes, GroupLogTooNew],
   weight: 60,
   seeds: () => [
@@ -143,7 +143,7 @@ function recordSeed(key: Uint8Array, value: Uint8Array): Seed {
 
 export const offsetsSnapshot: Target = {
   name: 'offsets-snapshot',
-  what: 'GroupImage.fromSnapshot; the snapshot of the image is the image',
+  what: 'GroupImage.fromSnapshot; the image survives a snapshot round trip',
   refusals: [MalformedBytes, GroupLogTooNew],
   weight: 40,
   seeds: () => {
@@ -164,7 +164,7 @@ export const offsetsSnapshot: Target = {
 
 export const groupRequest: Target = {
   name: 'group-request',
-  what: 'decodeGroupRequest; encoded again it is the same',
+  what: 'decodeGroupRequest, with a round trip',
   refusals: [MalformedBytes],
   weight: 60,
   seeds: () => frameSeeds('group', 'flotilla.group.v1', 'GroupRequest'),
@@ -173,7 +173,7 @@ export const groupRequest: Target = {
 
 export const groupResponse: Target = {
   name: 'group-response',
-  what: 'decodeGroupResponse; encoded again it is the same',
+  what: 'decodeGroupResponse, with a round trip',
   refusals: [MalformedBytes],
   weight: 60,
   seeds: () => frameSeeds('group', 'flotilla.group.v1', 'GroupResponse'),
@@ -203,7 +203,7 @@ function sampleMetadata(): Metadata {
 
 export const metadataRecord: Target = {
   name: 'metadata-record',
-  what: 'decodeRecord of the metadata log; encoded again it is the same',
+  what: 'decodeRecord of the metadata log, with a round trip',
   refusals: [MalformedBytes, MetadataTooNew],
   weight: 60,
   seeds: () => sampleMetadata().log.map(withMarks),
@@ -212,7 +212,7 @@ export const metadataRecord: Target = {
 
 export const metadataSnapshot: Target = {
   name: 'metadata-snapshot',
-  what: 'decodeSnapshot of the metadata; encoded again it is the same',
+  what: 'decodeSnapshot of the metadata, with a round trip',
   refusals: [MalformedBytes, MetadataTooNew],
   weight: 40,
   seeds: () => [withMarks(sampleMetadata().image.snapshot())],
@@ -221,7 +221,7 @@ export const metadataSnapshot: Target = {
 
 export const metadataRequest: Target = {
   name: 'metadata-request',
-  what: 'decodeMetadataRequest, which comes from another broker; encoded again it is the same',
+  what: 'decodeMetadataRequest for requests from other brokers, with a round trip',
   refusals: [MalformedBytes],
   weight: 40,
   seeds: () => frameSeeds('metadata', 'flotilla.metadata.v1', 'MetadataRequest'),
@@ -230,7 +230,7 @@ export const metadataRequest: Target = {
 
 export const metadataResponse: Target = {
   name: 'metadata-response',
-  what: 'decodeMetadataResponse; encoded again it is the same',
+  what: 'decodeMetadataResponse, with a round trip',
   refusals: [MalformedBytes],
   weight: 40,
   seeds: () => frameSeeds('metadata', 'flotilla.metadata.v1', 'MetadataResponse'),
@@ -239,7 +239,7 @@ export const metadataResponse: Target = {
 
 export const memberMetadata: Target = {
   name: 'member-metadata',
-  what: 'decodeMemberMetadata of other members of a group; encoded again it is the same',
+  what: 'decodeMemberMetadata for metadata from other group members, with a round trip',
   refusals: [MalformedBytes],
   weight: 30,
   seeds: () => [seedOf(SUBSCRIPTION)],
@@ -248,7 +248,7 @@ export const memberMetadata: Target = {
 
 export const memberAssignment: Target = {
   name: 'member-assignment',
-  what: 'decodeMemberAssignment of the leader of a group; encoded again it is the same',
+  what: 'decodeMemberAssignment for assignments from the group leader, with a round trip',
   refusals: [MalformedBytes],
   weight: 30,
   seeds: () => [seedOf(ASSIGNMENT), seedOf(new Uint8Array(0))],

@@ -47,7 +47,7 @@ const EVERYTHING = readFileSync(new URL('../../../config/broker.yaml', import.me
 
 export const yamlConfig: Target = {
   name: 'config-yaml',
-  what: 'parseBrokerConfig of a YAML file; what it shows of itself is read as the same',
+  what: 'parseBrokerConfig of a YAML file; the printed config parses to the same config',
   refusals: [ConfigError],
   weight: 3,
   inputBytesMax: 3000,
@@ -63,7 +63,7 @@ export const yamlConfig: Target = {
   run: (input) => {
     const config = parseBrokerConfig(decoder.decode(input), 'broker.yaml');
     const shown = showConfig(config).split('\n').slice(1, -1);
-    if (shown.length === 0) throw new Finding('round-trip', 'a configuration shows nothing');
+    if (shown.length === 0) throw new Finding('round-trip', 'the printed config is empty');
     return accepted(
       `${Object.values(config.origins).filter((from) => from !== 'default').length} set`,
     );
@@ -139,7 +139,7 @@ const PARSERS: readonly ((text: string) => unknown)[] = [
 /** The first character selects the parser. */
 export const commandArguments: Target = {
   name: 'cli-arguments',
-  what: 'the parsers behind the options of the command',
+  what: 'the parsers of the command-line options',
   refusals: [InvalidArgumentError],
   weight: 30,
   seeds: () =>
@@ -173,7 +173,7 @@ const ROUTES = {
 
 export const httpPath: Target = {
   name: 'http-path',
-  what: 'findRoute of a request line, and its answer',
+  what: 'findRoute for a request line, and the response',
   refusals: [],
   weight: 15,
   seeds: () =>
@@ -203,7 +203,7 @@ export const httpPath: Target = {
 /** The input is the bind address, the allowed origins, Origin and Host, one per line. */
 export const originHeaders: Target = {
   name: 'origin',
-  what: 'mayConnect and isHostAllowed: Origin and Host of a handshake; a foreign name is never let in',
+  what: 'mayConnect and isHostAllowed with the Origin and Host of a handshake; a name that is not allowed is never accepted',
   refusals: [],
   weight: 12,
   seeds: () =>
@@ -221,7 +221,10 @@ export const originHeaders: Target = {
     const connects = mayConnect(policy, origin, asked);
     const asks = isHostAllowed(policy, asked);
     if (connects && allowedOrigins.length === 0 && isForeign(origin, host)) {
-      throw new Finding('differential', `${origin} was let in at ${host} as ${asked}`);
+      throw new Finding(
+        'differential',
+        `origin ${origin} was accepted at ${host} with the Host header ${asked}`,
+      );
     }
     return accepted(`${connects} ${asks}`);
   },

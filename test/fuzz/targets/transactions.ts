@@ -49,7 +49,7 @@ const REQUESTS: readonly TransactionRequest[] = [
 
 export const transactionRequest: Target = {
   name: 'transaction-request',
-  what: 'decodeTransactionRequest; encoded again it is the same',
+  what: 'decodeTransactionRequest, with a round trip',
   refusals: [MalformedBytes],
   weight: 40,
   seeds: () => REQUESTS.map(encodeTransactionRequest).map(withMarks),
@@ -58,7 +58,7 @@ export const transactionRequest: Target = {
 
 export const transactionResponse: Target = {
   name: 'transaction-response',
-  what: 'decodeTransactionResponse; encoded again it is the same',
+  what: 'decodeTransactionResponse, with a round trip',
   refusals: [MalformedBytes],
   weight: 30,
   seeds: () => TRANSACTION_RESPONSES.map(encodeTransactionResponse).map(withMarks),
@@ -67,7 +67,7 @@ export const transactionResponse: Target = {
 
 export const transactionSnapshot: Target = {
   name: 'transaction-snapshot',
-  what: 'TransactionImage.fromSnapshot, and with it the records of __transaction_state; the snapshot of the image is the image',
+  what: 'TransactionImage.fromSnapshot, including the records of __transaction_state; the image survives a snapshot round trip',
   refusals: [MalformedBytes],
   weight: 40,
   seeds: () => {
@@ -83,7 +83,7 @@ export const transactionSnapshot: Target = {
 
 export const transactionMarker: Target = {
   name: 'transaction-marker',
-  what: 'decodeTransactionMarker; encoded again it is the same',
+  what: 'decodeTransactionMarker, with a round trip',
   refusals: [MalformedBytes],
   weight: 20,
   seeds: () => [seedOf(markerBatch(258, 'commit', 9)), seedOf(markerBatch(258, 'abort'))],

@@ -30,7 +30,7 @@ export async function brokers(side: Side): Promise<void> {
   });
   await side.ask('all topics', 'Metadata', 13, { topics: null });
   await inVersions(side, 'DescribeLogDirs', {
-    'a topic that is not there': () => ({ topics: [{ topic: 'nothing', partitions: [0] }] }),
+    'a topic that does not exist': () => ({ topics: [{ topic: 'nothing', partitions: [0] }] }),
   });
   await quorum(side);
   await users(side);
@@ -56,11 +56,11 @@ async function quorum(side: Side): Promise<void> {
     topics: [{ topicName, partitions: [{ partitionIndex }] }],
   });
   await inVersions(side, 'DescribeQuorum', {
-    'of the metadata': () => of(METADATA_TOPIC, 0),
+    'of the metadata partition': () => of(METADATA_TOPIC, 0),
     'of a partition that is not there': () => of(METADATA_TOPIC, 1),
     'of another topic': () => of('a', 0),
   });
-  await inVersions(side, 'UnregisterBroker', { 'that is not there': () => ({ brokerId: 9 }) });
+  await inVersions(side, 'UnregisterBroker', { 'an unknown broker': () => ({ brokerId: 9 }) });
   await inVersions(side, 'AddRaftVoter', {
     'that is one': () => ({
       clusterId: null,
@@ -101,7 +101,7 @@ async function users(side: Side): Promise<void> {
     'too few iterations': () => upsert({ iterations: 100 }),
     'too many iterations': () => upsert({ iterations: 1e6 }),
     'no name': () => upsert({ name: '' }),
-    'deleted, but not there': () => ({
+    'deleting a credential that does not exist': () => ({
       deletions: [{ name: 'nobody', mechanism: 1 }],
       upsertions: [],
     }),
@@ -112,7 +112,7 @@ async function users(side: Side): Promise<void> {
   });
   await inVersions(side, 'DescribeUserScramCredentials', {
     all: () => ({ users: null }),
-    'some, and one twice': () => ({
+    'several users, one of them twice': () => ({
       users: ['ada', 'nobody', 'eve', 'eve'].map((name) => ({ name })),
     }),
   });

@@ -30,19 +30,19 @@ async function describe(side: Side): Promise<void> {
     includeDocumentation: false,
   });
   await inVersions(side, 'DescribeConfigs', {
-    'all of a topic': () => of('a'),
+    'all configs of a topic': () => of('a'),
     'an empty list of names': () => of('a', []),
-    'one of them': () => ({
+    'one config by name': () => ({
       ...of('a', ['retention.ms']),
       includeSynonyms: true,
       includeDocumentation: true,
     }),
-    'a name that is not there': () => of('a', ['nonsense']),
-    'a topic that is not there': () => of('nothing'),
-    'a name that no topic can have': () => of('a b'),
+    'a config name that does not exist': () => of('a', ['nonsense']),
+    'a topic that does not exist': () => of('nothing'),
+    'an invalid topic name': () => of('a b'),
     'a broker': () => of('1', ['num.partitions', 'log.retention.ms', 'message.max.bytes'], BROKER),
     'all brokers': () => of('', null, BROKER),
-    'a broker that is not there': () => of('9', null, BROKER),
+    'a broker that does not exist': () => of('9', null, BROKER),
     'a broker without a number': () => of('x', null, BROKER),
     'an unknown type': () => of('a', null, 77),
     'a group': () => of('g', null, 32),
@@ -64,7 +64,7 @@ async function alter(side: Side): Promise<void> {
     'a null value': () => request(to('segment.ms', null)),
     'an unknown config': () => request(to('nonsense', '1')),
     'a wrong value': () => request(to('segment.ms', 'soon')),
-    'a topic that is not there': () =>
+    'a topic that does not exist': () =>
       request(to('segment.ms', '9000', { resourceName: 'nothing' })),
     'only checked': () => ({ ...request(to('segment.ms', '9000')), validateOnly: true }),
     'an unknown type': () => request(to('segment.ms', '9000', { resourceType: 77 })),
@@ -104,7 +104,7 @@ async function alterSome(side: Side): Promise<void> {
           value,
         })),
       }),
-    'a topic that is not there': () =>
+    'a topic that does not exist': () =>
       request(to('segment.ms', SET, '9000', { resourceName: 'nothing' })),
     'only checked': () => ({ ...request(to('segment.ms', SET, '9000')), validateOnly: true }),
     'a broker without a number': () =>
@@ -137,9 +137,9 @@ async function quotas(side: Side): Promise<void> {
   await inVersions(side, 'DescribeClientQuotas', {
     all: () => ({ components: [], strict: false }),
     'of a user': () => ask('user', 0, 'ada'),
-    'of a user that has none': () => ask('user', 0, 'eve'),
+    'of a user without quotas': () => ask('user', 0, 'eve'),
     'of addresses': () => ask('ip', 2, null),
     'of an unknown kind': () => ask('color', 0, 'red'),
-    'an unknown match': () => ask('user', 7, 'ada'),
+    'an unknown match type': () => ask('user', 7, 'ada'),
   });
 }

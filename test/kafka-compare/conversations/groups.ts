@@ -45,8 +45,11 @@ async function commit(side: Side, topicId: string): Promise<void> {
     'without a member': to(),
     'of a group without a name': to({ groupId: '' }),
     'of an unknown member': to({ memberId: 'stranger' }),
-    'of a generation that is not there': to({ memberId: 'stranger', generationIdOrMemberEpoch: 7 }),
-    'of a partition that is not there': to({}, 99),
+    'of a generation that does not exist': to({
+      memberId: 'stranger',
+      generationIdOrMemberEpoch: 7,
+    }),
+    'of a partition that does not exist': to({}, 99),
     'a negative offset': to({}, 1, -1),
     'too much metadata': (version) => {
       const draft = to()(version);
@@ -65,8 +68,8 @@ async function commit(side: Side, topicId: string): Promise<void> {
   };
   await inVersions(side, 'OffsetFetch', {
     'of a group': of('g', [0, 1, 99]),
-    'all of a group': of('g', null),
-    'of a group that is not there': of('nobody', [0]),
+    'all offsets of a group': of('g', null),
+    'of a group that does not exist': of('nobody', [0]),
     'of a group without a name': of('', [0]),
   });
   await inVersions(side, 'OffsetDelete', {
@@ -74,11 +77,11 @@ async function commit(side: Side, topicId: string): Promise<void> {
       groupId: 'g',
       topics: [{ name: 'a', partitions: [{ partitionIndex: 1 }, { partitionIndex: 99 }] }],
     }),
-    'of a topic that is not there': () => ({
+    'of a topic that does not exist': () => ({
       groupId: 'g',
       topics: [{ name: 'nothing', partitions: [{ partitionIndex: 0 }] }],
     }),
-    'of a group that is not there': () => ({
+    'of a group that does not exist': () => ({
       groupId: 'nobody',
       topics: [{ name: 'a', partitions: [{ partitionIndex: 0 }] }],
     }),
@@ -170,8 +173,8 @@ async function describe(side: Side): Promise<void> {
   });
   await inVersions(side, 'ListGroups', {
     all: () => ({}),
-    'in a state': () => ({ statesFilter: ['Empty'] }),
-    'in an unknown state': () => ({ statesFilter: ['Asleep'] }),
+    'filtered by state': () => ({ statesFilter: ['Empty'] }),
+    'filtered by an unknown state': () => ({ statesFilter: ['Asleep'] }),
     'of an unknown type': () => ({ typesFilter: ['odd'] }),
   });
   await inVersions(side, 'DeleteGroups', {

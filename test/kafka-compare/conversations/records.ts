@@ -83,8 +83,8 @@ async function write(side: Side, ids: ReadonlyMap<string, string>): Promise<void
     'compressed with gzip': to(gzip),
     'acks of 1': to(sound, { acks: 1 }),
     'acks of 2': to(sound, { acks: 2 }),
-    'a topic that is not there': to(sound, { topic: 'nothing' }),
-    'a partition that is not there': to(sound, { partition: 99 }),
+    'a topic that does not exist': to(sound, { topic: 'nothing' }),
+    'a partition that does not exist': to(sound, { partition: 99 }),
     'partition -1': to(sound, { partition: -1 }),
     'a transactional id': to(sound, { transactionalId: 'tx' }),
   });
@@ -95,15 +95,19 @@ async function write(side: Side, ids: ReadonlyMap<string, string>): Promise<void
     'magic 3': withByte(sound, AT.magic, 3),
     'cut off': sound.subarray(0, -5),
     'two batches': Buffer.concat([sound, sound]),
-    'more than it counts': counted(sound, 2),
-    'fewer than it counts': counted(sound, 4),
+    'more records than the header declares': counted(sound, 2),
+    'fewer records than the header declares': counted(sound, 4),
     'a count of 0': counted(sound, 0),
-    'a last offset that is not that of the count': changed(sound, (view) =>
+    'a last offset delta that does not match the record count': changed(sound, (view) =>
       view.setInt32(LAST_OFFSET_DELTA, 7),
     ),
-    'compressed, more than it counts': counted(gzip, 2),
-    'compressed, fewer than it counts': counted(gzip, 4),
-    'compressed, but no gzip': replaceRecords(sound, new TextEncoder().encode('no gzip'), 1),
+    'compressed, with more records than the header declares': counted(gzip, 2),
+    'compressed, with fewer records than the header declares': counted(gzip, 4),
+    'marked as gzip, but not valid gzip': replaceRecords(
+      sound,
+      new TextEncoder().encode('no gzip'),
+      1,
+    ),
     'compressed, and cut off': replaceRecords(sound, gzip.subarray(61, -12), 1),
     'an unknown compression': attributes(7),
     'zstd that is none': attributes(4),
@@ -134,14 +138,14 @@ async function write(side: Side, ids: ReadonlyMap<string, string>): Promise<void
     to(idempotent(0, 4_000_001, 3), { partition: 1 })(9),
   );
   await side.ask(
-    'an epoch that is over',
+    'an expired epoch',
     'Produce',
     9,
     to(idempotent(3, 4_000_001, 2), { partition: 1 })(9),
   );
   await inVersions(side, 'DescribeProducers', {
     'of a partition': () => ({ topics: [{ name: 'a', partitionIndexes: [1, 99] }] }),
-    'of a topic that is not there': () => ({
+    'of a topic that does not exist': () => ({
       topics: [{ name: 'nothing', partitionIndexes: [0] }],
     }),
   });
@@ -183,14 +187,14 @@ async function read(side: Side, ids: ReadonlyMap<string, string>): Promise<void>
     'from the middle of a batch': from(1),
     'one byte': from(0, { partitionMaxBytes: 1 }),
     'at the end': from(0, { partition: 0 }, 'b'),
-    'behind the end': from(1_000_000),
+    'beyond the end': from(1_000_000),
     'before the start': from(-1),
-    'a partition that is not there': from(0, { partition: 99 }),
-    'a topic that is not there': from(0, {}, 'nothing'),
+    'a partition that does not exist': from(0, { partition: 99 }),
+    'a topic that does not exist': from(0, {}, 'nothing'),
     'a newer epoch': from(0, { currentLeaderEpoch: 1000 }),
     'committed transactions only': (version) => ({ ...from(0)(version), isolationLevel: 1 }),
     'no topics': () => ({ maxWaitMs: 10, minBytes: 1, isolationLevel: 0, topics: [] }),
-    'a session that is not there': (version) => ({
+    'a session that does not exist': (version) => ({
       ...from(0)(version),
       sessionId: 77,
       sessionEpoch: 5,
@@ -210,14 +214,14 @@ async function find(side: Side): Promise<void> {
     'the earliest': at(-2),
     'the greatest timestamp': at(-3),
     'the earliest here': at(-4),
-    'the latest in a tier': at(-5),
-    'an unknown place': at(-9),
+    'the latest tiered offset': at(-5),
+    'an unknown special timestamp': at(-9),
     'a time': at(T + 1),
-    'a time after all': at(T + 1e9),
+    'a timestamp later than every record': at(T + 1e9),
     'of an empty partition': at(-1, 0, 'b'),
     'the greatest timestamp of an empty partition': at(-3, 0, 'b'),
-    'a partition that is not there': at(-1, 99),
-    'a topic that is not there': at(-1, 0, 'nothing'),
+    'a partition that does not exist': at(-1, 99),
+    'a topic that does not exist': at(-1, 0, 'nothing'),
   });
   const epoch =
     (leaderEpoch: number, partition = 0, topic = 'a') =>
@@ -226,8 +230,8 @@ async function find(side: Side): Promise<void> {
     });
   await inVersions(side, 'OffsetForLeaderEpoch', {
     'a newer epoch': epoch(1000),
-    'a partition that is not there': epoch(0, 99),
-    'a topic that is not there': epoch(0, 0, 'nothing'),
+    'a partition that does not exist': epoch(0, 99),
+    'a topic that does not exist': epoch(0, 0, 'nothing'),
   });
 }
 
@@ -240,12 +244,12 @@ async function remove(side: Side): Promise<void> {
     });
   await inVersions(side, 'DeleteRecords', {
     some: before(4),
-    'what is gone': before(1),
-    'more than there are': before(1e6),
+    'records that are already deleted': before(1),
+    'an offset beyond the end': before(1e6),
     'offset -2': before(-2),
     all: before(-1),
-    'of a partition that is not there': before(0, 99),
-    'of a topic that is not there': before(0, 0, 'nothing'),
+    'of a partition that does not exist': before(0, 99),
+    'of a topic that does not exist': before(0, 0, 'nothing'),
   });
   await inVersions(side, 'DescribeLogDirs', {
     'of a topic': () => ({ topics: [{ topic: 'a', partitions: [0, 1] }] }),
@@ -262,9 +266,9 @@ async function moves(side: Side): Promise<void> {
       topicPartitions: [{ topic, partitions: [partition] }],
     });
   await inVersions(side, 'ElectLeaders', {
-    'that is the preferred one': elect('a', 0),
-    'of a partition that is not there': elect('a', 99),
-    'of a topic that is not there': elect('nothing', 0),
+    'when the preferred replica is already the leader': elect('a', 0),
+    'of a partition that does not exist': elect('a', 99),
+    'of a topic that does not exist': elect('nothing', 0),
     'of an unknown kind': elect('a', 0, 7),
     unclean: elect('a', 0, 1),
   });
@@ -272,18 +276,18 @@ async function moves(side: Side): Promise<void> {
     topics: [{ name, partitions: [{ partitionIndex, replicas }] }],
   });
   await inVersions(side, 'AlterPartitionReassignments', {
-    'to where it is': move('a', 0, [1]),
-    'to a broker that is not there': move('a', 0, [9]),
+    'to the current replicas': move('a', 0, [1]),
+    'to a broker that does not exist': move('a', 0, [9]),
     'to nowhere': move('a', 0, []),
     'to one broker twice': move('a', 0, [1, 1]),
-    'cancelled, but there is none': move('a', 0, null),
-    'of a partition that is not there': move('a', 99, [1]),
-    'of a topic that is not there': move('nothing', 0, [1]),
+    'a cancellation when no reassignment is in progress': move('a', 0, null),
+    'of a partition that does not exist': move('a', 99, [1]),
+    'of a topic that does not exist': move('nothing', 0, [1]),
   });
   await inVersions(side, 'ListPartitionReassignments', {
     all: () => ({ topics: null }),
     'of a topic': () => ({ topics: [{ name: 'a', partitionIndexes: [0] }] }),
-    'of a topic that is not there': () => ({
+    'of a topic that does not exist': () => ({
       topics: [{ name: 'nothing', partitionIndexes: [0] }],
     }),
   });

@@ -40,10 +40,10 @@ export async function sessions(side: Side): Promise<void> {
   await ask('nothing new', { sessionId, sessionEpoch: 1 });
   await ask('another offset', { sessionId, sessionEpoch: 2, topics: from(undefined, 3) });
   const forgottenTopicsData = [{ topic: 'a', partitions: [1] }];
-  await ask('one partition less', { sessionId, sessionEpoch: 3, forgottenTopicsData });
-  await ask('an epoch that was there', { sessionId, sessionEpoch: 3 });
-  await ask('an epoch too far', { sessionId, sessionEpoch: 9 });
-  await ask('the next epoch after all', { sessionId, sessionEpoch: 4 });
+  await ask('one partition removed', { sessionId, sessionEpoch: 3, forgottenTopicsData });
+  await ask('an epoch that was already used', { sessionId, sessionEpoch: 3 });
+  await ask('an epoch that is too high', { sessionId, sessionEpoch: 9 });
+  await ask('the correct epoch after the wrong ones', { sessionId, sessionEpoch: 4 });
   await ask('the end of the session', { sessionId, sessionEpoch: -1, topics: both });
-  await ask('a session that is over', { sessionId, sessionEpoch: 5 });
+  await ask('a closed session', { sessionId, sessionEpoch: 5 });
 }

@@ -77,13 +77,13 @@ async function session(side: Side, topicId: Uuid): Promise<void> {
   await side.ask('the first epoch', 'ShareAcknowledge', 2, request(0));
   const acknowledgements: Readonly<Record<string, Range[]>> = {
     'a record that was never acquired': [[9, 9, ACCEPT]],
-    'an end before the beginning': [[2, 0, ACCEPT]],
+    'a last offset before the first offset': [[2, 0, ACCEPT]],
     'an overlap': [
       [0, 1, ACCEPT],
       [0, 2, ACCEPT],
     ],
     'no type': [[0, 0]],
-    'too few types': [[0, 2, ACCEPT, ACCEPT]],
+    'too few acknowledgement types': [[0, 2, ACCEPT, ACCEPT]],
     'an unknown type': [[0, 0, 9]],
     'a renewal that is not announced': [[0, 0, RENEW]],
     'accept and reject': [[1, 2, ACCEPT, REJECT]],

@@ -34,26 +34,28 @@ async function create(side: Side): Promise<void> {
     'one topic': (version) => creation(topic(`made-${version}`, { numPartitions: 2 })),
     'the defaults of the broker': (version) =>
       creation(topic(`default-${version}`, { numPartitions: -1, replicationFactor: -1 })),
-    'a topic that is there': () => creation(topic('a')),
-    'the same twice': (version) => creation(topic(`twice-${version}`), topic(`twice-${version}`)),
+    'a topic that already exists': () => creation(topic('a')),
+    'the same topic twice': (version) =>
+      creation(topic(`twice-${version}`), topic(`twice-${version}`)),
     'no topics': () => creation(),
     'only checked': (version) => ({ ...creation(topic(`checked-${version}`)), validateOnly: true }),
-    'only checked, with a config': (version) => {
+    'validate only, with a config': (version) => {
       const checked = topic(`checked-${version}`, config('retention.ms', '5000'));
       return { ...creation(checked), validateOnly: true };
     },
-    'only checked, and there': () => ({ ...creation(topic('a')), validateOnly: true }),
+    'validate only, for an existing topic': () => ({ ...creation(topic('a')), validateOnly: true }),
     'an empty name': () => creation(topic('')),
     'the name .': () => creation(topic('.')),
     'a name with a space': () => creation(topic('a b')),
     'a name of 250 characters': () => creation(topic('x'.repeat(250))),
     'a name with a dot': (version) => creation(topic(`dot.${version}`)),
-    'a name that differs from it in the dot': (version) => creation(topic(`dot_${version}`)),
+    'a name that collides because it has an underscore instead of the dot': (version) =>
+      creation(topic(`dot_${version}`)),
     'no partitions': () => creation(topic('none', { numPartitions: 0 })),
     '-2 partitions': () => creation(topic('none', { numPartitions: -2 })),
     'no replicas': () => creation(topic('none', { replicationFactor: 0 })),
     'too many replicas': () => creation(topic('none', { replicationFactor: 2 })),
-    'placed by hand': (version) =>
+    'a manual assignment': (version) =>
       creation(
         topic(`placed-${version}`, {
           numPartitions: -1,
@@ -61,9 +63,9 @@ async function create(side: Side): Promise<void> {
           assignments: [{ partitionIndex: 0, brokerIds: [1] }],
         }),
       ),
-    'placed by hand, and counted': () =>
+    'a manual assignment together with a count': () =>
       creation(topic('none', { assignments: [{ partitionIndex: 0, brokerIds: [1] }] })),
-    'placed at a broker that is not there': () =>
+    'assigned to a broker that does not exist': () =>
       creation(
         topic('none', {
           numPartitions: -1,
@@ -93,14 +95,14 @@ async function describe(side: Side): Promise<void> {
     'a topic': () => byName('a'),
     // Version 0 has no `allowAutoTopicCreation` field, so its request creates the topic. It uses a
     // different name, so that the topic `nothing` stays missing for the other requests.
-    'a topic that is not there': (version) => byName(version === 0 ? 'made-up' : 'nothing'),
-    'a name that no topic can have': () => byName('a b'),
-    'what may be done': () => ({
+    'a topic that does not exist': (version) => byName(version === 0 ? 'made-up' : 'nothing'),
+    'an invalid topic name': () => byName('a b'),
+    'with authorized operations': () => ({
       ...byName('a'),
       includeTopicAuthorizedOperations: true,
       includeClusterAuthorizedOperations: true,
     }),
-    'a topic that it makes': (version) => ({
+    'an auto-created topic': (version) => ({
       topics: [{ name: `asked-for-${version}` }],
       allowAutoTopicCreation: true,
     }),
@@ -119,7 +121,7 @@ async function describe(side: Side): Promise<void> {
       topics: [{ name: 'a' }, { name: 'b' }],
       cursor: { topicName: 'a', partitionIndex: 1 },
     }),
-    'a name that no topic can have': () => ({ topics: [{ name: 'a b' }] }),
+    'an invalid topic name': () => ({ topics: [{ name: 'a b' }] }),
   });
 }
 
@@ -132,16 +134,16 @@ async function extend(side: Side): Promise<void> {
   });
   await inVersions(side, 'CreatePartitions', {
     'one more': (version) => to(3 + version),
-    'as many as there are': () => to(2, {}, 'a'),
+    'the current partition count': () => to(2, {}, 'a'),
     fewer: () => to(1, {}, 'a'),
-    'of a topic that is not there': () => to(2, {}, 'nothing'),
+    'of a topic that does not exist': () => to(2, {}, 'nothing'),
     'the same topic twice': () => ({
       ...to(9),
       topics: [...to(9).topics, ...to(8).topics],
     }),
     'only checked': () => ({ ...to(9), validateOnly: true }),
-    'placed by hand, too few': () => to(9, { assignments: [{ brokerIds: [1] }] }),
-    'placed at a broker that is not there': () => to(7, { assignments: [{ brokerIds: [9] }] }),
+    'a manual assignment with too few entries': () => to(9, { assignments: [{ brokerIds: [1] }] }),
+    'assigned to a broker that does not exist': () => to(7, { assignments: [{ brokerIds: [9] }] }),
   });
 }
 
@@ -152,8 +154,8 @@ async function remove(side: Side): Promise<void> {
       : { topics: names.map((name) => ({ name, topicId: NO_ID })), timeoutMs: 10_000 };
   await inVersions(side, 'DeleteTopics', {
     'a topic': (version) => named(version, `made-${version === 1 ? 2 : 7}`),
-    'a topic that is not there': (version) => named(version, 'nothing'),
-    'the same twice': (version) => named(version, 'default-2', 'default-2'),
+    'a topic that does not exist': (version) => named(version, 'nothing'),
+    'the same topic twice': (version) => named(version, 'default-2', 'default-2'),
     'no topics': (version) => named(version),
   });
   await side.ask('an unknown id', 'DeleteTopics', 6, {

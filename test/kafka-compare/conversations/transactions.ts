@@ -18,7 +18,7 @@ interface Producer {
 export async function transactions(side: Side): Promise<void> {
   const fenced = await newProducer(side);
   const producer = await newProducer(side);
-  await side.ask('a time-out above the limit', 'InitProducerId', 4, {
+  await side.ask('a timeout above the limit', 'InitProducerId', 4, {
     transactionalId: 'patient',
     transactionTimeoutMs: 2 ** 31 - 1,
   });
@@ -33,11 +33,11 @@ export async function transactions(side: Side): Promise<void> {
     await open(side, title, invalidProducer);
     await side.ask(title, 'EndTxn', 3, { ...invalidProducer, committed: true });
   }
-  await look(side, 'while one is open');
+  await look(side, 'while a transaction is open');
   await side.ask('a commit', 'EndTxn', 3, { ...producer, committed: true });
   await until(async () => (await stateOf(side)) === 'CompleteCommit');
   await side.ask('the same commit again', 'EndTxn', 3, { ...producer, committed: true });
-  await side.ask('an abort after it', 'EndTxn', 3, { ...producer, committed: false });
+  await side.ask('an abort after the commit', 'EndTxn', 3, { ...producer, committed: false });
   await look(side, 'after the commit');
   const { producerId, producerEpoch } = producer;
   const topics = [{ name: 'nowhere', partitionIndexes: [0] }];

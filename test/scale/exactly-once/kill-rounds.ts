@@ -98,7 +98,9 @@ export class KillRounds implements AsyncDisposable {
       });
     } catch (error) {
       const [what] = String(error).split('\n', 1);
-      throw new Error(`${what} The application said: ${this.program.lastWords}`, { cause: error });
+      throw new Error(`${what} The last output of the application was: ${this.program.lastWords}`, {
+        cause: error,
+      });
     }
   }
 

@@ -83,7 +83,7 @@ async function copyThroughKills(client: Client, tell: (line: string) => void): P
     const program = new Program(client.command(cluster), join(cluster.directory, 'transform.log'));
     program.onLine((line) => {
       failures += 1;
-      tell(`starts over: ${line}`);
+      tell(`the application starts over: ${line}`);
     });
     return program;
   };
@@ -111,5 +111,5 @@ function mismatches(inputs: readonly string[], outputs: readonly string[]): stri
   for (const value of outputs) add(value, 1);
   return [...surplus]
     .filter(([, count]) => count !== 0)
-    .map(([value, count]) => `"${value}" is ${count < 0 ? 'missing' : 'there too often'}`);
+    .map(([value, count]) => `"${value}" is ${count < 0 ? 'missing' : 'duplicated'}`);
 }

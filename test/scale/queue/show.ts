@@ -57,7 +57,7 @@ class Crew implements AsyncDisposable {
 
   async killOne(): Promise<void> {
     const ended = this.workers.find(({ isRunning }) => !isRunning);
-    if (ended) throw new Error(`A worker ended by itself: ${ended.lastWords}`);
+    if (ended) throw new Error(`A worker exited unexpectedly: ${ended.lastWords}`);
     const at = randomInt(WORKERS);
     await this.workers[at]!.kill();
     this.workers[at] = this.hire();
