@@ -309,7 +309,7 @@ export const STORAGE_MUTANTS: Mutants = {
       {
         kind: 'tests',
         file: 'contract/log.test.ts',
-        title: 'does not report appended entries as durable',
+        title: 'never reports truncated entries as durable',
       },
     ],
   },
