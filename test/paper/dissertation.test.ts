@@ -27,7 +27,7 @@ function transfer(server: LoneServer, to: number): string[] {
   return server.tick(0);
 }
 
-describe('3.10 leadership transfer', () => {
+describe('leadership transfer (Raft dissertation, section 3.10)', () => {
   it('"the prior leader stops accepting new client requests"', () => {
     const server = leader();
     transfer(server, 2);
@@ -123,7 +123,7 @@ describe('3.10 leadership transfer', () => {
   });
 });
 
-describe('6.2 CheckQuorum and a stalled disk', () => {
+describe('CheckQuorum and a stalled disk (Raft dissertation, section 6.2)', () => {
   it('"a leader steps down if an election timeout elapses without a successful round of heartbeats to a majority of its cluster"', () => {
     const server = leader();
     server.tick(58);
@@ -157,7 +157,7 @@ describe('6.2 CheckQuorum and a stalled disk', () => {
   });
 });
 
-describe('4.2.3 leader stickiness (servers ignore vote requests while they have a live leader)', () => {
+describe('leader stickiness (Raft dissertation, section 4.2.3): servers ignore vote requests while they have a live leader', () => {
   it('"if a server receives a RequestVote request within the minimum election timeout of hearing from a current leader, it does not update its term or grant its vote"', () => {
     const server = new LoneServer({ term: 1 });
     server.receive(2, appendEntries({ term: 1 }));

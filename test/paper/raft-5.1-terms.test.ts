@@ -31,7 +31,7 @@ const ROLES = [
   ['leader', leader],
 ] as const;
 
-describe('5.1 terms', () => {
+describe('terms (Raft paper, section 5.1)', () => {
   it.each(ROLES)(
     '"if one server\'s current term is smaller than the other\'s, then it updates its current term to the larger value" (%s)',
     (_, start) => {

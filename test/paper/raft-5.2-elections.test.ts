@@ -11,7 +11,7 @@ function candidate(size = 3): LoneServer {
   return server;
 }
 
-describe('5.2 leader election', () => {
+describe('leader election (Raft paper, section 5.2)', () => {
   it('"when servers start up, they begin as followers"', () => {
     expect(new LoneServer({ term: 4, vote: 1 }).raft.role).toBe('follower');
   });

@@ -24,7 +24,7 @@ function activeLeader(size = 3): LoneServer {
   return server;
 }
 
-describe('5.3 log replication: the leader', () => {
+describe('log replication (Raft paper, section 5.3): the leader', () => {
   it('"appends the command to its log as a new entry, then issues AppendEntries RPCs in parallel to each of the other servers"', () => {
     const server = activeLeader();
     expect(server.propose(2)).toEqual([
@@ -137,7 +137,7 @@ describe('5.3 log replication: the leader', () => {
   });
 });
 
-describe('5.3 log replication: the follower', () => {
+describe('log replication (Raft paper, section 5.3): the follower', () => {
   it.each([
     { prev: '(0,0)^0', answer: '2: success, term 3 match (0,0)' },
     { prev: '(1,0)^1', answer: '2: success, term 3 match (1,0)' },
@@ -221,7 +221,7 @@ describe('5.3 log replication: the follower', () => {
   });
 });
 
-describe('5.3 log replication: the logs converge', () => {
+describe('log replication (Raft paper, section 5.3): the logs converge', () => {
   it.each([
     ['a', '1 1 1 4 4 5 5 6 6'],
     ['b', '1 1 1 4'],

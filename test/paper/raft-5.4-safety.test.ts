@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { showPosition } from '../../src/model/log-position.ts';
 import { LoneServer, requestVote, success } from '../support/raft-messages.ts';
 
-describe('5.4.1 election restriction', () => {
+describe('election restriction (Raft paper, section 5.4.1)', () => {
   it('"the RPC includes information about the candidate\'s log"', () => {
     const server = new LoneServer({ term: 4, log: '1 1 3*5 s4' });
     expect(server.tick(35)).toEqual([
@@ -56,7 +56,7 @@ describe('5.4.1 election restriction', () => {
   });
 });
 
-describe('5.4.2 committing entries from previous terms', () => {
+describe('committing entries from previous terms (Raft paper, section 5.4.2)', () => {
   it('"Raft never commits log entries from previous terms by counting replicas"', () => {
     const server = new LoneServer({ term: 2, log: '1 2' });
     server.elect(2);

@@ -296,7 +296,7 @@ describe('adding servers (Raft paper, section 6)', () => {
   });
 });
 
-describe('6 a leader that is not part of the new configuration', () => {
+describe('a leader that is not part of the new configuration (Raft paper, section 6)', () => {
   it('"manages a cluster that does not include itself; it replicates log entries but does not count itself in majorities"', () => {
     const server = leaderWith('s1 c1:1,2,3>2,3 c1:2,3', 2, 3);
     expect(server.raft.role).toBe('leader');

@@ -247,8 +247,8 @@ it('a returning static member is assigned its previous partitions, and a second 
   }));
 
 it.each([
-  ['all of their work is committed', true, 'sent'],
-  ['the transaction may hold work on them', false, 'REBALANCE_IN_PROGRESS'],
+  ['all work on the revoked partitions is committed', true, 'sent'],
+  ['the transaction may include work on the revoked partitions', false, 'REBALANCE_IN_PROGRESS'],
 ])(
   'after a rebalance, an open transaction can send offsets for a retained partition only if the revoked partitions have no uncommitted work (case: %s)',
   (_, autoCommit, outcome) =>
@@ -336,8 +336,8 @@ it('a consumer rejects an unknown group protocol', () =>
 describe.each([
   ['classic', true],
   ['consumer', false],
-] as const)('a group that began with the protocol %s', (groupProtocol, isClassic) => {
-  it(`${isClassic ? 'follows' : 'misses'} the first seek of a classic member that joins it`, () =>
+] as const)('a group that was created with the %s protocol', (groupProtocol, isClassic) => {
+  it(`${isClassic ? 'applies' : 'ignores'} a seek that a new classic member makes immediately after run()`, () =>
     inCluster(async (cluster) => {
       await send(cluster);
       await new Member(cluster, { groupProtocol }).run();
@@ -351,7 +351,7 @@ describe.each([
       expect([atStart, again, late.partitions.length]).toEqual(isClassic ? [2, 2, 2] : [0, 0, 2]);
     }));
 
-  it(`${isClassic ? 'has a' : 'has no'} leader, also among its classic members`, () =>
+  it(`${isClassic ? 'has a' : 'has no'} group leader after a classic member joins`, () =>
     inCluster(async (cluster) => {
       const leaders = new Map<Member, boolean>();
       for (const protocol of [groupProtocol, 'classic'] as const) {

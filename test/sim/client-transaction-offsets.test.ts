@@ -110,11 +110,7 @@ test.each([
     }, ONE),
 );
 
-test.each([
-  'is on its way',
-  'is due while the transaction is open',
-  'is due after the transaction',
-])(
+test.each(['is in flight', 'is due while the transaction is open', 'is due after the transaction'])(
   "a consumer's auto-commit that %s does not overwrite the offset that the transaction commits",
   (moment) =>
     withTopics(async (world) => {
@@ -122,14 +118,14 @@ test.each([
       await producer.send(to(IN, 'skipped', 'copied'));
       const waitIf = (now: string) => pause(world.simulation, moment.includes(now) ? 1500 : 0);
       world.interceptor = async (request, pass) => {
-        if (request.kind === 'commit-offsets' && !request.transaction) await waitIf('on its way');
+        if (request.kind === 'commit-offsets' && !request.transaction) await waitIf('in flight');
         return pass();
       };
       const done = deferred<void>();
       await running(world.kafka, {
         eachMessage: async ({ message: { offset } }) => {
           if (offset === '0') return;
-          await waitIf('on its way');
+          await waitIf('in flight');
           await producer.transaction(async ({ sendOffsets }) => {
             await sendOffsets(offsetOf(GROUP, IN, 2));
             await waitIf('is open');

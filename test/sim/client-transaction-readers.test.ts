@@ -55,7 +55,7 @@ test.each<[string, (handle: Handle) => ConsumerRunConfig]>([
   ['eachMessage', (handle) => ({ eachMessage: ({ message }) => handle([message]) })],
   ['eachBatch', (handle) => ({ eachBatch: ({ batch }) => handle(batch.messages) })],
   [
-    'eachBatch that resolves by itself',
+    'an eachBatch handler that resolves offsets manually',
     (handle) => ({
       eachBatchAutoResolve: false,
       eachBatch: async ({ batch, resolveOffset }) => {
@@ -65,7 +65,7 @@ test.each<[string, (handle: Handle) => ConsumerRunConfig]>([
     }),
   ],
   [
-    'concurrency, without a timer for commits',
+    'concurrent handlers and no auto-commit interval',
     (handle) => ({
       concurrency: 2,
       autoCommitThreshold: 100,

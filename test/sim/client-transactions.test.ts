@@ -188,9 +188,9 @@ describe('after a failed send', () => {
   const large = 'x'.repeat(2000);
   test.each([
     ['a record that the broker rejects', to(OUT, large)],
-    ['acks 1', { ...to(OUT, 'x'), acks: 1 }],
+    ['a send with acks=1', { ...to(OUT, 'x'), acks: 1 }],
     ['a partition that does not exist', to({ ...OUT, partition: 9 }, 'x')],
-    ['a codec that is missing', { ...to(OUT, 'x'), compression: CompressionTypes.LZ4 }],
+    ['a missing compression codec', { ...to(OUT, 'x'), compression: CompressionTypes.LZ4 }],
   ])('the transaction can only be aborted, whatever caused the failure (here: %s)', (_, record) =>
     withTopics(async (world) => {
       await anyBroker(world).alterTopicConfig('out', { 'max.message.bytes': '1100' });

@@ -133,7 +133,7 @@ test('compaction takes several passes if the log has more keys than fit in the d
 
 test.each([
   ['a full disk', 'sync', 'no-space'],
-  ['a fault of the disk', 'write', 'io'],
+  ['an I/O error', 'write', 'io'],
 ] as const)(
   'a disk error (here %s) aborts a compaction pass, and the pass is retried',
   async (_, operation, kind) => {

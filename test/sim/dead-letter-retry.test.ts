@@ -174,8 +174,8 @@ it('requeuing reads the original record from the source topic if the dead letter
   }));
 
 it.each([
-  ['the records of the second step', 3, 0],
-  ['the receipt of the second step', 4, 100],
+  ['the second batch of records', 3, 0],
+  ['the receipt that marks the second batch as resolved', 4, 100],
 ])(
   'requeuing dead letters loses no record if a write fails partway through (here the write of %s)',
   (_what, failingWrite, repeated) =>

@@ -146,7 +146,7 @@ describe('unreadable ranges in old segments', () => {
 
 describe('a log that had one failed write', () => {
   for (const bytes of [0, 1024 * 1024]) {
-    test(`accepts records again seconds later, ${bytes === 0 ? 'without' : 'with'} a journal`, async () => {
+    test(`accepts records again within seconds, ${bytes === 0 ? 'without' : 'with'} a journal`, async () => {
       const settings = { 'journal.bytes': bytes };
       await inWorld({ brokers: 3, settings, virtualMsMax: 600_000 }, async (world) => {
         const { cluster, simulation } = world;

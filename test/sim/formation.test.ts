@@ -125,8 +125,18 @@ describe('a running cluster', () => {
     }));
 
   it.each([
-    ['moves a replica to another broker if the replacement is in an occupied rack', 'a', true, 4],
-    ['keeps a replica on the replacement if the better placed broker is down', 'a', false, 5],
+    [
+      "moves a replica to another broker if the replacement's rack already has a replica of the partition",
+      'a',
+      true,
+      4,
+    ],
+    [
+      'keeps a replica on the replacement if the broker that would give better rack diversity is down',
+      'a',
+      false,
+      5,
+    ],
     ['prefers the replacement if it is in the same rack as the lost broker', 'c', true, 5],
   ])('that replaces a wiped broker %s', (_title, newRack, isSpareRunning, expected) => {
     const world = new SeededPods(1, 4);

@@ -218,7 +218,7 @@ describe('when the coordinator moves', () => {
       expect(seen).toContain('no error');
       expect(seen).not.toContain('COORDINATOR_LOAD_IN_PROGRESS');
       expect(seen).not.toContain('UNKNOWN_MEMBER_ID');
-      const unknownMember = { ...member, memberId: 'stranger' };
+      const unknownMember = { ...member, memberId: 'unknown-member' };
       expect(await beat(others[0]!, unknownMember)).toBe('UNKNOWN_MEMBER_ID');
     });
   });

@@ -26,7 +26,7 @@ const PORT = 8080;
 async function openGateways({ simulation, cluster }: World): Promise<void> {
   for (const id of cluster.ids) {
     const host = hostOf(id);
-    const logger = traceLogger((line) => simulation.trace(line), { door: id });
+    const logger = traceLogger((line) => simulation.trace(line), { gateway: id });
     const modules = sessionModules(cluster.broker(id), simulation.clock(host), logger);
     await simulation.network
       .node(host)
@@ -88,7 +88,9 @@ test('each kind of failed group request reaches the client with its own error co
     expect(await errorOf(client.group(joinRequest('g'.repeat(10_000_000), '')))).toBe(
       'MESSAGE_TOO_LARGE',
     );
-    expect(await errorOf(client.group(joinRequest(GROUP, 'stranger')))).toBe('UNKNOWN_MEMBER_ID');
+    expect(await errorOf(client.group(joinRequest(GROUP, 'unknown-member')))).toBe(
+      'UNKNOWN_MEMBER_ID',
+    );
     const short = joinRequest(GROUP, '', { sessionTimeoutMs: 1 });
     expect(await errorOf(client.group(short))).toBe('INVALID_SESSION_TIMEOUT');
     const member = await joinAndSync(client, GROUP);

@@ -147,11 +147,15 @@ describe('a ConsumerGroupHeartbeat request', () => {
     ['without a member id', { memberId: '' }, 'INVALID_REQUEST'],
     ['that joins without topics', { subscribedTopicNames: null }, 'INVALID_REQUEST'],
     ['with an epoch below -2', { memberEpoch: -3 }, 'INVALID_REQUEST'],
-    ['of a stranger', { memberEpoch: 1 }, 'UNKNOWN_MEMBER_ID'],
+    ['from an unknown member', { memberEpoch: 1 }, 'UNKNOWN_MEMBER_ID'],
     ['with an unknown assignor', { serverAssignor: 'sticky' }, 'UNSUPPORTED_ASSIGNOR'],
-    ['with a broken regex', { subscribedTopicRegex: '(' }, 'INVALID_REGULAR_EXPRESSION'],
-    ['with a backreference', { subscribedTopicRegex: '(a)\\1' }, 'INVALID_REGULAR_EXPRESSION'],
-    ['with the instance id of another', { instanceId: 'one' }, 'UNRELEASED_INSTANCE_ID'],
+    ['with a malformed regex', { subscribedTopicRegex: '(' }, 'INVALID_REGULAR_EXPRESSION'],
+    [
+      'with a regex that contains a backreference',
+      { subscribedTopicRegex: '(a)\\1' },
+      'INVALID_REGULAR_EXPRESSION',
+    ],
+    ['with the instance id of another member', { instanceId: 'one' }, 'UNRELEASED_INSTANCE_ID'],
   ])(
     'is rejected if it is invalid, and the group is unchanged (here, a heartbeat %s)',
     (_, fields, error) =>

@@ -152,21 +152,21 @@ describe('a share session', () => {
 
 describe('bad input', () => {
   test.each<[string, Range[], string]>([
-    ['of a record that was never acquired', [[0, 3, ACCEPT]], 'INVALID_RECORD_STATE'],
-    ['of all offsets there can be', [[0, 2 ** 53 - 2, ACCEPT]], 'INVALID_RECORD_STATE'],
-    ['that ends before it begins', [[2, 0, ACCEPT]], 'INVALID_REQUEST'],
+    ['for a record that was never acquired', [[0, 3, ACCEPT]], 'INVALID_RECORD_STATE'],
+    ['that covers every possible offset', [[0, 2 ** 53 - 2, ACCEPT]], 'INVALID_RECORD_STATE'],
+    ['whose last offset is lower than its first offset', [[2, 0, ACCEPT]], 'INVALID_REQUEST'],
     [
-      'that overlaps another',
+      'with overlapping offset ranges',
       [
         [0, 1, ACCEPT],
         [1, 2, ACCEPT],
       ],
       'INVALID_REQUEST',
     ],
-    ['without a type', [[0, 2]], 'INVALID_REQUEST'],
-    ['with too few types', [[0, 2, ACCEPT, ACCEPT]], 'INVALID_REQUEST'],
-    ['of an unknown type', [[0, 2, 5]], 'INVALID_REQUEST'],
-    ['that renews without saying so', [[0, 2, RENEW]], 'INVALID_REQUEST'],
+    ['without an acknowledge type', [[0, 2]], 'INVALID_REQUEST'],
+    ['with fewer acknowledge types than offsets', [[0, 2, ACCEPT, ACCEPT]], 'INVALID_REQUEST'],
+    ['with an unknown acknowledge type', [[0, 2, 5]], 'INVALID_REQUEST'],
+    ['of type RENEW in a request that does not set IsRenewAck', [[0, 2, RENEW]], 'INVALID_REQUEST'],
   ])(
     'an invalid acknowledgement (here, one %s) is rejected and changes nothing',
     (_, ranges, error) =>

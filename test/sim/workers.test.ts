@@ -26,7 +26,7 @@ async function killLeader(world: World, partition: number): Promise<void> {
 
 test.each<[string, number, ConsumerRunConfig['retryLater']]>([
   ['in place', 1, undefined],
-  ['later', 2, { delays: ['1s', '4s'] }],
+  ['through retry topics', 2, { delays: ['1s', '4s'] }],
 ])(
   'consumers that retry failed records eventually process every record, even when a consumer is killed (retry mode: %s, seed %i)',
   async (_, seed, retryLater) => {

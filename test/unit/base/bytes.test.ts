@@ -158,12 +158,16 @@ describe('a reader', () => {
 
   it.each([
     ['a varint of eleven bytes', '8080808080808080808001', (r: ByteReader) => r.varint()],
-    ['a varint beyond the safe integers', 'ffffffffffffffffff01', (r: ByteReader) => r.varint()],
-    ['an int64 beyond the safe integers', '7fffffffffffffff', (r: ByteReader) => r.int64()],
-    ['an int64 below the safe integers', '8000000000000000', (r: ByteReader) => r.int64()],
+    [
+      'a varint above the safe integer range',
+      'ffffffffffffffffff01',
+      (r: ByteReader) => r.varint(),
+    ],
+    ['an int64 above the safe integer range', '7fffffffffffffff', (r: ByteReader) => r.int64()],
+    ['an int64 below the safe integer range', '8000000000000000', (r: ByteReader) => r.int64()],
     ['text that is not UTF-8', '0002c328', (r: ByteReader) => r.string()],
     ['a negative length', '00', (r: ByteReader) => r.bytes(-1)],
-    ['a length of gigabytes', '7fffffff00', (r: ByteReader) => r.bytes(r.int32())],
+    ['a length prefix of several gigabytes', '7fffffff00', (r: ByteReader) => r.bytes(r.int32())],
   ])('rejects malformed input, such as %s', (_, hex, take) => {
     expect(() => take(new ByteReader(Buffer.from(hex, 'hex')))).toThrow(MalformedBytes);
   });

@@ -20,12 +20,20 @@ describe('crc32c', () => {
   // The test vectors are from RFC 3720, appendix B.4. "123456789" is the conventional input for
   // checking a CRC implementation.
   it.each([
-    ['nothing', new Uint8Array(0), 0],
+    ['empty input', new Uint8Array(0), 0],
     ['123456789', encoder.encode('123456789'), 0xe306_9283],
-    ['32 zeros', new Uint8Array(32), 0x8a91_36aa],
-    ['32 ones', new Uint8Array(32).fill(255), 0x62a8_ab43],
-    ['0 to 31', Uint8Array.from({ length: 32 }, (_, i) => i), 0x46dd_794e],
-    ['31 to 0', Uint8Array.from({ length: 32 }, (_, i) => 31 - i), 0x113f_db5c],
+    ['32 zero bytes', new Uint8Array(32), 0x8a91_36aa],
+    ['32 bytes of 0xff', new Uint8Array(32).fill(255), 0x62a8_ab43],
+    [
+      'the bytes 0 to 31 in ascending order',
+      Uint8Array.from({ length: 32 }, (_, i) => i),
+      0x46dd_794e,
+    ],
+    [
+      'the bytes 31 to 0 in descending order',
+      Uint8Array.from({ length: 32 }, (_, i) => 31 - i),
+      0x113f_db5c,
+    ],
   ])('returns the published checksum for a standard test vector (%s)', (_, bytes, expected) => {
     expect(crc32cPure(bytes)).toBe(expected);
     expect(crc32c(bytes)).toBe(expected);

@@ -12,8 +12,8 @@ import { simulatedWorld, sleep } from '../../support/worlds.ts';
 const PEER = nodeId(2);
 
 it.each([
-  ['a rejection', new BrokerError('NOT_LEADER_OR_FOLLOWER'), 'debug'],
-  ['a fault', new TypeError('a bug'), 'warn'],
+  ['an error response', new BrokerError('NOT_LEADER_OR_FOLLOWER'), 'debug'],
+  ['an unexpected exception', new TypeError('a bug'), 'warn'],
 ])(
   'if notifying a peer of a record deletion fails with %s, the failure is logged and the notification is retried at the next periodic check',
   async (_, fault, level) => {

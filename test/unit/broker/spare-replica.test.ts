@@ -69,9 +69,9 @@ describe('a damaged replica', () => {
   it.each([
     ['has not been in contact recently', { lastContactMs: 60_000 }],
     ['has never been in contact', { lastContactMs: undefined }],
-    ['lacks an offset', { match: [9, 1] }],
-    ['lacks an entry without records', { match: [10, 0] }],
-    ['does not vote', { isLearner: true }],
+    ['has not replicated the last record', { match: [9, 1] }],
+    ['has not replicated the last Raft control entry', { match: [10, 0] }],
+    ['is a learner', { isLearner: true }],
   ] as const)('cannot be discarded if the other follower %s', (_, changes) => {
     const others = [follower(2, changes)];
     if ('isLearner' in changes) others.push(follower(4, { lastContactMs: 60_000 }));

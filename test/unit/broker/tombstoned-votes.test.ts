@@ -19,7 +19,7 @@ import {
 } from '../../../src/model/topic-partition.ts';
 import { decodeHardStateFile } from '../../../src/storage/hard-state-file-codec.ts';
 import { readWholeFile } from '../../../src/storage/disk/checksummed-binary-file.ts';
-import { DATA, replicaIdOf, specOf, startHost } from '../../support/host-rig.ts';
+import { DATA, specOf, startHost } from '../../support/host-rig.ts';
 import { EntryMaker, SILENT } from '../../support/log-entries.ts';
 import { hostOf } from '../../support/peer-rig.ts';
 import { simulatedWorld, sleep } from '../../support/worlds.ts';
@@ -117,7 +117,6 @@ test('a broker keeps its Raft vote for a deleted partition until it has stored a
       await Promise.all(looks);
       expect(looks.length).toBeGreaterThan(3);
       expect(metadata.span.start).toBe(100);
-      void replicaIdOf;
       // `seen` lists the unsafe crash points. After a power failure at such a point, the broker
       // would reopen the partition from the old metadata, but would have lost the partition's Raft
       // vote.

@@ -39,8 +39,8 @@ function brokerOf(id: number, settings: object = {}, more: Partial<SelfDescripti
     notReady: [],
     settings: Object.entries(all).map(([name, value]) => ({ name, value, source: 'default' })),
     addresses: [1, 2, 3].flatMap((one) =>
-      gateways.map((door, at) => ({
-        ...door,
+      gateways.map((gateway, at) => ({
+        ...gateway,
         nodeId: nodeId(one),
         host: '10.0.0.1',
         port: 100 * at + one,
@@ -145,9 +145,9 @@ test('doctor reports a default replication factor above the broker count, and a 
 });
 
 test('when doctor connects through a named HTTP listener, it checks the Kafka listener with the same name', () => {
-  const address = (door: 'http' | 'kafka', listener: string, port: number) => ({
+  const address = (kind: 'http' | 'kafka', listener: string, port: number) => ({
     nodeId: nodeId(1),
-    door,
+    door: kind,
     listener,
     port,
     host: '10.0.0.1',

@@ -21,7 +21,7 @@ const BYTES_MAX: Record<BrowserEntry, number> = {
 };
 
 describe.each(Object.entries(BYTES_MAX))('the %s build', (entry, bytesMax) => {
-  it(`has at most ${bytesMax} bytes, and no code from Node, protobufjs or Long`, async () => {
+  it(`is at most ${bytesMax} bytes in size, and contains no code from Node, protobufjs or Long`, async () => {
     const { gzippedBytes, inputs } = await modulesForBrowser(entry as BrowserEntry);
     expect(gzippedBytes).toBeLessThanOrEqual(bytesMax);
     expect(

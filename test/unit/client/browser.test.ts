@@ -151,8 +151,8 @@ describe('the client in a browser', () => {
   });
 
   it.each([
-    ['a page of another server', { host: 'localhost:5173', origin: 'http://localhost:5173' }],
-    ['a page from a file', { host: '', origin: 'null' }],
+    ['a page with a different origin', { host: 'localhost:5173', origin: 'http://localhost:5173' }],
+    ['a page that was loaded from a local file', { host: '', origin: 'null' }],
   ])(
     'suggests checking allowed.origins when a running broker rejects the connection from %s',
     async (_, location) => {

@@ -32,7 +32,7 @@ it.each<[string, () => CertificateFiles, RegExp]>([
   ['has expired', () => authority.issue('old', validFor(-DAY_MS)), /has expired \(CERT_HAS/],
   ['is not valid yet', () => authority.issue('new', validFor(DAY_MS)), /is not valid yet; compare/],
   [
-    'is foreign',
+    'was issued by an untrusted CA',
     () => foreign.issue('foreign'),
     /from an authority \(CA\) that is not trusted here/,
   ],

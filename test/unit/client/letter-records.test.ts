@@ -50,12 +50,12 @@ function source(error?: ErrorName) {
 
 test.each([
   ['an exact copy', letterOf(recordAt(6)), 6],
-  ['another value', letterOf(recordAt(6, { value: 'other' })), 'mismatched'],
-  ['another key', letterOf(recordAt(6, { key: 'other' })), 'mismatched'],
-  ['no copy', letterOf(recordAt(6, { key: '', value: '' }), false), 6],
+  ['a copy with a different value', letterOf(recordAt(6, { value: 'other' })), 'mismatched'],
+  ['a copy with a different key', letterOf(recordAt(6, { key: 'other' })), 'mismatched'],
+  ['a dead letter that includes no copy', letterOf(recordAt(6, { key: '', value: '' }), false), 6],
   ['an expired record', letterOf(recordAt(4)), 'gone'],
-  ['a compacted record', letterOf(recordAt(7)), 'gone'],
-  ['the last offset, which is compacted', letterOf(recordAt(END - 1)), 'gone'],
+  ['a record that compaction has removed', letterOf(recordAt(7)), 'gone'],
+  ['a record at the last offset that compaction has removed', letterOf(recordAt(END - 1)), 'gone'],
   ['an offset that the topic has not reached', letterOf(recordAt(END)), 'mismatched'],
 ])(
   "the lookup of a dead letter's original record returns the record, or reports it as gone or mismatched (case: %s)",

@@ -99,16 +99,21 @@ describe('a message reader', () => {
   const fault = Buffer.of(END, 0);
   const later = frame(BINARY, some);
   it.each([
-    ['a rejection', [], [refusal], []],
-    ['a response that never ends', [], [Buffer.alloc(70_000, 'x')], []],
-    ['a close, and what comes behind it', [answer], [frame(CLOSE, some)], []],
-    ['a text', [answer], [frame(TEXT, some)], []],
+    ['a rejected HTTP upgrade', [], [refusal], []],
+    ['an HTTP response whose headers never end', [], [Buffer.alloc(70_000, 'x')], []],
+    ['a close frame and the data after it', [answer], [frame(CLOSE, some)], []],
+    ['a text frame', [answer], [frame(TEXT, some)], []],
     ['a masked message', [answer], [frame(BINARY, some, 0x80)], []],
     ['a compressed message', [answer], [frame(BINARY | 0x40, some)], []],
-    ['the end of nothing', [answer], [frame(END, some)], []],
-    ['what is too long', [answer], [frame(BINARY, Buffer.alloc(MESSAGE_BYTES_MAX + 1))], []],
-    ['a start within a message', [answer], [start], [start]],
-    ['a text within a message', [answer], [frame(TEXT, some)], [start]],
+    ['a final continuation frame without a preceding fragment', [answer], [frame(END, some)], []],
+    [
+      'a message that exceeds the size limit',
+      [answer],
+      [frame(BINARY, Buffer.alloc(MESSAGE_BYTES_MAX + 1))],
+      [],
+    ],
+    ['a new binary message in the middle of a fragmented message', [answer], [start], [start]],
+    ['a text frame in the middle of a fragmented message', [answer], [frame(TEXT, some)], [start]],
   ])(
     'passes any input that is not a valid binary message on to the ws library (case: %s)',
     (_, before, bad, taken) => {

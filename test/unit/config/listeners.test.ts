@@ -94,7 +94,7 @@ const SHARED = 'EXTERNAL:SASL_SSL,WAN:SASL_SSL,TCP:SASL_SSL';
 
 it('a broker binds to 127.0.0.1 by default, and rejects a non-loopback address without authentication unless allow.unauthenticated is set', () => {
   const config = configOf({ 'kafka.port': 9092 });
-  const bound = (['http', 'kafka'] as const).flatMap((door) => listenersOf(config, door));
+  const bound = (['http', 'kafka'] as const).flatMap((kind) => listenersOf(config, kind));
   expect([config.peerHost, ...bound.map(({ host }) => host)]).toEqual(
     Array.from({ length: 3 }, () => '127.0.0.1'),
   );
@@ -106,13 +106,13 @@ it('a broker binds to 127.0.0.1 by default, and rejects a non-loopback address w
 });
 
 it.each([
-  ['behind a proxy on this machine', { listeners: 'TLS_PROXY://127.0.0.1:9092' }],
+  ['a loopback listener behind a local proxy', { listeners: 'TLS_PROXY://127.0.0.1:9092' }],
   [
-    'that the map calls open',
+    'a listener that the security protocol map declares as PLAINTEXT',
     { ...OPEN, listeners: 'NO_TLS://:9092', 'listener.security.protocol.map': 'NO_TLS:PLAINTEXT' },
   ],
   [
-    'where the map has listeners of other brokers',
+    'the security protocol map also names listeners of other brokers',
     {
       ...OPEN,
       listeners: 'INTERNAL://:9092,LAN://:9093',
@@ -120,7 +120,7 @@ it.each([
     },
   ],
   [
-    'of Kafka clients on this machine, beside such a map',
+    'a loopback Kafka listener, with a security protocol map that names listeners of other brokers',
     { 'kafka.port': 9092, 'listener.security.protocol.map': SHARED },
   ],
 ])('the config accepts a listener that has no TLS or authentication (case: %s)', (_, settings) => {

@@ -18,7 +18,7 @@ it('at least five saved fuzzer regression inputs exist, so the regression test c
 });
 
 describe.each(regressions)('$name', ({ kept: { target: name, why, input } }) => {
-  it(`is refused or taken: ${why}`, async () => {
+  it(`either accepts or cleanly rejects a saved regression input (${why})`, async () => {
     const target = TARGETS.find((one) => one.name === name);
     expect(target, `a target called ${name}`).toBeDefined();
     expect((await verdictOf(target!, input)).feature.length).toBeGreaterThan(0);

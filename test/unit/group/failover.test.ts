@@ -263,13 +263,13 @@ describe('the limits of a group coordinator', () => {
   });
 
   it.each<[string, Partial<GroupRequestOf<'join'>>]>([
-    ['protocols', { protocols: [{ name: 'range', metadata: new Uint8Array(70_000) }] }],
-    ['names', { protocols: [{ name: 'x'.repeat(256), metadata: new Uint8Array() }] }],
+    ['protocol metadata', { protocols: [{ name: 'range', metadata: new Uint8Array(70_000) }] }],
+    ['protocol name', { protocols: [{ name: 'x'.repeat(256), metadata: new Uint8Array() }] }],
     ['client id', { clientId: 'x'.repeat(256) }],
     ['client id', { clientId: '\ud800' }],
     ['instance id', { groupInstanceId: '' }],
     [
-      'count of protocols',
+      'number of protocols',
       { protocols: Array.from({ length: 101 }, () => ({ name: 'a', metadata: bytesOf('') })) },
     ],
   ])(

@@ -89,7 +89,7 @@ describe('a coordinator', () => {
   });
 
   it.each([
-    ['sends again', 'member-returned'],
+    ['sends a heartbeat', 'member-returned'],
     ['loses its connection', 'connection-ended'],
   ] as const)('emits only one diagnostic event when an expired member %s twice', (_what, kind) => {
     const rig = new GroupRig();
@@ -140,8 +140,8 @@ describe('a coordinator', () => {
 
   it.each([
     ['a killed process', { returnsSoon: true, how: 'closed' }, 11],
-    ['a lost network', { returnsSoon: true, how: 'silent' }, 30],
-    ['a client whose heartbeats wait for its handlers', { how: 'closed' }, 30],
+    ['a network outage', { returnsSoon: true, how: 'silent' }, 30],
+    ['a client whose handlers can block its heartbeats', { how: 'closed' }, 30],
   ] as const)(
     'reassigns the partitions of a disconnected member within the expected time (case: %s)',
     (_, ended, seconds) => {

@@ -100,13 +100,13 @@ describe('a partition that a group is assigned for the first time', () => {
     expect(reader.committed).toEqual(['b/0 0']);
   });
 
-  it.each(['lives on', 'is away'])(
+  it.each(['still has members', 'is empty'])(
     'begins at offset 0 when its topic was deleted and recreated while the group %s',
     (how) => {
       const reader = new Reader();
       reader.assign({ a: [0], b: [0] });
       reader.pass(DAY);
-      if (how === 'is away') reader.leave();
+      if (how === 'is empty') reader.leave();
       reader.rig.topicDeleted('a');
       reader.add('a/0');
       reader.rig.advance(MINUTE);

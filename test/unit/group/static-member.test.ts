@@ -67,7 +67,11 @@ describe('a restarted static member', () => {
   });
 
   it.each([
-    ['what it owned, which differs after every restart', [...subscription('t'), 1, 2], 'Stable 2'],
+    [
+      'its owned partitions, which differ after every restart',
+      [...subscription('t'), 1, 2],
+      'Stable 2',
+    ],
     ['its topics', [...subscription('t', 'u')], 'PreparingRebalance 2'],
     ['metadata that is not a subscription', [1], 'PreparingRebalance 2'],
   ])(

@@ -359,9 +359,9 @@ describe('manually assigned replicas', () => {
 
   it.each([
     ['an unknown broker', [[1, 4]], /no broker 4/],
-    ['a negative broker', [[-1]], /no broker -1/],
-    ['a broker twice', [[1, 1]], /contain a broker twice/],
-    ['no broker', [[]], /has no replica/],
+    ['a negative broker id', [[-1]], /no broker -1/],
+    ['the same broker twice', [[1, 1]], /contain a broker twice/],
+    ['an empty replica list', [[]], /has no replica/],
     ['a different number of replicas', [[1, 2], [1]], /1 replicas where others have 2/],
   ])('are rejected if the assignment is invalid (here it has %s)', (_, placed, text) => {
     const { error, message } = new Metadata(3).refusal(create(placed));

@@ -301,22 +301,42 @@ describe('moving a partition', () => {
   });
 
   it.each<[string, WantedMove[], string, RegExp]>([
-    ['to no broker', [to(0, 9)], REFUSED, /^demo\/0 cannot move: there is no broker 9\.$/],
+    ['to an unknown broker', [to(0, 9)], REFUSED, /^demo\/0 cannot move: there is no broker 9\.$/],
     ['to a removed broker', [to(0, 4)], REFUSED, /broker 4 was removed/],
     ['to a draining broker', [to(0, 5)], REFUSED, /broker 5 is draining/],
-    ['to a broker twice', [to(0, 1, 1)], REFUSED, /1, 1 contain a broker twice/],
-    ['to nowhere', [to(0)], REFUSED, /at least one replica/],
-    ['to two places', [to(0, 1), to(0, 2)], REFUSED, /names it twice/],
+    ['that lists the same broker twice', [to(0, 1, 1)], REFUSED, /1, 1 contain a broker twice/],
+    ['with an empty replica list', [to(0)], REFUSED, /at least one replica/],
+    [
+      'that conflicts with another move of the same partition',
+      [to(0, 1), to(0, 2)],
+      REFUSED,
+      /names it twice/,
+    ],
     ['of an unknown partition', [to(3, 1)], 'UNKNOWN_TOPIC_OR_PARTITION', /no partition demo\/3/],
-    ['with an invalid number', [to(-1, 1)], 'UNKNOWN_TOPIC_OR_PARTITION', /no partition demo\/-1/],
+    [
+      'with a negative partition number',
+      [to(-1, 1)],
+      'UNKNOWN_TOPIC_OR_PARTITION',
+      /no partition demo\/-1/,
+    ],
     [
       'that rebuilds a replica that does not exist',
       [renewal(0, 4)],
       REFUSED,
       /broker 4 has no replica/,
     ],
-    ['back from nowhere', [back(1)], 'NO_REASSIGNMENT_IN_PROGRESS', /demo\/1 is not moving/],
-    ['among too many', Array(20_001).fill(to(0, 1)), 'POLICY_VIOLATION', /at most 20000/],
+    [
+      'that cancels a reassignment that is not in progress',
+      [back(1)],
+      'NO_REASSIGNMENT_IN_PROGRESS',
+      /demo\/1 is not moving/,
+    ],
+    [
+      'in a request that has too many moves',
+      Array(20_001).fill(to(0, 1)),
+      'POLICY_VIOLATION',
+      /at most 20000/,
+    ],
   ])(
     'is rejected, along with the other moves in the request, if the move is invalid (here, a move %s)',
     (_, wrong, error, text) => {

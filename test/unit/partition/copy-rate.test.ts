@@ -55,7 +55,7 @@ it('compaction shortens its throttling pauses by the time that it has already sp
 });
 
 it.each([
-  ['for as long as its bytes require', Infinity, 2000],
+  ['for long enough to get back under the limit', Infinity, 2000],
   ['only briefly once the pass is cancelled', 250, 300],
 ])(
   'compaction pauses after it exceeds its I/O rate limit (%s)',

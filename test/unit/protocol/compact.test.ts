@@ -135,9 +135,9 @@ describe('when the table-driven decoder gets invalid or unusual input', () => {
 
   it.each([
     ['a varint of 11 bytes', [0x08, ...Array<number>(10).fill(0xff), 1], 'longer than 10'],
-    ['a field that is cut off', [0x12, 0x7f, 1], 'cut off'],
-    ['the number 0', [0x00], 'number 0'],
-    ['a group', [0x0b], 'wire type 3'],
+    ['a truncated field', [0x12, 0x7f, 1], 'cut off'],
+    ['the field number 0', [0x00], 'number 0'],
+    ['the deprecated group wire type', [0x0b], 'wire type 3'],
   ])(
     'it rejects malformed input with a specific error message (here the input contains %s)',
     (_, bytes, text) => {
@@ -147,9 +147,9 @@ describe('when the table-driven decoder gets invalid or unusual input', () => {
   );
 
   it.each([
-    ['a text that is not UTF-8', [0x0a, 2, 0xc3, 0x28]],
-    ['a length of 10 bytes', [0x0a, ...Array<number>(9).fill(0x80), 0]],
-    ['a tag of 6 bytes', [0x8a, 0x80, 0x80, 0x80, 0x80, 0x00, 0]],
+    ['a string that is not valid UTF-8', [0x0a, 2, 0xc3, 0x28]],
+    ['a length that is encoded in 10 bytes', [0x0a, ...Array<number>(9).fill(0x80), 0]],
+    ['a tag that is encoded in 6 bytes', [0x8a, 0x80, 0x80, 0x80, 0x80, 0x00, 0]],
   ])('it rejects the same malformed input as the generated protobuf code (here %s)', (_, bytes) => {
     const source = Uint8Array.from(bytes);
     expect(() => generatedFlotilla.v1.DeleteTopicRequest.decode(source)).toThrow();
@@ -157,8 +157,11 @@ describe('when the table-driven decoder gets invalid or unusual input', () => {
   });
 
   it.each([
-    ['adds to the first', [0x08, 1, 0x92, 1, 2, 0x08, 1, 0x92, 1, 2, 0x10, 2]],
-    ['of a oneof is the one', [0x08, 1, 0x3a, 2, 0x08, 1, 0x22, 0]],
+    [
+      'the second occurrence of a message field is merged into the first',
+      [0x08, 1, 0x92, 1, 2, 0x08, 1, 0x92, 1, 2, 0x10, 2],
+    ],
+    ['the last field of a oneof wins', [0x08, 1, 0x3a, 2, 0x08, 1, 0x22, 0]],
   ])('it matches the generated protobuf decoder on a field that occurs twice (%s)', (_, bytes) => {
     const source = Uint8Array.from(bytes);
     const theirs = generatedFlotilla.v1.ClientFrame.decode(source);

@@ -143,9 +143,9 @@ describe('a Raft control batch (marker)', () => {
     ['of a newer version', [2, 1], 'version 2'],
     ['of an unknown kind', [1, 9], 'kind 9'],
     ['without a kind', [1], 'wanted'],
-    ['with a rest', [1, 1, 0], 'trailing bytes'],
+    ['with trailing bytes', [1, 1, 0], 'trailing bytes'],
     ['with a truncated list', [1, 2, 0, 9], 'wanted'],
-    ['that is neither joint nor simple', [1, 2, 0, 0, 0, 0, 2], 'joint configuration flag'],
+    ['with an invalid joint configuration flag', [1, 2, 0, 0, 0, 0, 2], 'joint configuration flag'],
     ['with a node id beyond int32', [1, 2, 0, 1, 0x80, ...Array(19).fill(0), 0, 0, 0], 'node id'],
     [
       'that names a node twice',

@@ -185,17 +185,17 @@ describe('a batch is rejected', () => {
     ['with magic 3', 'UNSUPPORTED_FOR_MESSAGE_FORMAT', changed((view) => view.setInt8(16, 3))],
     ['with a length of -1', 'CORRUPT_MESSAGE', changed((view) => view.setInt32(8, -1))],
     ['with a length of 2^31-1', 'INVALID_RECORD', changed((view) => view.setInt32(8, 0x7fff_ffff))],
-    ['with a count of 0', 'INVALID_RECORD', changed((view) => view.setInt32(57, 0))],
-    ['with a count of -1', 'INVALID_RECORD', changed((view) => view.setInt32(57, -1))],
+    ['with a record count of 0', 'INVALID_RECORD', changed((view) => view.setInt32(57, 0))],
+    ['with a record count of -1', 'INVALID_RECORD', changed((view) => view.setInt32(57, -1))],
     [
-      'with a count higher than its number of records',
+      'with a record count higher than its number of records',
       'INVALID_RECORD',
       changed((view) => view.setInt32(57, 4)),
     ],
-    ['with a last delta of -1', 'INVALID_RECORD', changed((view) => view.setInt32(23, -1))],
-    ['with a last delta of 9', 'INVALID_RECORD', changed((view) => view.setInt32(23, 9))],
+    ['with a last offset delta of -1', 'INVALID_RECORD', changed((view) => view.setInt32(23, -1))],
+    ['with a last offset delta of 9', 'INVALID_RECORD', changed((view) => view.setInt32(23, 9))],
     [
-      'with a count and last delta that are too high',
+      'with a record count and last offset delta that are too high',
       'INVALID_RECORD',
       changed((view) => {
         view.setInt32(23, 3);
@@ -203,7 +203,7 @@ describe('a batch is rejected', () => {
       }),
     ],
     [
-      'with a count and last delta that are too low',
+      'with a record count and last offset delta that are too low',
       'INVALID_RECORD',
       changed((view) => {
         view.setInt32(23, 1);
@@ -221,12 +221,12 @@ describe('a batch is rejected', () => {
       changed((view) => view.setInt8(61, 100)),
     ],
     ['that is a control batch', 'INVALID_RECORD', changed((view) => view.setInt16(21, 0x20))],
-    ['that is a marker', 'INVALID_RECORD', goldenBytes('marker-term-start')],
+    ['that is a Raft control batch', 'INVALID_RECORD', goldenBytes('marker-term-start')],
     ['with unknown attributes', 'INVALID_RECORD', changed((view) => view.setInt16(21, 0x40))],
     ['with unknown compression', 'INVALID_RECORD', changed((view) => view.setInt16(21, 5))],
     ['with LogAppendTime', 'INVALID_TIMESTAMP', changed((view) => view.setInt16(21, 8))],
     [
-      'that is transactional without a producer',
+      'that is transactional but has no producer id',
       'INVALID_RECORD',
       changed((view) => view.setInt16(21, 0x10)),
     ],
@@ -248,7 +248,7 @@ describe('a batch is rejected', () => {
       }),
     ],
     [
-      'with a timestamp beyond safe integers',
+      'with a timestamp above the safe integer range',
       'INVALID_TIMESTAMP',
       changed((view) => view.setBigInt64(27, 2n ** 60n)),
     ],

@@ -80,14 +80,14 @@ it('decodes an Avro float without spurious digits, so that 19.99 is shown as 19.
 
 it('adds an "@type" field to a decoded record if its union has several record types', () => {
   const [locked, unlocked] = [
-    record('door.Locked', { id: 'int' }),
+    record('account.Locked', { id: 'int' }),
     record('Unlocked', { id: 'int' }),
   ];
-  expect(shown([locked, unlocked], '000e')).toEqual({ '@type': 'door.Locked', id: 7 });
-  const byName = record('Event', { first: locked, next: ['null', 'door.Locked', unlocked] });
+  expect(shown([locked, unlocked], '000e')).toEqual({ '@type': 'account.Locked', id: 7 });
+  const byName = record('Event', { first: locked, next: ['null', 'account.Locked', unlocked] });
   expect(shown(byName, '02020e')).toEqual({
     first: { id: 1 },
-    next: { '@type': 'door.Locked', id: 7 },
+    next: { '@type': 'account.Locked', id: 7 },
   });
   expect(shown(['null', locked], '020e')).toEqual({ id: 7 });
 });

@@ -21,20 +21,20 @@ const withField = (file: string, type: string) =>
 
 it.each<[string, string, string, unknown]>([
   [
-    'fields without presence at their defaults',
+    'fields with implicit presence get their default values',
     `message M { string id = 1; bool paid = 2; int64 stock = 3; S s = 4; repeated int32 r = 5; map<string, int32> m = 6;
       optional int32 o = 7; M next = 8; oneof x { int32 a = 9; } enum S { NEW = 0; } }`,
     '00 0a0161',
     { id: 'a', paid: false, stock: 0, s: 'NEW', r: [], m: {} },
   ],
   [
-    'no defaults in proto2',
+    'absent proto2 fields get no default values',
     'syntax = "proto2"; message M { optional int32 a = 1; repeated int32 r = 2; }',
     '00',
     { r: [] },
   ],
   [
-    'presence by the features of an edition',
+    'field presence that is set by edition features',
     `edition = "2023"; message M { int32 a = 1; int32 b = 2 [features.field_presence = IMPLICIT];
       int32 c = 3 [features = { field_presence: IMPLICIT }]; }`,
     '00',
@@ -42,7 +42,7 @@ it.each<[string, string, string, unknown]>([
   ],
   ['a float', 'message M { float price = 1; }', '00 0d85eb9f41', { price: 19.99 }],
   [
-    'a group',
+    'a proto2 group',
     'syntax = "proto2"; message M { optional group Result = 1 { optional int32 n = 2; } optional bool b = 3; }',
     '00 0b10050c 1801',
     { result: { n: 5 }, b: true },
@@ -98,7 +98,7 @@ it.each<[string, string, string, unknown]>([
     { b: 2 },
   ],
   [
-    'a map whose entry is written out',
+    'a map with an explicitly declared entry message',
     'message M { repeated NEntry n = 1; message NEntry { option map_entry = true; string key = 1; int32 value = 2; } }',
     '00 0a050a01611005',
     { n: { a: 5 } },
@@ -110,7 +110,7 @@ it.each<[string, string, string, unknown]>([
     { '[p.e]': 5 },
   ],
   [
-    'options in any text format',
+    'a schema with options in text format syntax',
     'message M { option (o) = { sub:<a:"z}"> n: 1.5f /* } */ }; string s = 1 [(p).q = { r <> }, json_name = "//"]; }',
     '00 0a0161',
     { s: 'a' },
@@ -123,7 +123,7 @@ it.each<[string, string, string, unknown]>([
     { f: 'TUESDAY' },
   ],
   [
-    'money',
+    'a google.type.Money value',
     withField('google/type/money', 'google.type.Money'),
     '00 0a07 0a03455552100c',
     { f: { currency_code: 'EUR', units: 12, nanos: 0 } },
@@ -205,9 +205,9 @@ it('if a record\'s message indexes could refer to two Protobuf types, the decode
 });
 
 it.each([
-  ['a group that does not end', '00 0b1005', /group/],
-  ['a group that ends with another number', '00 0b14', /group/],
-  ['endlessly nested groups', `00 ${'0b'.repeat(50_000)}`, /nested/],
+  ['a group without an end tag', '00 0b1005', /group/],
+  ['a group whose end tag has a different field number', '00 0b14', /group/],
+  ['groups that are nested too deeply', `00 ${'0b'.repeat(50_000)}`, /nested/],
   ['a field with the wrong wire type', '00 1a00', /wire type/],
   ['an unknown wire type', '00 0e', /no wire type 6/],
   ['an index beyond the last message', '0202', /no message with the indexes 1/],
@@ -215,7 +215,7 @@ it.each([
   ['a negative number of indexes', '01', /indexes are invalid/],
   ['the field number 0', '00 0000', /field number/],
   [
-    'defaults that would fill the memory',
+    'default values that would use too much memory',
     `00 ${'1200'.repeat(30_000)}`,
     /JSON would be longer than/,
   ],

@@ -79,10 +79,14 @@ it('a valid token identifies a user until it expires', async () => {
 describe('a token is rejected', () => {
   it.each([
     ['that has expired', { exp: NOW_S - 100 }, 'The token expired 100 s ago; if that is wrong'],
-    ['that begins later', { nbf: NOW_S + 100 }, 'The token is not valid for another 100 s; if'],
+    ['that is not valid yet', { nbf: NOW_S + 100 }, 'The token is not valid for another 100 s; if'],
     ['for another cluster', { aud: 'other' }, 'The audience (aud) of the token does not match'],
-    ['of another issuer', { iss: 'https://x.org' }, 'The issuer (iss) of the token does not match'],
-    ['that never ends', { exp: undefined }, 'The token has no claim "exp".'],
+    [
+      'from another issuer',
+      { iss: 'https://x.org' },
+      'The issuer (iss) of the token does not match',
+    ],
+    ['without an expiration time', { exp: undefined }, 'The token has no claim "exp".'],
     ['without a subject', { sub: undefined }, 'The token has no claim "sub".'],
   ])(
     'if one of its claims is invalid or missing (case: a token %s)',
@@ -183,10 +187,10 @@ describe('a JWKS endpoint', () => {
   });
 
   it.each([
-    ['has nothing', { status: 404, body: '' }],
-    ['sends to another place', { status: 302, headers: { location: '/other' }, body: '' }],
-    ['never ends', { status: 200, body: `{"keys":[${' '.repeat(2 ** 21)}]}` }],
-    ['answers something else', { status: 200, body: '<html>' }],
+    ['returns 404', { status: 404, body: '' }],
+    ['returns a redirect', { status: 302, headers: { location: '/other' }, body: '' }],
+    ['returns an oversized response', { status: 200, body: `{"keys":[${' '.repeat(2 ** 21)}]}` }],
+    ['returns HTML', { status: 200, body: '<html>' }],
   ])(
     'causes a retriable error if it does not return a valid key set (here it %s)',
     async (_, given) => {

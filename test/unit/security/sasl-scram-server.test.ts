@@ -99,9 +99,9 @@ describe('a login', () => {
 
   it.each([
     ['without channel binding', 'ada', 'n,,'],
-    ['of a client that could bind channels', 'ada', 'y,,'],
-    ['that names its user twice', 'ada', 'n,a=ada,'],
-    ['of a user with a comma', 'a=2Cb=3Dc', 'n,,'],
+    ['from a client that supports channel binding', 'ada', 'y,,'],
+    ['whose authorization id equals its user name', 'ada', 'n,a=ada,'],
+    ['whose user name contains an escaped comma', 'a=2Cb=3Dc', 'n,,'],
   ])(
     'succeeds with each valid form of the SCRAM client-first message (a login %s)',
     async (_, name, header) => {
@@ -136,14 +136,26 @@ describe('a login', () => {
 
   it.each([
     [
-      'binds a channel',
+      'requires channel binding',
       'p=tls-unique,,n=ada,r=abc',
       'This is not a valid first message for SCRAM-SHA-256.',
     ],
     ['has no nonce', 'n,,n=ada', 'This is not a valid first message'],
-    ['must be understood and is not', 'n,,m=x,n=ada,r=abc', 'This is not a valid first message'],
-    ['is for another user', 'n,a=root,n=ada,r=abc', 'A user can only log in as itself'],
-    ['escapes nothing known', 'n,,n=a=2c,r=abc', 'not escaped as SCRAM requires'],
+    [
+      'has an unsupported mandatory extension',
+      'n,,m=x,n=ada,r=abc',
+      'This is not a valid first message',
+    ],
+    [
+      'has the authorization id of another user',
+      'n,a=root,n=ada,r=abc',
+      'A user can only log in as itself',
+    ],
+    [
+      'has an invalid escape sequence in the user name',
+      'n,,n=a=2c,r=abc',
+      'not escaped as SCRAM requires',
+    ],
     ['has a delegation token', 'n,,n=ada,r=abc,tokenauth=true', 'Delegation tokens are not'],
     ['is not text', '\u0000', 'This is not a valid first message'],
   ])(

@@ -43,8 +43,8 @@ function sealWith(at: number, value: number): Uint8Array {
 describe('the header that precedes a group of entries in a segment file', () => {
   it.each([
     ['a negative offset', 28, 0xffff_ffff],
-    ['an offset beyond the safe integers', 28, 0x20_0000],
-    ['a term beyond an int32', 40, 0x8000_0000],
+    ['an offset above the safe integer range', 28, 0x20_0000],
+    ['a term that does not fit in an int32', 40, 0x8000_0000],
     ['a durable mark that is negative', 44, 0x8000_0000],
   ])('is reported as damage if it contains an impossible value, such as %s', (_, at, value) => {
     expect(() => decodeSeal(sealWith(at, value), 0, IDENTITY)).toThrow(LogDamage);

@@ -106,8 +106,8 @@ describe('a log that is waiting for the next write to the shared journal', () =>
   });
 
   it.each([
-    ['its entries are durable', position(2, 0)],
-    ['the journal finds that it has none', ORIGIN],
+    ["the write makes the log's entries durable", position(2, 0)],
+    ['the log was truncated and has no entries left to write', ORIGIN],
   ])('finishes closing only after that write has ended (case: %s)', async (_, end) => {
     log.append(maker.batches(2));
     log.truncate(end);

@@ -183,7 +183,7 @@ describe('the newest entries', () => {
     'slow follower': lastEntry,
     consumer: lastBatch,
   })) {
-    it(`leave the memory at once while nobody reads, and stay when a ${reader} comes`, async () => {
+    it(`are evicted from the cache immediately while the log has no readers, and stay cached once a ${reader} starts reading`, async () => {
       const opened = await open(new SimDisk(), { tailCacheBytes: 2000 });
       const onlyTheFirst = [true, ...Array.from({ length: 7 }, () => false)];
       await write(opened);

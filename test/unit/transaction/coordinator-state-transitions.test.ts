@@ -117,11 +117,11 @@ function after(last: 'init' | TransactionOutcome): Coordinator {
 
 describe('InitProducerId', () => {
   test.each([
-    ['no identity', undefined, '1/2'],
-    ['the current one', at(1), '1/2'],
-    ['the one before, as a retry', at(0), '1/1'],
+    ['no producer id or epoch', undefined, '1/2'],
+    ['the current epoch', at(1), '1/2'],
+    ['the previous epoch, in a retry', at(0), '1/1'],
     ['a later epoch', at(5), 'PRODUCER_FENCED'],
-    ['another id', at(1, 9), 'PRODUCER_FENCED'],
+    ['a different producer id', at(1, 9), 'PRODUCER_FENCED'],
   ])(
     'checks the producer id and epoch in the request against the current ones (case: %s)',
     (_, named, answer) => {
@@ -190,7 +190,7 @@ const ACTIONS = [
   'abort',
   'renew',
   'start',
-  'time-out',
+  'timeout',
   'terminate',
   'markers',
 ] as const;
@@ -216,7 +216,7 @@ test('in any sequence of requests, replaced producers are fenced, and every ackn
       for (const { action, who, isAnswerLost } of steps) {
         const producer = producers[who]!;
         const { identity, open } = producer;
-        if (action === 'time-out') coordinator.timeOut();
+        if (action === 'timeout') coordinator.timeOut();
         else if (action === 'markers') coordinator.writeMarkers();
         else if (action === 'terminate') owner = coordinator.decide(terminate) ? undefined : owner;
         else if (action === 'start')

@@ -8,22 +8,30 @@ function every10s(...lags: readonly number[]) {
 }
 
 it.each([
-  ['nothing to compare', [5], undefined],
-  ['more and more', [0, 5], 'growing'],
+  ['only one sample', [5], undefined],
+  ['increasing lag', [0, 5], 'growing'],
   ['a stuck consumer', [100, 120, 140, 160], 'growing'],
-  ['less and less', [900, 600, 300, 0], 'draining'],
-  ['nothing to read', [0, 0, 0], 'steady'],
-  ['the same', [7, 7], 'steady'],
-  ['a group that keeps up with batches', [0, 50, 0, 80, 10, 0], 'keeping-up'],
+  ['decreasing lag', [900, 600, 300, 0], 'draining'],
+  ['no lag', [0, 0, 0], 'steady'],
+  ['constant lag', [7, 7], 'steady'],
+  ['a group that catches up after each burst of records', [0, 50, 0, 80, 10, 0], 'keeping-up'],
   [
-    'a group that commits each second, and reads all the time',
+    'a group that consumes continuously and commits once per second',
     [300, 900, 200, 700, 400, 500],
     'keeping-up',
   ],
-  ['the same, far behind', [90_300, 90_900, 90_200, 90_700, 90_400, 90_500], 'steady'],
-  ['the same, and slower than what is written', [300, 900, 1200, 1700, 1600, 2500], 'growing'],
+  [
+    'a group that commits once per second and stays far behind',
+    [90_300, 90_900, 90_200, 90_700, 90_400, 90_500],
+    'steady',
+  ],
+  [
+    'a group that commits once per second and is slower than the producers',
+    [300, 900, 1200, 1700, 1600, 2500],
+    'growing',
+  ],
   ['a change that is too small to matter', [100_000, 100_500], 'steady'],
-  ['what it was long ago does not count', [9000, ...Array(13).fill(5)], 'steady'],
+  ['a high lag in an old sample, which is ignored', [9000, ...Array(13).fill(5)], 'steady'],
 ] as const)(
   "a consumer group's lag is classified as growing, draining, steady or keeping up, based on its recent samples (case: %s)",
   (_what, lags, trend) => {

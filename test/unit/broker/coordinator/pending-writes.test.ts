@@ -48,7 +48,7 @@ it('coordinator writes are reported as committed in order, each when its last ba
 
 it.each([
   ['at the same offset', batchAt(0, TERM + 1)],
-  ['beyond the write', batchAt(1)],
+  ['at a later offset', batchAt(1)],
 ])("a pending coordinator write fails if another leader's batch is committed %s", (_, batch) => {
   const { writes, committed, failures } = setUp();
   writes.append([batchAt(0)], 'lost');

@@ -95,7 +95,7 @@ const LOST = {
   heardAtMs: NOW - 90 * SECOND,
 };
 
-const OFFICES: Partial<GroupFacts> = {
+const COORDINATOR_FAILOVER: Partial<GroupFacts> = {
   coordinators: [
     { nodeId: 1, term: 2, fromMs: 0, untilMs: NOW - 95 * SECOND, reason: undefined },
     { nodeId: 2, term: 3, fromMs: NOW - 91 * SECOND, untilMs: undefined, reason: undefined },
@@ -112,7 +112,7 @@ describe('the group diagnosis', () => {
     ],
     [
       'whose coordinator died',
-      { partitions: WAITING, events: [LOST], around: OFFICES },
+      { partitions: WAITING, events: [LOST], around: COORDINATOR_FAILOVER },
       'coordinator-moved',
       /^Member m1 .* sent nothing to broker 2, which has coordinated the group since 14:03:29Z/,
     ],
@@ -129,7 +129,7 @@ describe('the group diagnosis', () => {
       /Its network or its host is down/,
     ],
     [
-      'that fell silent with nothing to do',
+      'that stopped sending heartbeats while it had no records to process',
       {
         partitions: [{ ...WAITING[0], unreadSinceMs: NOW - SECOND, committedAtMs: 1 }],
         events: [LOST],
@@ -138,13 +138,13 @@ describe('the group diagnosis', () => {
       /It had no records to process/,
     ],
     [
-      'that fell silent with records to handle, and may be either',
+      'that stopped sending heartbeats while it had records to process, so that the cause may be its handler or its network',
       { partitions: [{ ...WAITING[0], unreadSinceMs: NOW - 88 * SECOND }], events: [LOST] },
       'member-silent',
       /Either its handler is blocking it .*, or its network is down/,
     ],
     [
-      'whose handler blocked its heartbeats, and went on',
+      'whose handler blocked its heartbeats temporarily',
       { partitions: WAITING, events: [LOST, { kind: 'member-returned', atMs: NOW - 30 * SECOND }] },
       'handler-blocked',
       /sent no heartbeat for 60 s, from 14:03:30Z to 14:04:30Z.*most likely blocked by its handler/,
@@ -202,7 +202,7 @@ describe('the group diagnosis', () => {
       /has been rebalancing since 14:04:40Z .* removed at 14:05:40Z/,
     ],
     [
-      'whose heartbeats stay away',
+      'whose heartbeats are overdue',
       { members: [{ heardAtMs: NOW - 20 * SECOND }], partitions: [BEHIND] },
       'member-silent',
       /no heartbeat for 20 s/,
@@ -214,7 +214,7 @@ describe('the group diagnosis', () => {
       /committed offset 5 of orders\/0 at 14:04:59Z, but the log now starts at 9: .* 4 records/,
     ],
     [
-      'whose offset is behind the end of a new log',
+      'whose committed offset is beyond the end of a recreated log',
       { members: [{}], partitions: [{ offset: 5, end: 2 }] },
       'offset-beyond-end',
       /the log ends at 2/,
@@ -244,7 +244,7 @@ describe('the group diagnosis', () => {
       /no members, and 12 records/,
     ],
   ])(
-    'reports a problem and a next step for a consumer that has gone silent (here, a consumer %s)',
+    'reports a problem and a next step for a consumer that is not making progress (here, a consumer %s)',
     (_who, scenario, kind, words) => {
       const finding = first(scenario);
       expect(finding).toMatchObject({ kind, level: 'problem' });
@@ -256,9 +256,9 @@ describe('the group diagnosis', () => {
 
 describe('the diagnosis of a healthy group', () => {
   it.each<[string, Scenario, readonly string[]]>([
-    ['a group at the end', { members: [{}], partitions: [{}] }, ['all-read']],
+    ['a group that has no lag', { members: [{}], partitions: [{}] }, ['all-read']],
     [
-      'a group that reads',
+      'a group that is actively consuming',
       { members: [{}], partitions: [{ ...BEHIND, unreadSinceMs: NOW }] },
       ['reading'],
     ],
@@ -268,7 +268,7 @@ describe('the diagnosis of a healthy group', () => {
       ['spare-members', 'all-read'],
     ],
     [
-      'a client that was lost and is back',
+      'a client that timed out and has rejoined',
       {
         members: [{ memberId: 'm2' }],
         partitions: [{ memberId: 'm2' }],
@@ -277,7 +277,7 @@ describe('the diagnosis of a healthy group', () => {
       ['member-silent', 'all-read'],
     ],
     [
-      'a group that falls behind is not reported as fine, and its quota is named',
+      'a group that is falling behind, for which the growing lag and the quota are mentioned',
       {
         members: [{}],
         partitions: [{ ...BEHIND, trend: 'growing', unreadSinceMs: NOW }],

@@ -106,13 +106,16 @@ describe('a SCRAM credential', () => {
     return { ...good, credential: { ...good.credential, ...change } };
   };
   it.each([
-    ['without a name', credentialOf('')],
-    ['for a name that moves the cursor', credentialOf('ada\u001b[2J')],
-    ['for everybody who does not log in', credentialOf('ANONYMOUS')],
-    ['that is cheap to guess', withCredential({ iterations: 1000 })],
-    ['that takes too long to check', withCredential({ iterations: 1e6 })],
-    ['with hardly any salt', withCredential({ salt: new Uint8Array(2) })],
-    ['with keys of another mechanism', withCredential({ storedKey: new Uint8Array(64) })],
+    ['with an empty user name', credentialOf('')],
+    ['whose user name contains a terminal escape sequence', credentialOf('ada\u001b[2J')],
+    ['for the user ANONYMOUS', credentialOf('ANONYMOUS')],
+    ['with too few iterations', withCredential({ iterations: 1000 })],
+    ['with too many iterations', withCredential({ iterations: 1e6 })],
+    ['whose salt is too short', withCredential({ salt: new Uint8Array(2) })],
+    [
+      'whose key length belongs to another SCRAM mechanism',
+      withCredential({ storedKey: new Uint8Array(64) }),
+    ],
   ])(
     'is rejected if its user name or parameters are invalid (case: a credential %s)',
     async (_, credential) => {

@@ -76,10 +76,20 @@ it('the client switches brokers only once when several requests time out togethe
 
 describe('after the client switches brokers, the old connection', () => {
   it.each<[what: string, api: ApiName, answerMs: number, closedMs: number]>([
-    ['soon when nothing is in flight', 'Heartbeat', 10, 1000],
-    ['when a waiting request gets its response', 'JoinGroup', 5000, 5000],
-    ['at the latest when that should have come', 'JoinGroup', 90_000, REQUEST_TIMEOUT_MS],
-    ['soon with a write in flight, for which others wait', 'Produce', 5000, 1000],
+    ['after one second if no request is in flight', 'Heartbeat', 10, 1000],
+    ['as soon as a pending JoinGroup request gets its response', 'JoinGroup', 5000, 5000],
+    [
+      'after the request timeout if a pending JoinGroup request gets no response in time',
+      'JoinGroup',
+      90_000,
+      REQUEST_TIMEOUT_MS,
+    ],
+    [
+      'after one second even if a produce request is in flight, because other sends are waiting for it',
+      'Produce',
+      5000,
+      1000,
+    ],
   ])('is closed %s', async (_, api, answerMs, closedMs) => {
     const left = cluster.currentConnection()!;
     const startedMs = world.sim.now;

@@ -66,7 +66,7 @@ describeInBoth('concurrent record processing', (classicOnly) => {
   });
 
   classicOnly(
-    'wait for no slow key, and a consumer that takes over handles only what was not finished',
+    'a slow key does not block other keys, and a consumer that takes over the partition processes only the unfinished records',
     async () => {
       const held = deferred<void>();
       await worldWith(['a', 'b', 'slow', 'c', 'slow', 'b']);
@@ -114,7 +114,7 @@ describeInBoth('concurrent record processing', (classicOnly) => {
   });
 
   classicOnly(
-    'come again after a seek, also when a handler from before the rebalance finished them',
+    'records are redelivered after a seek, even if a handler that started before a rebalance has finished them',
     async () => {
       const held = deferred<void>();
       await worldWith(['slow', 'a']);

@@ -230,7 +230,7 @@ describeInBoth('controlling a running consumer', (classicOnly) => {
     });
   });
 
-  classicOnly('emits what kafkajs emits', async () => {
+  classicOnly('a consumer emits the same instrumentation events as kafkajs', async () => {
     await worldWith(1);
     const consumer = world.consumer();
     const types: string[] = [];

@@ -26,7 +26,7 @@ function collecting(seen: string[]) {
   };
 }
 
-describeInBoth('a consumer of a group', (classicOnly) => {
+describeInBoth('a consumer in a group', (classicOnly) => {
   it('reads from the beginning and commits, and the next consumer resumes there', async () => {
     await worldWith(3);
     const seen: string[] = [];
@@ -127,38 +127,41 @@ describeInBoth('a consumer of a group', (classicOnly) => {
     expect(first.at(-1)).toBe('3:3');
   });
 
-  classicOnly('finishes what is in its hands before the partition goes to another', async () => {
-    await worldWith(2, 2);
-    const gate = deferred<void>();
-    const log: string[] = [];
-    const one = await world.running({
-      eachMessage: async ({ partition, message }) => {
-        log.push(`one begins ${partition}:${textOf(message)}`);
-        await gate.promise;
-        log.push(`one ends ${partition}:${textOf(message)}`);
-      },
-    });
-    const rebalances = eventsOf(one, 'consumer.rebalancing');
-    await world.until(() => log.length === 1);
-    const two = world.consumer();
-    await world.sim.run(two.connect());
-    await world.sim.run(two.subscribe({ topics: ['t'], fromBeginning: true }));
-    void two.run({
-      eachMessage: async ({ partition, message }) => {
-        log.push(`two ${partition}:${textOf(message)}`);
-      },
-    });
-    await world.until(() => rebalances.length === 1);
-    await world.sim.runFor(10_000);
-    expect(log).toEqual(['one begins 0:0']);
-    gate.resolve();
-    await world.until(() => log.length === 6);
-    expect(log.filter((line) => line.startsWith('one begins')).length).toBe(2);
-    expect(log.filter((line) => line.endsWith('0:0'))).toHaveLength(2);
-  });
+  classicOnly(
+    'finishes the record that it is processing before the partition is reassigned to another member',
+    async () => {
+      await worldWith(2, 2);
+      const gate = deferred<void>();
+      const log: string[] = [];
+      const one = await world.running({
+        eachMessage: async ({ partition, message }) => {
+          log.push(`one begins ${partition}:${textOf(message)}`);
+          await gate.promise;
+          log.push(`one ends ${partition}:${textOf(message)}`);
+        },
+      });
+      const rebalances = eventsOf(one, 'consumer.rebalancing');
+      await world.until(() => log.length === 1);
+      const two = world.consumer();
+      await world.sim.run(two.connect());
+      await world.sim.run(two.subscribe({ topics: ['t'], fromBeginning: true }));
+      void two.run({
+        eachMessage: async ({ partition, message }) => {
+          log.push(`two ${partition}:${textOf(message)}`);
+        },
+      });
+      await world.until(() => rebalances.length === 1);
+      await world.sim.runFor(10_000);
+      expect(log).toEqual(['one begins 0:0']);
+      gate.resolve();
+      await world.until(() => log.length === 6);
+      expect(log.filter((line) => line.startsWith('one begins')).length).toBe(2);
+      expect(log.filter((line) => line.endsWith('0:0'))).toHaveLength(2);
+    },
+  );
 
   classicOnly(
-    'gives up on a handler that outlasts the rebalance, and never runs two of one partition at once',
+    'stops waiting for a handler that exceeds the rebalance timeout, but never runs two handlers for one partition at once',
     async () => {
       await worldWith(2);
       let atWork = 0;
@@ -232,21 +235,24 @@ describeInBoth('a consumer of a group', (classicOnly) => {
     },
   );
 
-  classicOnly('joins again when a commit finds that its generation is over', async () => {
-    await worldWith(1);
-    const seen: string[] = [];
-    let refused = 0;
-    await world.running({ eachMessage: collecting(seen) });
-    await world.until(() => world.broker.committed(GROUP, 't') === 1);
-    world.broker.intercept = ({ kind }) => {
-      if (kind !== 'commit-offsets' || refused > 0) return;
-      refused += 1;
-      throw new BrokerError('ILLEGAL_GENERATION');
-    };
-    world.broker.produce('t', 1);
-    await world.until(() => world.broker.committed(GROUP, 't') === 2);
-    expect([refused, seen]).toEqual([1, ['0:0', '0:1', '0:1']]);
-  });
+  classicOnly(
+    'rejoins the group when a commit fails because its generation is outdated',
+    async () => {
+      await worldWith(1);
+      const seen: string[] = [];
+      let refused = 0;
+      await world.running({ eachMessage: collecting(seen) });
+      await world.until(() => world.broker.committed(GROUP, 't') === 1);
+      world.broker.intercept = ({ kind }) => {
+        if (kind !== 'commit-offsets' || refused > 0) return;
+        refused += 1;
+        throw new BrokerError('ILLEGAL_GENERATION');
+      };
+      world.broker.produce('t', 1);
+      await world.until(() => world.broker.committed(GROUP, 't') === 2);
+      expect([refused, seen]).toEqual([1, ['0:0', '0:1', '0:1']]);
+    },
+  );
 
   it('continues consuming through a coordinator failover without a rebalance', async () => {
     await worldWith(1);
@@ -268,7 +274,7 @@ describeInBoth('a consumer of a group', (classicOnly) => {
   });
 
   classicOnly(
-    'starts again when it ran out of retries, also if its last one found that the generation is over',
+    'restarts after it runs out of retries, even if the last attempt failed with UNKNOWN_MEMBER_ID',
     async () => {
       await worldWith(1);
       const seen: string[] = [];
@@ -291,19 +297,22 @@ describeInBoth('a consumer of a group', (classicOnly) => {
     },
   );
 
-  classicOnly('crashes for good when another takes its instance id', async () => {
-    await worldWith(0);
-    const config = { groupId: GROUP, groupInstanceId: 'i' };
-    const one = await world.running({ eachMessage: async () => undefined }, config);
-    const crashes = eventsOf(one, 'consumer.crash');
-    await world.running({ eachMessage: async () => undefined }, config);
-    await world.until(() => crashes.length === 1);
-    expect(crashes[0]).toMatchObject({
-      restart: false,
-      groupId: GROUP,
-      error: { type: 'FENCED_INSTANCE_ID' },
-    });
-  });
+  classicOnly(
+    'crashes without restarting when another consumer takes over its group instance id',
+    async () => {
+      await worldWith(0);
+      const config = { groupId: GROUP, groupInstanceId: 'i' };
+      const one = await world.running({ eachMessage: async () => undefined }, config);
+      const crashes = eventsOf(one, 'consumer.crash');
+      await world.running({ eachMessage: async () => undefined }, config);
+      await world.until(() => crashes.length === 1);
+      expect(crashes[0]).toMatchObject({
+        restart: false,
+        groupId: GROUP,
+        error: { type: 'FENCED_INSTANCE_ID' },
+      });
+    },
+  );
 
   it('rejoins as a static member without making the others rebalance', async () => {
     await worldWith(0, 2);
@@ -320,7 +329,7 @@ describeInBoth('a consumer of a group', (classicOnly) => {
   });
 });
 
-describeInBoth('the handler of a consumer', () => {
+describeInBoth("a consumer's handler", () => {
   it('is called again after it fails, starting with the record on which it failed', async () => {
     await worldWith(3);
     const seen: string[] = [];

@@ -113,7 +113,7 @@ function handedOver(): Set<string> {
 
 describe.each<[string, ConsumerRunConfig['retryLater']]>([
   ['in place', undefined],
-  ['later', { delays: ['1s', '3s'] }],
+  ['through retry topics', { delays: ['1s', '3s'] }],
 ])('workers that retry failed records %s', (_, retryLater) => {
   for (let seed = FIRST!; seed <= LAST!; seed += 1) {
     it(`lose no records and keep the order of each key when workers die (seed ${seed})`, async () => {

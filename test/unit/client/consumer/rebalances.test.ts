@@ -65,7 +65,7 @@ describeInBoth('a consumer', (classicOnly) => {
     expect(seen.toSorted()).toEqual(['t/0:0', 't2/0:0']);
   });
 
-  classicOnly('reads a topic that it found while the group rebalanced', async () => {
+  classicOnly('reads a matching topic that it discovered during a rebalance', async () => {
     await worldWith(1);
     const seen: string[] = [];
     const syncs = deferred<void>();
@@ -85,7 +85,7 @@ describeInBoth('a consumer', (classicOnly) => {
   });
 
   classicOnly(
-    'that begins at the end skips nothing of what comes while its group rebalances',
+    'that starts at the latest offset does not skip records that are produced during a rebalance',
     async () => {
       await worldWith(3);
       const seen: string[] = [];
@@ -112,7 +112,7 @@ describeInBoth('a consumer', (classicOnly) => {
   );
 
   classicOnly(
-    'whose handler was given up does not commit with the next generation what it has no part in',
+    'rejects a commit from a handler that was abandoned in a rebalance, instead of sending it with the new generation',
     async () => {
       await worldWith(4);
       const held = deferred<void>();
@@ -145,7 +145,7 @@ describeInBoth('a consumer', (classicOnly) => {
   );
 
   classicOnly(
-    'does not say that a batch is committed which it cannot commit any more',
+    'rejects batch.commit() if a rebalance has made it impossible to commit the batch',
     async () => {
       await worldWith(4);
       const consumer = world.consumer({ groupId: GROUP, rebalanceTimeout: 4000 });

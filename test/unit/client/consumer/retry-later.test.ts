@@ -46,7 +46,7 @@ function headersOf(record: RecordView): Record<string, string> {
   );
 }
 
-describeInBoth('a record that fails', () => {
+describeInBoth('a record whose handler fails', () => {
   it('is retried after each configured delay, and is then moved to the dead-letter topic with its failure details', async () => {
     await worldWith(['a', 'b']);
     const tries: { attempt: number; atMs: number }[] = [];
@@ -145,9 +145,13 @@ describeInBoth('a record that fails', () => {
 
   it.each([
     ['undefined', undefined, 'undefined'],
-    ['an object without text', Object.create(null), 'The thrown value has no message.'],
-    ['an error of another kind', { message: 'declined' }, 'declined'],
-    ['an error with a number', Object.assign(new Error(), { message: 402 }), '402'],
+    [
+      'an object that cannot be converted to a string',
+      Object.create(null),
+      'The thrown value has no message.',
+    ],
+    ['a plain object with a message', { message: 'declined' }, 'declined'],
+    ['an error whose message is a number', Object.assign(new Error(), { message: 402 }), '402'],
   ])(
     'is moved to the dead-letter topic with a readable reason, whatever its handler throws (here %s)',
     async (_, thrown: unknown, reason) => {

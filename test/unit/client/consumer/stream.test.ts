@@ -30,7 +30,7 @@ async function take(stream: AsyncIterableIterator<StreamBatch>): Promise<StreamB
 
 const texts = (batch: StreamBatch): string[] => batch.messages.map(textOf);
 
-describeInBoth('the stream of a consumer', (classicOnly) => {
+describeInBoth("a consumer's stream()", (classicOnly) => {
   it('yields batches, and marks each batch as processed only when the application requests the next one', async () => {
     const stream = (await subscribed(2)).stream();
     expect(texts(await take(stream))).toEqual(['0', '1']);
@@ -114,25 +114,28 @@ describeInBoth('the stream of a consumer', (classicOnly) => {
     expect(texts(await take(stream))).toEqual(['1', '2', '3', '4']);
   });
 
-  classicOnly('lets a batch go that nobody has taken when the group rebalances', async () => {
-    const consumer = await subscribed(1);
-    const joins = eventsOf(consumer, 'consumer.group_join');
-    const stream = consumer.stream({ partitionsConsumedConcurrently: 2 });
-    const first = await take(stream);
-    world.broker.produce('t', 1, 1);
-    await world.sim.runFor(100);
-    const other = await connect({ groupId: GROUP });
-    void other.run({ eachMessage: async () => undefined });
-    await world.sim.runFor(5000);
-    // The consumer has not rejoined yet, because the application is still processing the first
-    // batch. The second batch was never handed to the application, so it does not delay the
-    // rebalance.
-    expect([first.partition, joins.length]).toEqual([0, 1]);
-    const next = stream.next();
-    await world.until(() => joins.length === 2);
-    await world.sim.run(consumer.disconnect());
-    expect((await next).done).toBe(true);
-  });
+  classicOnly(
+    'discards a batch that the application has not received yet when the group rebalances',
+    async () => {
+      const consumer = await subscribed(1);
+      const joins = eventsOf(consumer, 'consumer.group_join');
+      const stream = consumer.stream({ partitionsConsumedConcurrently: 2 });
+      const first = await take(stream);
+      world.broker.produce('t', 1, 1);
+      await world.sim.runFor(100);
+      const other = await connect({ groupId: GROUP });
+      void other.run({ eachMessage: async () => undefined });
+      await world.sim.runFor(5000);
+      // The consumer has not rejoined yet, because the application is still processing the first
+      // batch. The second batch was never handed to the application, so it does not delay the
+      // rebalance.
+      expect([first.partition, joins.length]).toEqual([0, 1]);
+      const next = stream.next();
+      await world.until(() => joins.length === 2);
+      await world.sim.run(consumer.disconnect());
+      expect((await next).done).toBe(true);
+    },
+  );
 
   it('throws an error when the consumer crashes and does not restart', async () => {
     const consumer = await subscribed(0);

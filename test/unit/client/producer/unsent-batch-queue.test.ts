@@ -53,7 +53,7 @@ test('the producer builds small batches while few batches are in flight, and lar
 test.each([
   ['written at the first attempt', 'written', 0, true],
   ['written at the second attempt', 'written', 1, false],
-  ['given up', 'failed', 0, false],
+  ['abandoned', 'failed', 0, false],
 ] as const)(
   'a buffer is reused only if its batch succeeded on the first attempt (here the batch was %s)',
   (_, kind, failures, isReused) => {

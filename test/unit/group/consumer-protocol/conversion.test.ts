@@ -119,13 +119,16 @@ describe('converting a classic group to the KIP-848 consumer protocol', () => {
 
   test.each<[string, (rig: ModernRig) => unknown]>([
     [
-      'the policy',
+      'the migration policy does not allow upgrades',
       (rig) => [classicGroup(rig, HALVES), (rig.cluster.migrationPolicy = 'downgrade')],
     ],
-    ['the protocol type', (rig) => new TestMember(rig).join({ protocolType: 'connect' })],
-    ['an assignment that is none', (rig) => stableGroup(rig, 1)],
     [
-      'user data',
+      'the protocol type is not "consumer"',
+      (rig) => new TestMember(rig).join({ protocolType: 'connect' }),
+    ],
+    ['an assignment cannot be parsed', (rig) => stableGroup(rig, 1)],
+    [
+      'an assignment contains user data',
       (rig) => {
         const x = new ClassicConsumer(rig);
         x.fetchAssignment([
@@ -134,7 +137,7 @@ describe('converting a classic group to the KIP-848 consumer protocol', () => {
       },
     ],
     [
-      'the size',
+      'the member metadata is too large',
       (rig) => {
         const x = new ClassicConsumer(rig);
         x.join({

@@ -187,8 +187,8 @@ describe('a long-polling heartbeat', () => {
 
 describe('sessions', () => {
   test.each([
-    ["the group's", {}, 45],
-    ['its own', { sessionTimeoutMs: 9 * SECOND }, 9],
+    ["the group's default", {}, 45],
+    ['the one that the member requested', { sessionTimeoutMs: 9 * SECOND }, 9],
   ])(
     'after a failover, the new coordinator removes a silent member when the session timeout expires (timeout used: %s)',
     (_, fields, seconds) => {

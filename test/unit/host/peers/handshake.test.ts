@@ -101,12 +101,12 @@ describe('two brokers that run in the same process', () => {
 describe('the handshake between brokers', () => {
   test.each<[string, Changes, RegExp]>([
     [
-      'of another cluster',
+      'from another cluster',
       { dialer: { clusterId: uuid('XXXXXXXXXXXXXXXXXXXXXA') } },
       new RegExp(`broker 1 belongs to cluster XXXXXXXXXXXXXXXXXXXXXA, not to ${CLUSTER_ID}`),
     ],
     [
-      'with another data directory than the cluster was formed with',
+      'whose data directory is not the one that the cluster was formed with',
       { dialer: { directoryId: idOf('D', 9) } },
       /broker 1 has data directory D0+9A, but .* was wiped or replaced/,
     ],
@@ -268,14 +268,30 @@ describe('a connection that is not from a broker', () => {
   }
 
   test.each<[string, Uint8Array, RegExp]>([
-    ['nothing at all', new Uint8Array(), /cut short|end of|past|bytes/],
-    ['HTTP', new TextEncoder().encode('GET / HTTP/1.1\r\n\r\n'), /not a Flotilla broker/],
+    ['an empty frame', new Uint8Array(), /cut short|end of|past|bytes/],
+    [
+      'an HTTP request',
+      new TextEncoder().encode('GET / HTTP/1.1\r\n\r\n'),
+      /not a Flotilla broker/,
+    ],
     ['a TLS ClientHello', Uint8Array.of(0x16, 3, 1, 2, 0, 1), /not a Flotilla broker/],
-    ['a newer version', changed(4, 0xff), /peer protocol version 65281 is not supported, only 1/],
+    [
+      'a newer protocol version',
+      changed(4, 0xff),
+      /peer protocol version 65281 is not supported, only 1/,
+    ],
     ['a handshake message of an unknown kind', changed(6, 99), /unknown handshake message kind 99/],
     ['a node id that is out of range', changed(7, 0xff), /node id is out of range/],
-    ['half a hello', encodeHello({ kind: 'hello', hello: helloOf(1) }).slice(0, 20), /./],
-    ['a welcome first', encodeHello({ kind: 'welcome' }), /unexpected handshake message/],
+    [
+      'a truncated hello message',
+      encodeHello({ kind: 'hello', hello: helloOf(1) }).slice(0, 20),
+      /./,
+    ],
+    [
+      'a welcome message before any hello message',
+      encodeHello({ kind: 'welcome' }),
+      /unexpected handshake message/,
+    ],
   ])(
     'is closed if it sends anything other than a valid handshake message, such as %s',
     async (_, frame, reason) => {

@@ -266,7 +266,7 @@ describe('the MonotonicState checker', () => {
   test.each<[string, Partial<CoreView>]>([
     ['a term that decreases', { currentTerm: 2 }],
     ['a commit position that decreases', { commitIndex: at(3) }],
-    ['a base that moves backward', { base: baseAt(at(1), 1) }],
+    ['a log base that moves backward', { base: baseAt(at(1), 1) }],
   ])('detects the following violation on a replica that has not restarted: %s', (_, changes) => {
     const checker = new MonotonicState(tally());
     checker.opened('r', core());
@@ -277,7 +277,7 @@ describe('the MonotonicState checker', () => {
   test.each<[string, Partial<CoreView>]>([
     ['the loss of a stored term', { currentTerm: 2 }],
     ['the loss of a stored vote', { votedFor: undefined }],
-    ['another vote', { votedFor: 2 }],
+    ['a stored vote that has changed', { votedFor: 2 }],
     ['the loss of a synced entry', { termAt: () => undefined }],
     ['a synced entry that was replaced', { termAt: () => 1 }],
   ])('detects durable state that was lost or changed in a crash (here %s)', (_, changes) => {
