@@ -5,6 +5,7 @@
 import { expect } from 'vitest';
 import type { KafkaClient } from '../support/kafka-client.ts';
 import { TOPIC, type Cases } from './kafka-membership.ts';
+import { LONGER_THAN_TEST_MS } from '../support/time-limits.ts';
 
 const JOIN = { memberId: 'm', memberEpoch: 0, subscribedTopicNames: [TOPIC] };
 const CONSUMER_JOIN = { ...JOIN, rebalanceTimeoutMs: 1000, topicPartitions: [] };
@@ -79,7 +80,7 @@ function deliveryCases(client: () => KafkaClient): Cases {
       groupId,
       memberId: 'm',
       shareSessionEpoch: 0,
-      maxWaitMs: 20_000,
+      maxWaitMs: LONGER_THAN_TEST_MS,
       minBytes: 1,
       maxRecords: 1,
       batchSize: 1,

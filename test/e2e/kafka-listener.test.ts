@@ -2,16 +2,18 @@
 // several partitions. Method: three in-process brokers and a raw Kafka protocol client.
 import { connect } from 'node:net';
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { deferred } from '../../src/client/deferred.ts';
 import { KAFKA_LIMITS } from '../../src/gateway/kafka/limits.ts';
 import { decodeResponse } from '../../src/protocol/kafka/request-response-frame-codec.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { batchSizeAt, replaceRecords } from '../../src/record/batch-header.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
+import type { BrokerSlot } from '../../src/testing/restartable-broker.ts';
 import { TcpNetwork } from '../../src/transport/tcp-network.ts';
 import { goldenBytes } from '../support/golden-bytes.ts';
 import { KafkaClient } from '../support/kafka-client.ts';
+import { LONGER_THAN_TEST_MS } from '../support/time-limits.ts';
 
 const TOPIC = 't';
 const PARTITIONS = 6;
@@ -101,7 +103,7 @@ describe('a broker that is not the leader', () => {
     expect(written.nodeEndpoints).toEqual([
       { nodeId: leader, host, port: Number(port), rack: null },
     ]);
-    const read = await fetch(other, { offsets: { 0: 0 }, maxWaitMs: 60_000 });
+    const read = await fetch(other, { offsets: { 0: 0 }, maxWaitMs: LONGER_THAN_TEST_MS });
     const { errorCode, currentLeader } = read.responses[0]!.partitions[0]!;
     expect([errorCode, currentLeader.leaderId]).toEqual([NOT_LEADER, leader]);
   });
@@ -214,7 +216,7 @@ describe('a fetch over several partitions', () => {
     const leader = await cluster.leaderOf(TOPIC, 0);
     const offsets = Object.fromEntries((await ledBy(leader)).map((at) => [at, 0]));
     const [first, second] = Object.keys(offsets).map(Number);
-    const reading = fetch(leader, { offsets, minBytes: 1500, maxWaitMs: 30_000 });
+    const reading = fetch(leader, { offsets, minBytes: 1500, maxWaitMs: LONGER_THAN_TEST_MS });
     await using producer = await KafkaClient.connect(cluster.brokers[leader - 1]!.kafkaAddress);
     for (const index of [first!, second!]) {
       await producer.ask('Produce', 3, {
@@ -250,7 +252,7 @@ describe('a fetch over several partitions', () => {
     const { responses } = await fetch(leader, {
       offsets: { 0: 0, 99: 0 },
       minBytes: 1e6,
-      maxWaitMs: 60_000,
+      maxWaitMs: LONGER_THAN_TEST_MS,
     });
     expect(responses[0]!.partitions.map(({ errorCode }) => errorCode)).toEqual([0, 3]);
   });
@@ -388,12 +390,14 @@ describe('timestamp lookups', () => {
 });
 
 describe('a broker that stops', () => {
-  it('responds to pending fetches, and exits promptly', async () => {
+  it('does not wait for a pending fetch to reach its maximum wait time', async () => {
     const id = await otherThanLeader(0);
     await using client = await KafkaClient.connect(cluster.brokers[id - 1]!.kafkaAddress);
     const led = await ledBy(id);
+    const { broker } = (cluster.brokers[id - 1] as BrokerSlot).node!;
+    const read = vi.spyOn(broker.own, 'read');
     const waiting = client.ask('Fetch', 4, {
-      maxWaitMs: 60_000,
+      maxWaitMs: LONGER_THAN_TEST_MS,
       minBytes: 1e6,
       isolationLevel: 0,
       topics: [
@@ -407,13 +411,13 @@ describe('a broker that stops', () => {
         },
       ],
     });
-    // Wait for a round trip to the same broker, to give the fetch time to start.
-    const begun = clients.get(id)!.ask('ApiVersions', 0, {
-      clientSoftwareName: '',
-      clientSoftwareVersion: '',
-    });
-    await begun;
+    await expect.poll(() => read.mock.calls).toHaveLength(1);
+    expect(read.mock.settledResults).not.toContainEqual(
+      expect.objectContaining({ type: 'fulfilled' }),
+    );
     const stopped = cluster.stop(id);
+    // The fetch gets a response if a leadership transfer completes it first. Otherwise the broker
+    // closes the connection without responding, because a client can safely retry a fetch.
     await waiting.catch((error: unknown) => expect(String(error)).toMatch(/closed/));
     await stopped;
     await cluster.restart(id);

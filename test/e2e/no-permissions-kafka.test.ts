@@ -16,6 +16,7 @@ import {
   type StrictCluster,
 } from './strict-cluster.ts';
 import { oneRecord } from './one-record.ts';
+import { LONGER_THAN_TEST_MS } from '../support/time-limits.ts';
 
 interface Asked extends Names {
   readonly version: number;
@@ -59,7 +60,7 @@ const TRIES: Tries = {
   },
   Fetch: {
     draft: ({ topic }) => ({
-      maxWaitMs: 60_000,
+      maxWaitMs: LONGER_THAN_TEST_MS,
       minBytes: 1,
       isolationLevel: 0,
       topics: [{ topic, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 }] }],
@@ -350,7 +351,7 @@ const TRIES: Tries = {
       groupId,
       memberId: 'm',
       shareSessionEpoch: 0,
-      maxWaitMs: 60_000,
+      maxWaitMs: LONGER_THAN_TEST_MS,
       minBytes: 1,
       maxRecords: 1,
       batchSize: 1,
@@ -449,7 +450,7 @@ describe('a client that knows the id of a topic', () => {
       'Fetch',
       13,
       (topicId) => ({
-        maxWaitMs: 60_000,
+        maxWaitMs: LONGER_THAN_TEST_MS,
         minBytes: 1,
         isolationLevel: 0,
         topics: [{ topicId, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 }] }],

@@ -1,7 +1,7 @@
 // Goal: a WebSocket client without permissions gets no data, and cannot discover what exists.
 // Method: sends every kind of frame with existing and with nonexistent names. The responses must be
 // the same.
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import {
   brokerDisk,
   brokerSettings,
@@ -47,6 +47,8 @@ import { BrokerError } from '../../src/model/errors.ts';
 import { nodeId, uuid } from '../../src/model/branded-id-and-offset-types.ts';
 import { REQUEST_KINDS, type RequestKind } from '../../src/protocol/client-frame.ts';
 import type { ShareRequestKind } from '../../src/api/share/requests.ts';
+import type { BrokerSlot } from '../../src/testing/restartable-broker.ts';
+import { acl } from '../unit/broker/acl/acls.ts';
 import { oneRecord } from './one-record.ts';
 import {
   HIDDEN,
@@ -249,6 +251,7 @@ const SHARE: Readonly<Record<Exclude<ShareRequestKind, 'release'>, Ask>> = {
     }),
 };
 
+/** Watches an HTTP API path, and resolves with the first view that the broker sends for it. */
 function viewOf(client: FlotillaConnection, path: string): Promise<unknown> {
   return new Promise((resolve, reject) => {
     const watch = client.watch({
@@ -414,6 +417,33 @@ describe('a WebSocket client without permissions', () => {
       }
     },
   );
+
+  // The listener caps a fetch's wait at 60 s, so a late rejection would not make a test time out.
+  // Instead, check that the request never reaches the broker, where the waiting happens.
+  it('has its fetches and share fetches rejected before they start to wait for records', async () => {
+    await using ownCluster = await startStrictCluster();
+    const { broker } = (ownCluster.brokers[0] as BrokerSlot).node!;
+    const fetch = vi.spyOn(broker, 'fetch');
+    const share = vi.spyOn(broker, 'share');
+    const connection = await ownCluster.client();
+    const request = { ...partitionOf(HIDDEN), offset: 0, bytesMin: 1, bytesMax: 1 };
+    await expect(connection.fetch({ ...request, waitMsMax: 30_000 })).rejects.toMatchObject({
+      errorName: ON_TOPIC,
+    });
+    await expect(SHARE.fetch(connection, HIDDEN)).rejects.toMatchObject({ errorName: ON_GROUP });
+    expect(fetch).not.toHaveBeenCalled();
+    expect(share).not.toHaveBeenCalled();
+
+    // Confirm that the spies do see authorized requests.
+    await broker.ask(createAcls, [
+      acl(`allow User:ANONYMOUS read topic ${HIDDEN.topic}`),
+      acl(`allow User:ANONYMOUS read group ${HIDDEN.group}`),
+    ]);
+    await connection.fetch({ ...request, waitMsMax: 0 });
+    expect(fetch).toHaveBeenCalled();
+    SHARE.fetch(connection, HIDDEN).catch(() => undefined);
+    await expect.poll(() => share.mock.calls).not.toEqual([]);
+  });
 
   it('gets an empty list when it asks for all topics', async () => {
     expect(await client.describeTopics()).toEqual([]);

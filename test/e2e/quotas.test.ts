@@ -9,6 +9,7 @@ import {
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { KafkaClient } from '../support/kafka-client.ts';
 import { oneRecord } from './one-record.ts';
+import { LONGER_THAN_TEST_MS } from '../support/time-limits.ts';
 
 const BYTES = 20_000;
 const RATE = 10_000;
@@ -48,7 +49,7 @@ describe('a Kafka client', () => {
     });
   const fetch = () =>
     kafka.ask('Fetch', 12, {
-      maxWaitMs: 30_000,
+      maxWaitMs: LONGER_THAN_TEST_MS,
       minBytes: 1,
       isolationLevel: 0,
       topics: [

@@ -1,17 +1,38 @@
 // Goal: share consumers handle what the simulated gateways do not model: graceful broker stops and
 // permissions. Method: real in-process brokers.
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { createAcls } from '../../src/broker/admin-operation-registry.ts';
 import { deferred } from '../../src/client/deferred.ts';
+import { DrivenClock } from '../../src/testing/advanceable-clock.ts';
 import type { BrokerSlot } from '../../src/testing/restartable-broker.ts';
 import { startCluster } from '../../src/testing/index.ts';
 import { acl } from '../unit/broker/acl/acls.ts';
 import { eventually } from '../support/eventually.ts';
 
+/** Counts the timers with this delay that test clusters start, and how many of them fire. */
+function countTimers(delayMs: number): { started: number; fired: number } {
+  const counts = { started: 0, fired: 0 };
+  const { setTimer } = DrivenClock.prototype;
+  const spy = vi.spyOn(DrivenClock.prototype, 'setTimer');
+  spy.mockImplementation(function (this: DrivenClock, ms, fire) {
+    if (ms !== delayMs) return setTimer.call(this, ms, fire);
+    counts.started += 1;
+    return setTimer.call(this, ms, () => {
+      counts.fired += 1;
+      fire();
+    });
+  });
+  onTestFinished(() => spy.mockRestore());
+  return counts;
+}
+
 it('a share consumer finishes its jobs while the broker shuts down, and the broker waits only until they are done', async () => {
   // The drain timeout is long enough for the jobs to finish. The broker should stop as soon as they
-  // are done, without waiting for this timeout.
-  const config = { 'websocket.drain.ms': 60_000 };
+  // are done, without waiting for this timeout. The setting's maximum of 60 s is shorter than the
+  // test timeout, so check that the drain timer never fires. No other timer has this exact delay.
+  const drainMs = 59_999;
+  const drainTimers = countTimers(drainMs);
+  const config = { 'websocket.drain.ms': drainMs };
   await using cluster = await startCluster({ topics: { jobs: 1 }, config });
   const producer = cluster.kafka().producer();
   await producer.connect();
@@ -32,6 +53,8 @@ it('a share consumer finishes its jobs while the broker shuts down, and the brok
   moved.resolve();
   await stopped;
   expect(await Promise.all(outcomes)).toEqual([true, true]);
+  expect(drainTimers.started).toBeGreaterThan(0);
+  expect(drainTimers.fired).toBe(0);
 });
 
 it('a share consumer fails with an error that names each ACL missing for its dead letter topic, and starts without those ACLs if dead letters are disabled', async () => {

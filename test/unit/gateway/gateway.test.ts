@@ -28,6 +28,7 @@ import {
   silentMeter,
 } from './broker.ts';
 import { LogBroker, offsetsOf } from './log-broker.ts';
+import { LONGER_THAN_TEST_MS } from '../../support/time-limits.ts';
 
 const ends: (() => unknown)[] = [];
 afterEach(async () => {
@@ -324,23 +325,28 @@ describe('closing the listener', () => {
   // The drain timeout is ten minutes, so this test would time out if `close` waited for the dead
   // client.
   it('notifies the clients, closes with 1001, and does not wait for dead clients', async () => {
-    const gateway = await start({ limits: { closeMsMax: 200, drainMs: 600_000 } });
+    const gateway = await start({ limits: { closeMsMax: 200, drainMs: LONGER_THAN_TEST_MS } });
     const polite = await openGreeted(gateway);
     await openRaw(gateway);
     const closed = closing(polite);
     const notice = nextFrame(polite);
     await gateway.close();
-    expect(await notice).toMatchObject({ correlationId: 0, draining: { withinMs: 600_000 } });
+    expect(await notice).toMatchObject({
+      correlationId: 0,
+      draining: { withinMs: LONGER_THAN_TEST_MS },
+    });
     expect(await closed).toEqual([1001, 'the broker is stopping']);
   });
 
   it('is immediate if only subscriptions and long polls are pending', async () => {
     const gateway = await start({
       methods: { fetch: () => new Promise(() => {}) },
-      limits: { drainMs: 600_000 },
+      limits: { drainMs: LONGER_THAN_TEST_MS },
     });
     const socket = await openGreeted(gateway);
-    send(socket, 2, { fetch: { topic: 'demo', bytesMin: 1, bytesMax: 1000, waitMsMax: 60_000 } });
+    send(socket, 2, {
+      fetch: { topic: 'demo', bytesMin: 1, bytesMax: 1000, waitMsMax: LONGER_THAN_TEST_MS },
+    });
     await expectServes(gateway);
     await gateway.close();
   });
@@ -350,7 +356,7 @@ describe('closing the listener', () => {
     const produced = new Promise<ProduceReceipt>((resolve) => (answer = () => resolve(RECEIPT)));
     const gateway = await start({
       methods: { produce: () => produced },
-      limits: { drainMs: 60_000 },
+      limits: { drainMs: LONGER_THAN_TEST_MS },
     });
     const socket = await openGreeted(gateway);
     const closed = closing(socket);
@@ -359,7 +365,7 @@ describe('closing the listener', () => {
     await expectServes(gateway);
     const notice = nextFrame(socket);
     const closingGateway = gateway.close();
-    expect(await notice).toMatchObject({ draining: { withinMs: 60_000 } });
+    expect(await notice).toMatchObject({ draining: { withinMs: LONGER_THAN_TEST_MS } });
     expect(await attempt(gateway)).toMatch(/^error/);
     const receipt = nextFrame(socket);
     answer();

@@ -68,7 +68,7 @@ function headerOf(length: number, first = 0x82): Buffer {
   return header;
 }
 
-it('a client that does not answer pings stays connected while it uploads a large message, and the broker reports how many bytes have arrived', async () => {
+it('a client that does not answer pings stays connected while it uploads a large message, and receives progress notices from the broker', async () => {
   const socket = await upgraded(await openGateway());
   const hello = Buffer.concat(encodeRequest(1, { hello: HELLO }));
   socket.write(Buffer.concat([headerOf(hello.length), hello]));
@@ -91,6 +91,7 @@ it('a client that does not answer pings stays connected while it uploads a large
   }
   expect(isClosed).toBe(false);
   expect(signs.length).toBeGreaterThan(0);
+  // A size of 0 means that the broker is still receiving the client's message.
   expect(new Set(signs)).toEqual(new Set([0]));
   // Once the client stops sending, the broker must close the connection.
   await closed;

@@ -103,7 +103,12 @@ describe('kill and stop', () => {
       bytesMax: 1000,
       waitMsMax: 60_000,
     });
-    const failed = expect(fetching).rejects.toMatchObject({ errorName: 'NETWORK_EXCEPTION' });
+    // If the connection stayed open, the client would eventually close it as unresponsive. That
+    // also causes a NETWORK_EXCEPTION, so check the reason too.
+    const failed = expect(fetching).rejects.toMatchObject({
+      errorName: 'NETWORK_EXCEPTION',
+      message: expect.not.stringContaining('no response for'),
+    });
     await cluster.kill(1);
     await failed;
   });
