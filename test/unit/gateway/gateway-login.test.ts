@@ -16,7 +16,7 @@ import { authenticationOf } from '../../support/known-clients.ts';
 import { brokerWith, recordingLogger, silentMeter } from './broker.ts';
 
 const TOKENS = { good: { user: 'alice', lifetimeMs: 3_600_000 }, weak: { user: 'bob' } };
-const FRIEND = 'https://app.example.org';
+const ALLOWED_ORIGIN = 'https://app.example.org';
 
 let gateway: HttpGateway;
 /** If true, logins fail as they do while a starting broker has not loaded its users yet. */
@@ -56,7 +56,7 @@ beforeEach(async () => {
     clock: systemClock,
     logger: recordingLogger(),
     meter: silentMeter,
-    allowedOrigins: [FRIEND, '*'],
+    allowedOrigins: [ALLOWED_ORIGIN, '*'],
   });
 });
 afterEach(() => gateway.close());
@@ -137,12 +137,12 @@ it('a login that a starting broker cannot verify yet fails with HTTP 503 instead
 });
 
 it('a login cookie authenticates requests from the origin that logged in, but not from other origins', async () => {
-  const origin = FRIEND;
+  const origin = ALLOWED_ORIGIN;
   const answer = await ask('/v1/login', { authorization: 'Bearer good', origin }, 'POST');
   expect(answer).toMatchObject({
     status: 200,
     headers: {
-      'access-control-allow-origin': FRIEND,
+      'access-control-allow-origin': ALLOWED_ORIGIN,
       'access-control-allow-credentials': 'true',
     },
   });
@@ -178,7 +178,7 @@ it('no login cookie is set for a page from another origin, or without a valid to
       undefined,
     ]);
   }
-  const preflight = await ask('/v1/login', { origin: FRIEND }, 'OPTIONS');
+  const preflight = await ask('/v1/login', { origin: ALLOWED_ORIGIN }, 'OPTIONS');
   expect(preflight.headers).toMatchObject({ 'access-control-allow-headers': 'authorization' });
   for (const [headers, status] of [
     [{}, 400],

@@ -95,7 +95,7 @@ function send(socket: WebSocket, correlationId: number, request: Request): void 
 
 const HELLO = { hello: { protocolVersionMin: 1, protocolVersionMax: 1 } };
 
-async function openGreeted(gateway: HttpGateway): Promise<WebSocket> {
+async function openWithHandshake(gateway: HttpGateway): Promise<WebSocket> {
   const socket = await open(gateway);
   send(socket, 1, HELLO);
   await new Promise((resolve) => socket.once('message', resolve));
@@ -195,7 +195,7 @@ describe('a WebSocket upgrade', () => {
 describe('a connection', () => {
   it('that sends a text frame is closed with 1003 and a reason', async () => {
     const gateway = await start();
-    const socket = await openGreeted(gateway);
+    const socket = await openWithHandshake(gateway);
     socket.send('{"produce":{}}');
     expect(await closing(socket)).toEqual([1003, expect.stringContaining('text frames')]);
     await expectServes(gateway);
@@ -203,7 +203,7 @@ describe('a connection', () => {
 
   it('that sends an oversized message is closed with 1009', async () => {
     const gateway = await start();
-    const socket = await openGreeted(gateway);
+    const socket = await openWithHandshake(gateway);
     socket.send(Buffer.alloc(8 * 1024 * 1024 + 1));
     expect((await closing(socket))[0]).toBe(1009);
     await expectServes(gateway);
@@ -211,7 +211,7 @@ describe('a connection', () => {
 
   it('that sends garbage is closed with 1002', async () => {
     const gateway = await start();
-    const socket = await openGreeted(gateway);
+    const socket = await openWithHandshake(gateway);
     socket.send(Buffer.from('garbage'));
     expect((await closing(socket))[0]).toBe(1002);
     await expectServes(gateway);
@@ -224,7 +224,7 @@ describe('a connection', () => {
 
   it('that splits a message into thousands of fragments is closed', async () => {
     const gateway = await start();
-    const socket = await openGreeted(gateway);
+    const socket = await openWithHandshake(gateway);
     const closed = closing(socket);
     for (let i = 0; i < 2000; i += 1) socket.send(Buffer.of(0), { fin: false });
     expect((await closed)[0]).not.toBe(1000);
@@ -252,7 +252,7 @@ describe('a connection', () => {
 
   it('that floods the broker with pings is closed with 1008, even if they arrive all at once', async () => {
     const gateway = await start();
-    const steady = await openGreeted(gateway);
+    const steady = await openWithHandshake(gateway);
     const closed = closing(steady);
     for (let i = 0; i < 200 && steady.readyState === WebSocket.OPEN; i += 1) {
       steady.ping();
@@ -260,7 +260,7 @@ describe('a connection', () => {
     }
     expect(await closed).toEqual([1008, 'too many pings']);
 
-    const burst = await openGreeted(gateway);
+    const burst = await openWithHandshake(gateway);
     const ended = closing(burst);
     for (let i = 0; i < 500; i += 1) burst.ping();
     expect(await ended).toEqual([1008, 'too many pings']);
@@ -270,7 +270,7 @@ describe('a connection', () => {
   it('is closed after two unanswered pings, and stays open if it answers them', async () => {
     const gateway = await start({ limits: { pingMs: 100 } });
     const silent = await openRaw(gateway);
-    const alive = await openGreeted(gateway);
+    const alive = await openWithHandshake(gateway);
     const started = performance.now();
     await new Promise((resolve) => silent.once('close', resolve));
     expect(performance.now() - started).toBeGreaterThan(150);
@@ -288,7 +288,7 @@ describe('a connection', () => {
       },
       limits: { stallMsMax: 300, closeMsMax: 100 },
     });
-    const socket = await openGreeted(gateway);
+    const socket = await openWithHandshake(gateway);
     const closed = closing(socket);
     socket.pause();
     for (let id = 10; id < 110; id += 1) {
@@ -306,7 +306,7 @@ describe('a connection', () => {
     const gateway = await start({
       methods: { fetch: () => Promise.resolve(fetchResult([batchOf(1024 * 1024, 5)])) },
     });
-    const socket = await openGreeted(gateway);
+    const socket = await openWithHandshake(gateway);
     let received = 0;
     socket.on('message', (data: Buffer) => {
       received += 1;
@@ -326,10 +326,10 @@ describe('closing the listener', () => {
   // client.
   it('notifies the clients, closes with 1001, and does not wait for dead clients', async () => {
     const gateway = await start({ limits: { closeMsMax: 200, drainMs: LONGER_THAN_TEST_MS } });
-    const polite = await openGreeted(gateway);
+    const responsive = await openWithHandshake(gateway);
     await openRaw(gateway);
-    const closed = closing(polite);
-    const notice = nextFrame(polite);
+    const closed = closing(responsive);
+    const notice = nextFrame(responsive);
     await gateway.close();
     expect(await notice).toMatchObject({
       correlationId: 0,
@@ -343,7 +343,7 @@ describe('closing the listener', () => {
       methods: { fetch: () => new Promise(() => {}) },
       limits: { drainMs: LONGER_THAN_TEST_MS },
     });
-    const socket = await openGreeted(gateway);
+    const socket = await openWithHandshake(gateway);
     send(socket, 2, {
       fetch: { topic: 'demo', bytesMin: 1, bytesMax: 1000, waitMsMax: LONGER_THAN_TEST_MS },
     });
@@ -358,7 +358,7 @@ describe('closing the listener', () => {
       methods: { produce: () => produced },
       limits: { drainMs: LONGER_THAN_TEST_MS },
     });
-    const socket = await openGreeted(gateway);
+    const socket = await openWithHandshake(gateway);
     const closed = closing(socket);
     const records = batchOf(100);
     send(socket, 2, { produce: { topic: 'demo', timeoutMs: 60_000, records } });
@@ -379,7 +379,7 @@ describe('closing the listener', () => {
       methods: { produce: () => new Promise(() => {}) },
       limits: { drainMs: 300 },
     });
-    const socket = await openGreeted(gateway);
+    const socket = await openWithHandshake(gateway);
     const closed = closing(socket);
     send(socket, 2, { produce: { topic: 'demo', timeoutMs: 60_000, records: batchOf(100) } });
     await expectServes(gateway);
@@ -397,7 +397,7 @@ describe('a subscriber', () => {
     const log = new LogBroker(systemClock);
     log.appendCopies(100, 200_000);
     const gateway = await start({ methods: log.api, limits });
-    const socket = await openGreeted(gateway);
+    const socket = await openWithHandshake(gateway);
     const closed = closing(socket);
     send(socket, 5, { subscribe: WANTED });
     return { log, gateway, socket, closed };

@@ -70,7 +70,7 @@ async function outcomes(frames: readonly Uint8Array[]): Promise<Outcome[]> {
   return sessions.map(({ connection, logger }) => ({ connection, logged: logger.errors.length }));
 }
 
-function expectCivil({ connection, logged }: Outcome): void {
+function expectHandledCleanly({ connection, logged }: Outcome): void {
   const answers = connection.take();
   expect(answers.length + connection.closes.length).toBe(1);
   expect(logged).toBe(0);
@@ -86,7 +86,7 @@ describe.each(Object.entries(REQUESTS))('a valid request frame (%s)', (_name, re
 
   it('is answered or causes a disconnect when it is truncated at any byte', async () => {
     const cuts = Array.from({ length: frame.length }, (_, length) => frame.subarray(0, length));
-    for (const outcome of await outcomes(cuts)) expectCivil(outcome);
+    for (const outcome of await outcomes(cuts)) expectHandledCleanly(outcome);
   });
 
   it('results in either a response or a protocol-error disconnect when one of its bytes is corrupted', async () => {
@@ -97,7 +97,7 @@ describe.each(Object.entries(REQUESTS))('a valid request frame (%s)', (_name, re
         copy[at] = value;
         return copy;
       });
-      for (const outcome of await outcomes(changed)) expectCivil(outcome);
+      for (const outcome of await outcomes(changed)) expectHandledCleanly(outcome);
     }
   });
 });
@@ -106,7 +106,7 @@ describe('hostile frames', () => {
   it('that consist of random bytes either get a response or cause a disconnect', async () => {
     await fc.assert(
       fc.asyncProperty(fc.uint8Array({ maxLength: 200 }), async (bytes) => {
-        for (const outcome of await outcomes([bytes])) expectCivil(outcome);
+        for (const outcome of await outcomes([bytes])) expectHandledCleanly(outcome);
       }),
       { numRuns: 200 },
     );

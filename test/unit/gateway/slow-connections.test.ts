@@ -72,13 +72,13 @@ it('a client that does not answer pings stays connected while it uploads a large
   const socket = await upgraded(await openGateway());
   const hello = Buffer.concat(encodeRequest(1, { hello: HELLO }));
   socket.write(Buffer.concat([headerOf(hello.length), hello]));
-  const signs: number[] = [];
+  const noticeSizes: number[] = [];
   socket.on('data', (bytes) => {
     // The broker's small frames have a two-byte header.
     for (let at = 0; at < bytes.length; at += 2 + bytes[at + 1]!) {
       if (bytes[at] !== 0x82 || bytes[at + 1]! > 125) continue;
       const { onTheWay } = decodeServerFrame(bytes.subarray(at + 2, at + 2 + bytes[at + 1]!));
-      if (onTheWay) signs.push(onTheWay.bytes ?? 0);
+      if (onTheWay) noticeSizes.push(onTheWay.bytes ?? 0);
     }
   });
   let isClosed = false;
@@ -90,9 +90,9 @@ it('a client that does not answer pings stays connected while it uploads a large
     await new Promise((resolve) => setTimeout(resolve, PING_MS / 5));
   }
   expect(isClosed).toBe(false);
-  expect(signs.length).toBeGreaterThan(0);
+  expect(noticeSizes.length).toBeGreaterThan(0);
   // A size of 0 means that the broker is still receiving the client's message.
-  expect(new Set(signs)).toEqual(new Set([0]));
+  expect(new Set(noticeSizes)).toEqual(new Set([0]));
   // Once the client stops sending, the broker must close the connection.
   await closed;
 });
@@ -102,8 +102,8 @@ it('the broker sends a progress notice for a partly received large request that 
   const socket = await upgraded(await openGateway(clock));
   let received = Buffer.alloc(0);
   socket.on('data', (bytes) => (received = Buffer.concat([received, bytes])));
-  const next = async (sign: number[]): Promise<void> => {
-    await eventually(() => expect(received.includes(Buffer.from(sign))).toBe(true));
+  const next = async (expectedBytes: number[]): Promise<void> => {
+    await eventually(() => expect(received.includes(Buffer.from(expectedBytes))).toBe(true));
     received = Buffer.alloc(0);
   };
   const hello = Buffer.concat(encodeRequest(1, { hello: HELLO }));
@@ -114,8 +114,8 @@ it('the broker sends a progress notice for a partly received large request that 
   socket.write(Buffer.from([0x89, 0x80, 0, 0, 0, 0]));
   await next([0x8a, 0]);
   clock.pass(PING_MS);
-  const sign = Buffer.concat(encodeResponse(0, { onTheWay: {} }));
-  await next([0x82, sign.length, ...sign]);
+  const expectedBytes = Buffer.concat(encodeResponse(0, { onTheWay: {} }));
+  await next([0x82, expectedBytes.length, ...expectedBytes]);
 });
 
 describe('a slow reader', () => {

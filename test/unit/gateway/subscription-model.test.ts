@@ -48,16 +48,16 @@ interface Outcome {
 
 async function live(seed: number, steps: readonly Step[]): Promise<Outcome> {
   const simulation = new Simulation({ seed, settle });
-  const clock = simulation.clock('door');
+  const clock = simulation.clock('gateway');
   const log = new LogBroker(clock);
   const modules = sessionModules(log.api, clock, recordingLogger(), { pushBytesMax: 2000 });
-  await openGateway(simulation.network.node('door'), modules);
+  await openGateway(simulation.network.node('gateway'), modules);
   const reader = new ResumingReader({
     network: simulation.network.node('reader'),
     clock: simulation.clock('reader'),
     random: simulation.random('reader'),
     tp: DEMO,
-    addressOf: () => ({ host: 'door', port: GATEWAY_PORT }),
+    addressOf: () => ({ host: 'gateway', port: GATEWAY_PORT }),
   });
   const running = reader.run();
   for (const each of steps) await take(each, simulation, log);
@@ -83,9 +83,9 @@ async function take(each: Step, simulation: Simulation, log: LogBroker): Promise
       log.epoch += 1;
       return;
     case 'disconnect':
-      return simulation.network.reset('reader', 'door');
+      return simulation.network.reset('reader', 'gateway');
     case 'stall':
-      return simulation.network.stall('door', 'reader', each.ms);
+      return simulation.network.stall('gateway', 'reader', each.ms);
     case 'wait':
       return simulation.runFor(each.ms);
   }

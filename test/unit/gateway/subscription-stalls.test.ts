@@ -78,13 +78,15 @@ describe('a subscription without a leader', () => {
     await subscribe();
     await stall();
     const frames = await pass(200_000);
-    const toldMs = frames.map(({ subscriptionStalled }) => subscriptionStalled!.stalledMs);
-    for (let i = 1; i < toldMs.length; i += 1) {
-      const pauseMs = Math.min(toldMs[i - 1]!, 32_000);
-      expect(toldMs[i]! - toldMs[i - 1]!).toBeGreaterThanOrEqual(pauseMs);
-      expect(toldMs[i]! - toldMs[i - 1]!).toBeLessThanOrEqual(pauseMs + 1100);
+    const reportedStallsMs = frames.map(
+      ({ subscriptionStalled }) => subscriptionStalled!.stalledMs,
+    );
+    for (let i = 1; i < reportedStallsMs.length; i += 1) {
+      const pauseMs = Math.min(reportedStallsMs[i - 1]!, 32_000);
+      expect(reportedStallsMs[i]! - reportedStallsMs[i - 1]!).toBeGreaterThanOrEqual(pauseMs);
+      expect(reportedStallsMs[i]! - reportedStallsMs[i - 1]!).toBeLessThanOrEqual(pauseMs + 1100);
     }
-    expect(toldMs.at(-1)).toBeGreaterThan(160_000);
+    expect(reportedStallsMs.at(-1)).toBeGreaterThan(160_000);
     log.fault = undefined;
     expect(await pass(1100)).toMatchObject([{ correlationId: ID, subscribedRecords: {} }]);
     expect(await pass(20_000)).toEqual([]);
@@ -108,9 +110,9 @@ describe('a subscription without a leader', () => {
   });
 
   it('reports a 2-second stall if a poll that should wait at most 5 seconds fails after 7 seconds', async () => {
-    const honest = { ...log.api };
+    const originalApi = { ...log.api };
     log.api.fetch = async (request) => {
-      if (request.waitMsMax === 0) return honest.fetch(request);
+      if (request.waitMsMax === 0) return originalApi.fetch(request);
       await new Promise<void>((resolve) => clock.setTimer(7000, resolve));
       throw new BrokerError('REQUEST_TIMED_OUT');
     };
@@ -121,11 +123,11 @@ describe('a subscription without a leader', () => {
 
   it('resumes delivering records after one of its fetches hangs forever', async () => {
     await subscribe();
-    const honest = { ...log.api };
+    const originalApi = { ...log.api };
     log.api.fetch = () => new Promise(() => undefined);
     log.append();
     expect(await pass(9000)).toMatchObject([{ subscribedRecords: {} }]);
-    log.api.fetch = (request) => honest.fetch(request);
+    log.api.fetch = (request) => originalApi.fetch(request);
     log.append();
     const [told, frame] = await pass(2000);
     expect(told).toMatchObject({ subscriptionStalled: { stalledMs: 5000 } });

@@ -20,7 +20,7 @@ let connection: RecordingConnection;
 let log: LogBroker;
 
 const HELLO = { hello: { protocolVersionMin: 1, protocolVersionMax: 1 } };
-const PLENTY = { creditBytes: 1 << 24, creditRecords: 1 << 24 };
+const AMPLE_CREDIT = { creditBytes: 1 << 24, creditRecords: 1 << 24 };
 
 async function open(limits: Parameters<typeof sessionModules>[3] = {}): Promise<Session> {
   const session = new Session(
@@ -41,7 +41,7 @@ type Subscribe = NonNullable<Request['subscribe']>;
 
 /** Subscribes, and returns all frames that arrive until the session is idle. */
 async function subscribe(id: number, wanted: Subscribe): Promise<ServerFrame[]> {
-  ask(id, { subscribe: { ...DEMO, ...PLENTY, ...wanted } });
+  ask(id, { subscribe: { ...DEMO, ...AMPLE_CREDIT, ...wanted } });
   return take();
 }
 
@@ -116,13 +116,13 @@ describe('a new subscription', () => {
   });
 
   it('starts at the requested offset if the current leader still has it, even though a stale leader has deleted it', async () => {
-    const honest = { ...log.api };
+    const originalApi = { ...log.api };
     log.start = 4;
     // Simulate a deposed leader whose log starts at offset 4. When the subscription calls
     // `listOffsets`, the broker discovers the current leader, whose log still starts at offset 0.
     log.api.listOffsets = (request) => {
       log.start = 0;
-      return honest.listOffsets(request);
+      return originalApi.listOffsets(request);
     };
     const frames = await subscribe(5, { offset: 1, lastEpoch: 1 });
     expect(frames[0]).toMatchObject({ subscribe: { startOffset: 1, continuity: 0 } });
@@ -271,7 +271,7 @@ describe('the id of a subscription', () => {
 
   it('can be used to cancel a subscription that is still starting', async () => {
     await open();
-    ask(5, { subscribe: { ...DEMO, ...PLENTY, latest: {} } });
+    ask(5, { subscribe: { ...DEMO, ...AMPLE_CREDIT, latest: {} } });
     ask(6, { unsubscribe: { subscription: 5 } });
     const frames = await take();
     expect(frames).toContainEqual(
@@ -406,7 +406,8 @@ describe('many subscriptions', () => {
   it('take turns when they are behind, so that each reads once before any reads twice', async () => {
     await open({ pushBytesMax: 256 * 1024 });
     log.appendCopies(20, 200_000);
-    for (const id of [11, 12, 13]) ask(id, { subscribe: { ...DEMO, ...PLENTY, earliest: {} } });
+    for (const id of [11, 12, 13])
+      ask(id, { subscribe: { ...DEMO, ...AMPLE_CREDIT, earliest: {} } });
     const pushes = (await take()).filter((frame) => frame.subscribedRecords);
     const order = pushes.slice(0, 30).map((frame) => frame.correlationId);
     for (let i = 0; i + 3 <= order.length; i += 3) {
@@ -451,7 +452,7 @@ describe('many subscriptions', () => {
   it('do not get a client disconnected as a slow reader if it unsubscribes while its send buffer is full', async () => {
     await open();
     connection.bufferedBytes = 2 << 20;
-    ask(5, { subscribe: { ...DEMO, ...PLENTY, latest: {} } });
+    ask(5, { subscribe: { ...DEMO, ...AMPLE_CREDIT, latest: {} } });
     ask(6, { unsubscribe: { subscription: 5 } });
     await settle();
     connection.bufferedBytes = 0;

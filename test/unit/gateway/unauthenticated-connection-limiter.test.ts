@@ -11,8 +11,8 @@ import { encodeRequest } from '../../../src/protocol/client-frame.ts';
 import { authenticationOf } from '../../support/known-clients.ts';
 import { brokerWith, recordingLogger, silentMeter } from './broker.ts';
 
-const PLACES = 40;
-const CROWD = 300;
+const PENDING_LOGINS_MAX = 40;
+const FLOOD_CONNECTIONS = 300;
 const VERSIONS = { protocolVersionMin: 1, protocolVersionMax: 1 };
 
 let gateway: HttpGateway | undefined;
@@ -40,12 +40,16 @@ it('clients can log in and work during a flood of unauthenticated connections', 
     clock: systemClock,
     logger: recordingLogger(),
     meter: silentMeter,
-    limits: { pendingLoginsMax: PLACES, connectionsMax: CROWD, helloMsMax: 60_000 },
+    limits: {
+      pendingLoginsMax: PENDING_LOGINS_MAX,
+      connectionsMax: FLOOD_CONNECTIONS,
+      helloMsMax: 60_000,
+    },
   });
   const url = `ws://127.0.0.1:${gateway.address.port}`;
   const early = await connect(url, { getToken: () => 'good' });
   const codes: number[] = [];
-  for (let i = 0; i < CROWD; i += 1) {
+  for (let i = 0; i < FLOOD_CONNECTIONS; i += 1) {
     const socket = new WebSocket(url, 'flotilla.v1');
     const opened = new Promise((resolve) => socket.once('open', resolve));
     socket.on('close', (code) => codes.push(code));
@@ -58,7 +62,7 @@ it('clients can log in and work during a flood of unauthenticated connections', 
     expect([await early.describeTopics(), await late.describeTopics()]).toEqual([[], []]);
     await late.close();
   }
-  const gone = Array(CROWD - PLACES).fill(1013);
+  const gone = Array(FLOOD_CONNECTIONS - PENDING_LOGINS_MAX).fill(1013);
   await expect.poll(() => codes).toEqual(gone);
   expect(await early.describeTopics()).toEqual([]);
   await early.close();

@@ -65,9 +65,12 @@ describe('the native CRC32C implementation', () => {
 
 describe('an unusable native CRC32C implementation', () => {
   it.each([
-    ['missing', () => Promise.reject(new Error('Cannot find module'))],
-    ['wrong', () => Promise.resolve({ crc32c: () => 1 })],
-    ['without a seed', () => Promise.resolve({ crc32c: (bytes: Uint8Array) => crc32cPure(bytes) })],
+    ['the module is missing', () => Promise.reject(new Error('Cannot find module'))],
+    ['it returns wrong checksums', () => Promise.resolve({ crc32c: () => 1 })],
+    [
+      'it ignores the initial CRC value',
+      () => Promise.resolve({ crc32c: (bytes: Uint8Array) => crc32cPure(bytes) }),
+    ],
   ])('is not installed, and one warning is logged (case: %s)', async (_, load) => {
     const warnings: unknown[] = [];
     const logger = { ...silent, warn: (event: string) => warnings.push(event) };

@@ -23,7 +23,7 @@ import { isLongBefore, touch, type Touch } from '../../../src/nodejs/detect-stal
 import { linuxProcesses, type Processes } from '../../../src/nodejs/process-start-time.ts';
 
 const root = mkdtempSync(`${tmpdir()}/flotilla-lock-`);
-const BEAT_MS = 20;
+const HEARTBEAT_MS = 20;
 
 afterAll(() => removeSync(root));
 
@@ -36,7 +36,7 @@ function processesIn(namespace: number, boot = '12345678'): Processes {
 }
 
 function lockFrom(path: string, processes: Processes) {
-  return lockByAnnouncement(path, processes, { beatMs: BEAT_MS });
+  return lockByAnnouncement(path, processes, { beatMs: HEARTBEAT_MS });
 }
 
 it('the data directory lock cannot be acquired while its holder is alive in another container or on another machine', async () => {
@@ -92,8 +92,8 @@ describe('the heartbeat of a lock holder', () => {
   const elsewhere = { ms: 10_000, isSameMachine: false };
 
   it.each([
-    ['came long ago', at(1e12 - 20_000, 1e12 - 20_000, 30_000), limits],
-    ['is from before a restart', at(1e12 - 20_000, 1e12 - 20_000, 9e9), elsewhere],
+    ['was written long ago', at(1e12 - 20_000, 1e12 - 20_000, 30_000), limits],
+    ['was written before a reboot', at(1e12 - 20_000, 1e12 - 20_000, 9e9), elsewhere],
   ])(
     'counts as expired if it is older than the time limit (case: the heartbeat %s)',
     (_, last, known) => {
@@ -127,7 +127,7 @@ it('the lock holder recreates its deleted lock file, unless another process has 
   const path = `${root}/lost`;
   const reasons: string[] = [];
   const lost = (reason: string): void => void reasons.push(reason);
-  // Use the default interval for the lock's heartbeat. With the short `BEAT_MS`, a delay on a busy
+  // Use the default interval for the lock's heartbeat. With the short `HEARTBEAT_MS`, a delay on a busy
   // machine could make the holder think that its process had been suspended.
   const lock = await lockByAnnouncement(path, processesIn(1), { lost });
   const [own] = readdirSync(path);

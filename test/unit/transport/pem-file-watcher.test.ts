@@ -32,17 +32,17 @@ describe('startup fails with a message that names the file', () => {
       /^ssl.key.location is \/nowhere.key, which does not exist; .*npx flotilla cert dev$/,
     ],
     [
-      'a foreign key',
+      'a key that belongs to another certificate',
       { key: pathsOf('other').key },
       /^The key in .*other.key does not belong to the certificate in .*good.pem; use the one/,
     ],
     [
-      'no PEM',
+      'a file that is not in PEM format',
       { certificate: file('text.pem', 'hello') },
       /text.pem does not contain complete certificates/,
     ],
     [
-      'half a file',
+      'a truncated file',
       { ca: file('half.pem', good.pem.slice(0, 300)) },
       /half.pem does not contain complete certificates/,
     ],

@@ -83,7 +83,7 @@ describe('TcpNetwork', () => {
   it.each([
     ['a length over the limit', Buffer.from([0x7f, 0xff, 0xff, 0xff])],
     ['HTTP', Buffer.from('GET / HTTP/1.1\r\n\r\n')],
-    ['a TLS hello', Buffer.from([0x16, 0x03, 0x01, 0x02, 0x00, 0x01])],
+    ['a TLS ClientHello', Buffer.from([0x16, 0x03, 0x01, 0x02, 0x00, 0x01])],
   ])(
     'closes a connection that sends %s, reports the invalid frame length, and delivers no frame',
     async (_, bytes) => {
@@ -147,7 +147,7 @@ describe('TcpNetwork', () => {
   });
 
   it.each([
-    ['a socket of ours', (to: Address) => Promise.resolve(to)],
+    ['a socket that TcpNetwork has accepted', (to: Address) => Promise.resolve(to)],
     ['a socket that another server has accepted', relisten],
   ])(
     'reassembles large and small frames while the receiver repeatedly pauses and resumes reading (on %s)',

@@ -18,7 +18,7 @@ import { TestAuthority } from '../../support/certificates.ts';
 import { recordingLogger } from '../../support/recording-logger.ts';
 import { entriesOf } from '../broker/acl/acls.ts';
 
-const PLACES = 4;
+const CONNECTIONS_MAX = 4;
 const authority = new TestAuthority();
 const ends: (() => unknown)[] = [() => authority[Symbol.dispose]()];
 afterAll(async () => {
@@ -33,7 +33,7 @@ async function listen(
   const files = await TlsFiles.open({ certificate, key, ca: authority.caFile }, recordingLogger());
   const refused = (): void => undefined;
   const tls = new ServerTls(files, { caller: 'client', clientAuth: 'none', refused, ...policy });
-  const network = new TcpNetwork({ tls, connectionsMax: PLACES });
+  const network = new TcpNetwork({ tls, connectionsMax: CONNECTIONS_MAX });
   const listener = await network.listen({ host: '127.0.0.1', port: 0 }, (connection) => {
     connection.handle({ frame: () => undefined, closed: () => undefined });
     accept(connection);
@@ -53,7 +53,7 @@ function keep<S extends Socket>(socket: S): S {
 
 it('a client can complete its TLS handshake while the listener is flooded with connections that send nothing', async () => {
   const address = await listen();
-  for (let i = 0; i < 2 * PLACES; i += 1) {
+  for (let i = 0; i < 2 * CONNECTIONS_MAX; i += 1) {
     await once(keep(createConnection(address)), 'connect');
   }
   const client = keep(connect({ ...address, ca: authority.ca.certificate }));

@@ -303,8 +303,8 @@ describe('a connection', () => {
 
   it('rejects numbers that the wire format cannot represent, such as partition 1.5', async () => {
     const { client } = await open({});
-    const absurd = [2 ** 32 + 3, 1.5, Number.NaN];
-    for (const partition of absurd) {
+    const invalidNumbers = [2 ** 32 + 3, 1.5, Number.NaN];
+    for (const partition of invalidNumbers) {
       await expect(client.describePartition({ topic: 'a', partition })).rejects.toMatchObject({
         errorName: 'INVALID_REQUEST',
       });
@@ -406,11 +406,13 @@ describe('connecting', () => {
     await expect(connect(url, { signal: AbortSignal.abort() })).rejects.toMatchObject({
       errorName: 'NETWORK_EXCEPTION',
     });
-    const mute = await startGateway({
+    const unresponsive = await startGateway({
       broker: brokerWith({ describeCluster: () => new Promise(() => {}) }),
     });
     const controller = new AbortController();
-    const waiting = connect(`ws://127.0.0.1:${mute.address.port}`, { signal: controller.signal });
+    const waiting = connect(`ws://127.0.0.1:${unresponsive.address.port}`, {
+      signal: controller.signal,
+    });
     setTimeout(() => controller.abort(), 50);
     await expect(waiting).rejects.toMatchObject({ errorName: 'NETWORK_EXCEPTION' });
   });

@@ -13,7 +13,7 @@ import { CLUSTER_ID } from '../../gateway/broker.ts';
 import { ManualClock, settle } from '../../gateway/recording-connection.ts';
 
 /** The broker's end of the connection. It responds to `describeCluster` while `isAlive` is true. */
-class FarSide implements Connection {
+class FakeBrokerConnection implements Connection {
   readonly remote = { host: 'broker', port: 1 };
   readonly bufferedBytes = 0;
   readonly showsOnlyFrames = true;
@@ -55,12 +55,12 @@ class FarSide implements Connection {
 }
 
 let clock: ManualClock;
-let broker: FarSide;
+let broker: FakeBrokerConnection;
 let client: BrokerClient;
 
 beforeEach(() => {
   clock = new ManualClock();
-  broker = new FarSide();
+  broker = new FakeBrokerConnection();
   client = new BrokerClient(broker, clock, {
     clientName: 'test',
     requestTimeoutMs: 30_000,

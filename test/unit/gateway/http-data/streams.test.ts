@@ -172,8 +172,10 @@ describe('access to an HTTP stream', () => {
   const METHODS = ['GET', 'HEAD', 'PUT', 'POST', 'DELETE'];
 
   it('is denied to a user without permissions, whether or not the stream exists', async () => {
-    await using listener = await startListener(cluster, { tokens: { guest: { user: 'guest' } } });
-    const headers = bearer('guest');
+    await using listener = await startListener(cluster, {
+      tokens: { unprivileged: { user: 'unprivileged' } },
+    });
+    const headers = bearer('unprivileged');
     for (const method of METHODS) {
       for (const url of [streamUrl('first', listener.url), streamUrl('missing', listener.url)]) {
         expect((await fetch(url, { method })).status).toBe(401);

@@ -61,17 +61,19 @@ function producerQuota(freeBytes: number): { quotas: ClientQuotas; chargedBytes:
 }
 
 it('a client without a login gets 401, and a client without permissions gets 403 and appears in the audit log', async () => {
-  await using listener = await startListener(cluster, { tokens: { guest: { user: 'guest' } } });
+  await using listener = await startListener(cluster, {
+    tokens: { unprivileged: { user: 'unprivileged' } },
+  });
   for (const method of ['GET', 'POST']) {
     const anonymous = await fetch(listener.url + PATH, { method });
     expect(anonymous.headers.get('www-authenticate')).toBe('Bearer');
     expect(await failureOf(anonymous)).toBe('401 SASL_AUTHENTICATION_FAILED');
     for (const path of [PATH, '/v1/topics/missing/records']) {
-      const request = fetch(listener.url + path, { method, headers: bearer('guest') });
+      const request = fetch(listener.url + path, { method, headers: bearer('unprivileged') });
       expect(await failureOf(request)).toBe('403 TOPIC_AUTHORIZATION_FAILED');
     }
   }
-  expect(logLines.join('\n')).toMatch(/access-refused.*User:guest/);
+  expect(logLines.join('\n')).toMatch(/access-refused.*User:unprivileged/);
 });
 
 it("a produce request writes nothing if the client's token does not allow one of its record keys", async () => {
@@ -126,16 +128,16 @@ it('an HTTP connection stays usable after the listener has rejected an oversized
 });
 
 it('rejects requests from origins that are not allowed, and sends CORS headers to allowed origins', async () => {
-  const friend = 'https://app.example.org';
-  await using listener = await startListener(cluster, { allowedOrigins: [friend] });
+  const allowedOrigin = 'https://app.example.org';
+  await using listener = await startListener(cluster, { allowedOrigins: [allowedOrigin] });
   const url = listener.url + PATH;
   for (const method of ['GET', 'POST', 'OPTIONS']) {
     const response = await fetch(url, { method, headers: { Origin: 'https://other.example.org' } });
     expect(response.headers.has('access-control-allow-origin')).toBe(false);
     if (method !== 'OPTIONS') expect(await failureOf(response)).toBe('403 FORBIDDEN_ORIGIN');
   }
-  const { headers } = await fetch(url, { method: 'OPTIONS', headers: { Origin: friend } });
-  expect(headers.get('access-control-allow-origin')).toBe(friend);
+  const { headers } = await fetch(url, { method: 'OPTIONS', headers: { Origin: allowedOrigin } });
+  expect(headers.get('access-control-allow-origin')).toBe(allowedOrigin);
   expect(headers.get('access-control-allow-credentials')).toBe('true');
   expect(headers.get('access-control-allow-headers')).toContain('Last-Event-ID');
   using rebound = await rawRequest(url, `GET ${PATH} HTTP/1.1\r\nHost: other.example.org\r\n\r\n`);

@@ -10,18 +10,18 @@ import {
 import { BrokerError, ERRORS, errorNameOf, type ErrorName } from '../../../../src/model/errors.ts';
 
 describe.each([
-  { of: 'a batch', refusalOf: partitionError },
-  { of: 'a commit', refusalOf: (error: BrokerError) => groupError(error) },
-  { of: 'a change of the metadata', refusalOf: adminError },
-])('the Kafka error code for $of', ({ refusalOf }) => {
-  const open = (Object.keys(ERRORS) as ErrorName[]).filter(
+  { of: 'a produced batch', toKafkaError: partitionError },
+  { of: 'an offset commit', toKafkaError: (error: BrokerError) => groupError(error) },
+  { of: 'a metadata change', toKafkaError: adminError },
+])('the Kafka error code for $of', ({ toKafkaError }) => {
+  const ambiguousErrors = (Object.keys(ERRORS) as ErrorName[]).filter(
     (name) => ERRORS[name].written === 'maybe',
   );
 
-  it.each(open)(
+  it.each(ambiguousErrors)(
     "tells the client that the outcome is unknown when the broker's internal error is %s",
     (name) => {
-      const { errorCode } = refusalOf(new BrokerError(name));
+      const { errorCode } = toKafkaError(new BrokerError(name));
       expect(ERRORS[errorNameOf(errorCode)].written).toBe('maybe');
     },
   );

@@ -116,8 +116,8 @@ function framed(name: 'ApiVersions' | 'Metadata'): Buffer {
 }
 
 test.each([
-  ['names this broker', 1],
-  ['names none', undefined],
+  ['asks for this broker', 1],
+  ['does not ask for a specific broker', undefined],
 ])(
   'a broker serves a client without proxying the connection if the client %s',
   async (_, wanted) => {

@@ -131,17 +131,17 @@ describe('an OffsetFetch request for all topics of a group', () => {
     );
     return { errorCode, offsets };
   }
-  const TOLD = { errorCode: 0, offsets: [[TOPIC_ID, 7]] };
-  const AGAIN = { errorCode: ERRORS.COORDINATOR_LOAD_IN_PROGRESS.code, offsets: [] };
+  const WITH_OFFSETS = { errorCode: 0, offsets: [[TOPIC_ID, 7]] };
+  const RETRIABLE_ERROR = { errorCode: ERRORS.COORDINATOR_LOAD_IN_PROGRESS.code, offsets: [] };
 
   it('returns the offsets without waiting for metadata updates if the broker already knows the topic', async () => {
-    expect(await fetched(KNOWN, new BrokerError('NETWORK_EXCEPTION'))).toEqual(TOLD);
+    expect(await fetched(KNOWN, new BrokerError('NETWORK_EXCEPTION'))).toEqual(WITH_OFFSETS);
   });
 
   it.each([GONE, unknown('LEADER_NOT_AVAILABLE')])(
     "succeeds if the topic lookup first fails with $error.name and then works once the broker's metadata has caught up",
     async (before) => {
-      expect(await fetched(before, KNOWN)).toEqual(TOLD);
+      expect(await fetched(before, KNOWN)).toEqual(WITH_OFFSETS);
     },
   );
 
@@ -151,13 +151,13 @@ describe('an OffsetFetch request for all topics of a group', () => {
 
   it.each([
     ['its metadata cannot catch up', new BrokerError('LEADER_NOT_AVAILABLE')],
-    ['the metadata partition was out of reach', new BrokerError('NETWORK_EXCEPTION')],
-    ['it cannot say what topics there are', unknown('LEADER_NOT_AVAILABLE')],
-    ['it does not say', undefined],
+    ['the metadata partition is unreachable', new BrokerError('NETWORK_EXCEPTION')],
+    ['the second topic lookup fails', unknown('LEADER_NOT_AVAILABLE')],
+    ['the second topic lookup returns no entry for the topic', undefined],
   ])(
     'gets a retriable error if the broker cannot determine whether a topic still exists (here, %s)',
     async (_, then) => {
-      expect(await fetched(GONE, then)).toEqual(AGAIN);
+      expect(await fetched(GONE, then)).toEqual(RETRIABLE_ERROR);
     },
   );
 });

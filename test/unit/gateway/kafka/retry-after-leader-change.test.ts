@@ -87,8 +87,8 @@ describe('a write whose leader has changed', () => {
   });
 
   it.each([
-    ['nobody leads', Array<ErrorName>(1000).fill('LEADER_NOT_AVAILABLE')],
-    ['it is rejected permanently', ['TOPIC_AUTHORIZATION_FAILED'] as const],
+    ['the partition has no leader', Array<ErrorName>(1000).fill('LEADER_NOT_AVAILABLE')],
+    ['the write is rejected with a non-retriable error', ['TOPIC_AUTHORIZATION_FAILED'] as const],
   ])(
     'reports an unknown outcome if one attempt timed out, regardless of how the later attempts fail (for example, %s)',
     async (_, refusals) => {

@@ -27,7 +27,7 @@ const ASK_CLUSTER = { includeClusterAuthorizedOperations: false };
  * A fake SASL authenticator, with which a client logs in by just sending its user name. If
  * `lastsMs` is set, each login expires after that time.
  */
-function sayingNames(clock: () => Clock, lastsMs?: number): Authentication {
+function nameOnlyAuthentication(clock: () => Clock, lastsMs?: number): Authentication {
   return {
     mechanisms: () => ['NAME', 'OTHER'],
     begin: (mechanism, client) =>
@@ -56,9 +56,9 @@ interface WorldOptions {
   readonly onUserGone?: Authentication['onUserGone'];
 }
 
-function worldThatAsks(options: WorldOptions = {}): SessionWorld {
+function worldRequiringLogin(options: WorldOptions = {}): SessionWorld {
   const { onUserGone } = options;
-  const names = sayingNames(() => world.clock, options.lastsMs);
+  const names = nameOnlyAuthentication(() => world.clock, options.lastsMs);
   const authentication = { ...names, ...(onUserGone && { onUserGone }) };
   const world = new SessionWorld(options.broker ?? localBroker(), options.limits, authentication);
   return world;
@@ -81,7 +81,7 @@ async function say(world: SessionWorld, message: string): Promise<string[]> {
 describe('an unauthenticated client', () => {
   it('can only request API versions and log in', async () => {
     for (const api of SERVED) {
-      const world = worldThatAsks();
+      const world = worldRequiringLogin();
       const isForAll = ['ApiVersions', 'SaslHandshake', 'SaslAuthenticate'].includes(api);
       if (isForAll) continue;
       const { key } = APIS[api];
@@ -90,7 +90,7 @@ describe('an unauthenticated client', () => {
       expect(world.closeReason, api).toBe(`${api} before the client has logged in`);
       expect(world.connection.sent, api).toEqual([]);
     }
-    const world = worldThatAsks();
+    const world = worldRequiringLogin();
     world.ask('ApiVersions', 3, ASK_VERSIONS);
     await settle();
     expect(world.take<'ApiVersions'>()[0]!.body.apiKeys).toHaveLength(SERVED.length);
@@ -103,7 +103,7 @@ describe('an unauthenticated client', () => {
       { autoCreatesTopics: false, bytesInFlightOfAllMax: 1e6, drainMs: 0 },
       { broker: localBroker(), clock, logger, meter: silentMeter },
     );
-    const authentication = sayingNames(() => clock);
+    const authentication = nameOnlyAuthentication(() => clock);
     for (let i = 0; i < 10; i += 1) {
       const connection = new RecordingConnection();
       sessions.accept(connection, { nodeOf: byAddress('X'), listener: 'X', authentication });
@@ -116,7 +116,7 @@ describe('an unauthenticated client', () => {
   });
 
   it('is disconnected after the login timeout, whatever it sends', async () => {
-    const world = worldThatAsks({ limits: { loginMsMax: 5000 } });
+    const world = worldRequiringLogin({ limits: { loginMsMax: 5000 } });
     world.clock.pass(3000);
     world.ask('ApiVersions', 3, ASK_VERSIONS);
     await settle();
@@ -126,7 +126,7 @@ describe('an unauthenticated client', () => {
   });
 
   it('is disconnected if it sends too many bytes before logging in', async () => {
-    const world = worldThatAsks({ limits: { unauthenticatedBytesMax: 1000 } });
+    const world = worldRequiringLogin({ limits: { unauthenticatedBytesMax: 1000 } });
     expect(world.connection.frameBytesMax).toBe(64 * 1024);
     world.ask('SaslHandshake', 1, { mechanism: 'NAME' });
     for (let round = 0; round < 100 && !world.isEnded; round += 1) {
@@ -139,7 +139,7 @@ describe('an unauthenticated client', () => {
 
 describe('a login', () => {
   it('runs as many SaslAuthenticate exchanges as the mechanism needs, after which the broker accepts all request types', async () => {
-    const world = worldThatAsks();
+    const world = worldRequiringLogin();
     world.ask('SaslHandshake', 1, { mechanism: 'NAME' });
     world.ask('SaslAuthenticate', 0, { authBytes: utf8('more') });
     await settle();
@@ -158,7 +158,7 @@ describe('a login', () => {
   });
 
   it('uses raw SASL frames after a version 0 SaslHandshake request', async () => {
-    const world = worldThatAsks();
+    const world = worldRequiringLogin();
     world.ask('SaslHandshake', 0, { mechanism: 'NAME' });
     await settle();
     world.take();
@@ -170,13 +170,13 @@ describe('a login', () => {
   });
 
   it('that fails gets an error with the reason, and the connection is closed', async () => {
-    const world = worldThatAsks();
+    const world = worldRequiringLogin();
     expect(await login(world, 'nobody')).toMatchObject({
       errorCode: 58,
       errorMessage: 'Nobody may not come in.',
     });
     expect(world.closeReason).toBe('Nobody may not come in.');
-    const bare = worldThatAsks();
+    const bare = worldRequiringLogin();
     bare.ask('SaslHandshake', 0, { mechanism: 'NAME' });
     await settle();
     bare.take();
@@ -185,7 +185,7 @@ describe('a login', () => {
   });
 
   it('makes the broker close the connection without a response if credentials cannot be checked yet, so that the client retries', async () => {
-    const world = worldThatAsks();
+    const world = worldRequiringLogin();
     world.ask('SaslHandshake', 1, { mechanism: 'NAME' });
     world.ask('SaslAuthenticate', 2, { authBytes: utf8('early') });
     await settle();
@@ -194,7 +194,7 @@ describe('a login', () => {
   });
 
   it('with an unsupported mechanism gets the list of supported mechanisms, and the connection is closed', async () => {
-    const world = worldThatAsks();
+    const world = worldRequiringLogin();
     world.ask('SaslHandshake', 1, { mechanism: 'KERBEROS' });
     await settle();
     const { body } = world.take<'SaslHandshake'>()[0]!;
@@ -208,7 +208,10 @@ describe('a login', () => {
       watched.set(name, gone);
       return () => void watched.delete(name);
     };
-    const [world, other] = [worldThatAsks({ onUserGone }), worldThatAsks({ onUserGone })];
+    const [world, other] = [
+      worldRequiringLogin({ onUserGone }),
+      worldRequiringLogin({ onUserGone }),
+    ];
     await login(world, 'ada');
     await login(other, 'bob');
     watched.get('ada')!();
@@ -217,7 +220,7 @@ describe('a login', () => {
   });
 
   it('is rejected unless a SaslHandshake request comes first', async () => {
-    const world = worldThatAsks();
+    const world = worldRequiringLogin();
     world.ask('SaslAuthenticate', 2, { authBytes: utf8('ada') });
     await settle();
     expect(world.take<'SaslAuthenticate'>()[0]!.body.errorCode).toBe(34);
@@ -235,7 +238,7 @@ describe('a login', () => {
 
 describe('a login that expires', () => {
   it('has its lifetime reported to the client, and the first request after the expiry closes the connection', async () => {
-    const world = worldThatAsks({ lastsMs: 60_000 });
+    const world = worldRequiringLogin({ lastsMs: 60_000 });
     expect((await login(world, 'ada')).sessionLifetimeMs).toBe(60_000);
     world.clock.pass(59_999);
     world.ask('DescribeCluster', 0, ASK_CLUSTER);
@@ -250,7 +253,7 @@ describe('a login that expires', () => {
   it('still lets the client receive the responses to writes that it sent before the expiry', async () => {
     const receipt = deferred<ProduceReceipt>();
     const broker = localBroker({}, { produce: () => receipt.promise });
-    const world = worldThatAsks({ lastsMs: 60_000, broker });
+    const world = worldRequiringLogin({ lastsMs: 60_000, broker });
     await login(world, 'ada');
     const records = batchOf(100);
     const topicData = [{ name: 't', partitionData: [{ index: 0, records }] }];
@@ -266,7 +269,7 @@ describe('a login that expires', () => {
   });
 
   it('can be renewed while the connection is in use', async () => {
-    const world = worldThatAsks({ lastsMs: 60_000 });
+    const world = worldRequiringLogin({ lastsMs: 60_000 });
     await login(world, 'ada');
     for (let hour = 0; hour < 3; hour += 1) {
       world.clock.pass(55_000);
@@ -278,11 +281,11 @@ describe('a login that expires', () => {
   });
 
   it('cannot be renewed with another user or mechanism', async () => {
-    const world = worldThatAsks({ lastsMs: 60_000 });
+    const world = worldRequiringLogin({ lastsMs: 60_000 });
     await login(world, 'ada');
     expect((await login(world, 'eve')).errorCode).toBe(58);
     expect(world.isEnded).toBe(true);
-    const other = worldThatAsks({ lastsMs: 60_000 });
+    const other = worldRequiringLogin({ lastsMs: 60_000 });
     await login(other, 'ada');
     other.ask('SaslHandshake', 1, { mechanism: 'OTHER' });
     await settle();
@@ -294,7 +297,7 @@ describe('a login that expires', () => {
 describe('after a transactional producer has written on a newer connection', () => {
   /** Logs in with the request versions of kafkajs, and returns a function that writes as producer 7. */
   async function connect(user: string, lateRequests: LateRequests) {
-    const authentication = sayingNames(() => world.clock);
+    const authentication = nameOnlyAuthentication(() => world.clock);
     const world: SessionWorld = new SessionWorld(localBroker(), { lateRequests }, authentication);
     world.ask('SaslHandshake', 1, { mechanism: 'NAME' });
     world.ask('SaslAuthenticate', 1, { authBytes: utf8(user) });

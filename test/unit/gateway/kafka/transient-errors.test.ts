@@ -9,7 +9,7 @@ import type { ApiName } from '../../../../src/protocol/kafka/api-registry.ts';
 import { settle } from '../recording-connection.ts';
 import { localBroker, SessionWorld } from './session-world.ts';
 
-const PASSING: readonly ErrorName[] = [
+const TRANSIENT_ERRORS: readonly ErrorName[] = [
   'COORDINATOR_LOAD_IN_PROGRESS',
   'COORDINATOR_NOT_AVAILABLE',
   'KAFKA_STORAGE_ERROR',
@@ -73,7 +73,7 @@ function errorCodeOf(answer: unknown): number | undefined {
 describe.each(Object.keys(REQUESTS) as ApiName[])('%s', (name) => {
   const { draft, known } = REQUESTS[name]!;
 
-  it.each(PASSING)(
+  it.each(TRANSIENT_ERRORS)(
     'returns a retriable error code if the broker fails with the transient error %s',
     async (error) => {
       const refuse = (): Promise<never> => Promise.reject(new BrokerError(error));
