@@ -163,15 +163,15 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
       const headers = { h: 'x' };
       await producer.send({ topic, messages: [{ key: 'k', value: 'v', partition: 0, headers }] });
       await send(1, 50);
-      const heard = hearing(50);
+      const received = collectValues(50);
       const first = deferred<ContractMessage>();
       await consume({
         eachMessage: async ({ message }) => {
           if (message.offset === '0') first.resolve(message);
-          heard.hear(message);
+          received.collect(message);
         },
       });
-      expect((await heard.all).slice(1)).toEqual(numbers(1, 50));
+      expect((await received.all).slice(1)).toEqual(numbers(1, 50));
       const message = await first.promise;
       expect([String(message.key), String(message.value)]).toEqual(['k', 'v']);
       expect(String(message.headers?.['h'])).toBe('x');
@@ -181,37 +181,39 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
     it("resumes at the group's committed offset", async () => {
       await newTopic(1);
       await send(0, 5);
-      const before = hearing(5);
-      const consumer = await consume({ eachMessage: async ({ message }) => before.hear(message) });
+      const before = collectValues(5);
+      const consumer = await consume({
+        eachMessage: async ({ message }) => before.collect(message),
+      });
       await before.all;
       await consumer.disconnect();
       await send(5, 8);
-      const after = hearing(3);
-      await consume({ eachMessage: async ({ message }) => after.hear(message) });
+      const after = collectValues(3);
+      await consume({ eachMessage: async ({ message }) => after.collect(message) });
       expect(await after.all).toEqual(numbers(5, 8));
     });
 
     it('redelivers records that were not committed', async () => {
       await newTopic(1);
       await send(0, 4);
-      const before = hearing(4);
+      const before = collectValues(4);
       const consumer = await consume({
         autoCommit: false,
-        eachMessage: async ({ message }) => before.hear(message),
+        eachMessage: async ({ message }) => before.collect(message),
       });
       await before.all;
       await consumer.commitOffsets([{ topic, partition: 0, offset: '2' }]);
       await consumer.disconnect();
-      const after = hearing(2);
-      await consume({ eachMessage: async ({ message }) => after.hear(message) });
+      const after = collectValues(2);
+      await consume({ eachMessage: async ({ message }) => after.collect(message) });
       expect(await after.all).toEqual(numbers(2, 4));
     });
 
     it('a consumer shares its partitions with a second member, and takes them back when that member leaves', async () => {
       await newTopic(4);
       for (const partition of [0, 1, 2, 3]) await send(0, 3, partition);
-      const begun = hearing(12);
-      const one = await consume({ eachMessage: async ({ message }) => begun.hear(message) });
+      const begun = collectValues(12);
+      const one = await consume({ eachMessage: async ({ message }) => begun.collect(message) });
       await begun.all;
       const joins: Record<string, number[]>[] = [];
       const halved = deferred<void>();
@@ -222,9 +224,9 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
         if (length === 2) halved.resolve();
         if (length === 4 && joins.length > 1) whole.resolve();
       });
-      const shared = hearing(4);
+      const shared = collectValues(4);
       const two = await consume({
-        eachMessage: async ({ partition, message }) => shared.hear(message, partition),
+        eachMessage: async ({ partition, message }) => shared.collect(message, partition),
       });
       await halved.promise;
       for (const partition of [0, 1, 2, 3]) await send(3, 5, partition);
@@ -237,17 +239,19 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
     it('a running consumer can seek, pause and resume', async () => {
       await newTopic(1);
       await send(0, 4);
-      const first = hearing(4);
-      const again = hearing(2);
+      const first = collectValues(4);
+      const again = collectValues(2);
       let current = first;
-      const consumer = await consume({ eachMessage: async ({ message }) => current.hear(message) });
+      const consumer = await consume({
+        eachMessage: async ({ message }) => current.collect(message),
+      });
       expect(await first.all).toEqual(numbers(0, 4));
       current = again;
       consumer.seek({ topic, partition: 0, offset: '2' });
       expect(await again.all).toEqual(numbers(2, 4));
       consumer.pause([{ topic }]);
       expect(consumer.paused()).toEqual([{ topic, partitions: [0] }]);
-      const resumed = hearing(2);
+      const resumed = collectValues(2);
       current = resumed;
       await send(4, 6);
       consumer.resume([{ topic }]);
@@ -258,15 +262,15 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
     it('a consumer applies a seek that was requested before it was assigned any partitions', async () => {
       await newTopic(1);
       await send(0, 4);
-      const heard = hearing(1);
+      const received = collectValues(1);
       const consumer = client.consumer({ groupId, ...TIMES });
       consumers.push(consumer);
       await consumer.connect();
       await consumer.subscribe({ topics: [topic], fromBeginning: true });
-      const run = consumer.run({ eachMessage: async ({ message }) => heard.hear(message) });
+      const run = consumer.run({ eachMessage: async ({ message }) => received.collect(message) });
       consumer.seek({ topic, partition: 0, offset: '3' });
       await run;
-      expect(await heard.all).toEqual(['3']);
+      expect(await received.all).toEqual(['3']);
     });
 
     it('receives the rest of a batch again if the handler resolves only part of it', async () => {
@@ -296,17 +300,17 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
     it('retries a failed handler from the record that failed', async () => {
       await newTopic(1);
       await send(0, 3);
-      const heard: string[] = [];
+      const received: string[] = [];
       const done = deferred<void>();
       await consume({
         eachMessage: async ({ message }) => {
-          heard.push(String(message.value));
-          if (heard.length === 2) throw new Error('the handler fails once');
+          received.push(String(message.value));
+          if (received.length === 2) throw new Error('the handler fails once');
           if (message.offset === '2') done.resolve();
         },
       });
       await done.promise;
-      expect(heard).toEqual(['0', '1', '1', '2']);
+      expect(received).toEqual(['0', '1', '1', '2']);
     });
 
     it('resumes paused partitions after the consumer crashes and restarts', async () => {
@@ -348,16 +352,16 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
     it('processes several partitions concurrently, each in order', async () => {
       await newTopic(3);
       for (const partition of [0, 1, 2]) await send(0, 20, partition);
-      const heard = hearing(60);
+      const received = collectValues(60);
       await consume({
         partitionsConsumedConcurrently: 3,
-        eachMessage: async ({ partition, message }) => heard.hear(message, partition),
+        eachMessage: async ({ partition, message }) => received.collect(message, partition),
       });
-      await heard.all;
-      for (const values of heard.partitions.values()) expect(values).toEqual(numbers(0, 20));
+      await received.all;
+      for (const values of received.partitions.values()) expect(values).toEqual(numbers(0, 20));
     });
 
-    it.each(['reads', 'is away'])(
+    it.each(['is running', 'is disconnected'])(
       'a consumer that started at the log end reads from offset 0 in a partition that is added while it %s',
       async (doing) => {
         await newTopic(1);
@@ -374,13 +378,13 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
           await send(5, 6);
           expect(values).toContain('5');
         });
-        if (doing === 'is away') await consumer.disconnect();
+        if (doing === 'is disconnected') await consumer.disconnect();
         await server.addPartitions(topic, 3);
-        const informed = client.producer();
-        await informed.connect();
-        await informed.send({ topic, messages: [{ value: 'new', partition: 2 }] });
-        await informed.disconnect();
-        if (doing === 'is away') await consume(run, false);
+        const freshProducer = client.producer();
+        await freshProducer.connect();
+        await freshProducer.send({ topic, messages: [{ value: 'new', partition: 2 }] });
+        await freshProducer.disconnect();
+        if (doing === 'is disconnected') await consume(run, false);
         await eventually(() => expect(values).toContain('new'));
         expect(new Set(values)).toEqual(new Set(['5', 'new']));
       },
@@ -389,13 +393,15 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
     it('can be run again after it was stopped', async () => {
       await newTopic(1);
       await send(0, 2);
-      const before = hearing(2);
-      const consumer = await consume({ eachMessage: async ({ message }) => before.hear(message) });
+      const before = collectValues(2);
+      const consumer = await consume({
+        eachMessage: async ({ message }) => before.collect(message),
+      });
       await before.all;
       await consumer.stop();
       await send(2, 4);
-      const after = hearing(2);
-      await consumer.run({ eachMessage: async ({ message }) => after.hear(message) });
+      const after = collectValues(2);
+      await consumer.run({ eachMessage: async ({ message }) => after.collect(message) });
       expect(await after.all).toEqual(numbers(2, 4));
     });
 
@@ -429,14 +435,14 @@ function numbers(from: number, end: number): string[] {
 }
 
 /** Collects `count` values, then resolves `all`. */
-function hearing(count: number) {
+function collectValues(count: number) {
   const values: string[] = [];
   const partitions = new Map<number, string[]>();
-  const heard = deferred<string[]>();
-  const hear = ({ value }: ContractMessage, partition = 0): void => {
+  const received = deferred<string[]>();
+  const collect = ({ value }: ContractMessage, partition = 0): void => {
     values.push(String(value));
     partitions.set(partition, [...(partitions.get(partition) ?? []), String(value)]);
-    if (values.length === count) heard.resolve(values);
+    if (values.length === count) received.resolve(values);
   };
-  return { hear, all: heard.promise, partitions };
+  return { collect, all: received.promise, partitions };
 }

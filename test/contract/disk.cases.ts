@@ -43,7 +43,7 @@ export function diskCases(makeWorld: () => Promise<DiskWorld>): void {
     });
   }
 
-  diskIt('what is written in chunks is read back', async (disk, directory) => {
+  diskIt('data written in several chunks can be read back', async (disk, directory) => {
     const file = await disk.open(`${directory}/a`, 'write');
     await file.write(0, [bytes(1, 2), bytes(), bytes(3)]);
     await file.write(3, [bytes(4)]);
@@ -60,7 +60,7 @@ export function diskCases(makeWorld: () => Promise<DiskWorld>): void {
     await again.close();
   });
 
-  diskIt('a write of nothing changes nothing', async (disk, directory) => {
+  diskIt('an empty write does not change the file size', async (disk, directory) => {
     const file = await disk.open(`${directory}/a`, 'write');
     await file.write(10, []);
     await file.write(10, [bytes()]);
@@ -68,19 +68,22 @@ export function diskCases(makeWorld: () => Promise<DiskWorld>): void {
     await file.close();
   });
 
-  diskIt('a file that is written through takes the same writes', async (disk, directory) => {
-    const chunks = Array.from({ length: 3000 }, (_, i) => bytes(i));
-    const file = await disk.open(`${directory}/a`, 'write-through');
-    await file.write(0, chunks);
-    await file.write(3000, [bytes(7), bytes(), bytes(8, 9)]);
-    await file.truncate(3002);
-    const read = await content(file);
-    expect(read.slice(-4)).toEqual([2998 % 256, 2999 % 256, 7, 8]);
-    expect(read).toHaveLength(3002);
-    await file.close();
-  });
+  diskIt(
+    'a file opened in write-through mode supports writes and truncation',
+    async (disk, directory) => {
+      const chunks = Array.from({ length: 3000 }, (_, i) => bytes(i));
+      const file = await disk.open(`${directory}/a`, 'write-through');
+      await file.write(0, chunks);
+      await file.write(3000, [bytes(7), bytes(), bytes(8, 9)]);
+      await file.truncate(3002);
+      const read = await content(file);
+      expect(read.slice(-4)).toEqual([2998 % 256, 2999 % 256, 7, 8]);
+      expect(read).toHaveLength(3002);
+      await file.close();
+    },
+  );
 
-  diskIt('opening to write keeps what is there', async (disk, directory) => {
+  diskIt('opening a file for writing preserves its contents', async (disk, directory) => {
     const first = await disk.open(`${directory}/a`, 'write');
     await first.write(0, [bytes(1, 2, 3)]);
     await first.close();
@@ -90,37 +93,46 @@ export function diskCases(makeWorld: () => Promise<DiskWorld>): void {
     await second.close();
   });
 
-  diskIt('a gap reads as zeros, and so does what a truncation cut off', async (disk, directory) => {
-    const file = await disk.open(`${directory}/a`, 'write');
-    await file.write(2, [bytes(7, 8, 9)]);
-    expect(await content(file)).toEqual([0, 0, 7, 8, 9]);
-    await file.truncate(3);
-    expect(await content(file)).toEqual([0, 0, 7]);
-    await file.truncate(5);
-    expect(await content(file)).toEqual([0, 0, 7, 0, 0]);
-    await file.close();
-  });
+  diskIt(
+    'a hole in a file reads as zeros, and so does a range that was truncated and then extended again',
+    async (disk, directory) => {
+      const file = await disk.open(`${directory}/a`, 'write');
+      await file.write(2, [bytes(7, 8, 9)]);
+      expect(await content(file)).toEqual([0, 0, 7, 8, 9]);
+      await file.truncate(3);
+      expect(await content(file)).toEqual([0, 0, 7]);
+      await file.truncate(5);
+      expect(await content(file)).toEqual([0, 0, 7, 0, 0]);
+      await file.close();
+    },
+  );
 
-  diskIt('a read is short only at the end of the file', async (disk, directory) => {
-    const file = await disk.open(`${directory}/a`, 'write');
-    await file.write(0, [bytes(1, 2, 3)]);
-    expect([...(await file.read(2, 10))]).toEqual([3]);
-    expect([...(await file.read(3, 10))]).toEqual([]);
-    expect([...(await file.read(100, 10))]).toEqual([]);
-    expect([...(await file.read(0, 0))]).toEqual([]);
-    await file.close();
-  });
+  diskIt(
+    'a read returns fewer bytes than requested only at the end of the file',
+    async (disk, directory) => {
+      const file = await disk.open(`${directory}/a`, 'write');
+      await file.write(0, [bytes(1, 2, 3)]);
+      expect([...(await file.read(2, 10))]).toEqual([3]);
+      expect([...(await file.read(3, 10))]).toEqual([]);
+      expect([...(await file.read(100, 10))]).toEqual([]);
+      expect([...(await file.read(0, 0))]).toEqual([]);
+      await file.close();
+    },
+  );
 
-  diskIt('what was read belongs to the reader', async (disk, directory) => {
-    const file = await disk.open(`${directory}/a`, 'write');
-    await file.write(0, [bytes(1, 2, 3)]);
-    const read = await file.read(0, 3);
-    read.fill(9);
-    expect(await content(file)).toEqual([1, 2, 3]);
-    await file.close();
-  });
+  diskIt(
+    'modifying the buffer that a read returned does not change the file',
+    async (disk, directory) => {
+      const file = await disk.open(`${directory}/a`, 'write');
+      await file.write(0, [bytes(1, 2, 3)]);
+      const read = await file.read(0, 3);
+      read.fill(9);
+      expect(await content(file)).toEqual([1, 2, 3]);
+      await file.close();
+    },
+  );
 
-  diskIt('thousands of chunks go out in one write, in order', async (disk, directory) => {
+  diskIt('a single write of thousands of chunks stores them in order', async (disk, directory) => {
     const chunks = Array.from({ length: 3000 }, (_, i) => new Uint8Array(1 + (i % 97)).fill(i));
     const file = await disk.open(`${directory}/a`, 'write');
     await file.write(5, chunks);
@@ -131,7 +143,7 @@ export function diskCases(makeWorld: () => Promise<DiskWorld>): void {
     await file.close();
   });
 
-  diskIt('writes to different places may run at once', async (disk, directory) => {
+  diskIt('writes to different positions can run concurrently', async (disk, directory) => {
     const file = await disk.open(`${directory}/a`, 'write');
     await Promise.all([0, 1, 2, 3, 4, 5].map((i) => file.write(i * 2, [bytes(i, i)])));
     expect(await content(file)).toEqual([0, 0, 1, 1, 2, 2, 3, 3, 4, 4, 5, 5]);
@@ -153,43 +165,49 @@ export function diskCases(makeWorld: () => Promise<DiskWorld>): void {
     },
   );
 
-  diskIt('a file opened to read refuses writes', async (disk, directory) => {
+  diskIt('a file opened for reading rejects writes', async (disk, directory) => {
     await (await disk.open(`${directory}/a`, 'write')).close();
     const file = await disk.open(`${directory}/a`, 'read');
     await expectFault('io', file.write(0, [bytes(1)]));
     await file.close();
   });
 
-  diskIt('what is absent is not found', async (disk, directory) => {
-    const absent = `${directory}/absent`;
-    await expectFault('not-found', disk.open(absent, 'read'));
-    await expectFault('not-found', disk.open(`${absent}/a`, 'write'));
-    await expectFault('not-found', disk.list(absent));
-    await expectFault('not-found', disk.remove(absent));
-    await expectFault('not-found', disk.removeDirectory(absent));
-    await expectFault('not-found', disk.rename(absent, `${directory}/b`));
-    await expectFault('not-found', disk.syncDirectory(absent));
-    await expectFault('not-found', disk.lock(`${absent}/lock`));
-  });
-
-  diskIt('a directory is listed by name, with kinds', async (disk, directory) => {
-    await disk.makeDirectory(`${directory}/d/e/f`);
-    await disk.makeDirectory(`${directory}/d/e`);
-    for (const name of ['b', 'a', '10', '9']) {
-      await (await disk.open(`${directory}/d/${name}`, 'write')).close();
-    }
-    await disk.syncDirectory(`${directory}/d`);
-    expect(await disk.list(`${directory}/d`)).toEqual([
-      { name: '10', kind: 'file' },
-      { name: '9', kind: 'file' },
-      { name: 'a', kind: 'file' },
-      { name: 'b', kind: 'file' },
-      { name: 'e', kind: 'directory' },
-    ]);
-  });
+  diskIt(
+    'operations on a path that does not exist fail with not-found',
+    async (disk, directory) => {
+      const absent = `${directory}/absent`;
+      await expectFault('not-found', disk.open(absent, 'read'));
+      await expectFault('not-found', disk.open(`${absent}/a`, 'write'));
+      await expectFault('not-found', disk.list(absent));
+      await expectFault('not-found', disk.remove(absent));
+      await expectFault('not-found', disk.removeDirectory(absent));
+      await expectFault('not-found', disk.rename(absent, `${directory}/b`));
+      await expectFault('not-found', disk.syncDirectory(absent));
+      await expectFault('not-found', disk.lock(`${absent}/lock`));
+    },
+  );
 
   diskIt(
-    'a rename replaces its target, whose readers keep what they had',
+    'a directory listing is sorted by name, and shows whether each entry is a file or a directory',
+    async (disk, directory) => {
+      await disk.makeDirectory(`${directory}/d/e/f`);
+      await disk.makeDirectory(`${directory}/d/e`);
+      for (const name of ['b', 'a', '10', '9']) {
+        await (await disk.open(`${directory}/d/${name}`, 'write')).close();
+      }
+      await disk.syncDirectory(`${directory}/d`);
+      expect(await disk.list(`${directory}/d`)).toEqual([
+        { name: '10', kind: 'file' },
+        { name: '9', kind: 'file' },
+        { name: 'a', kind: 'file' },
+        { name: 'b', kind: 'file' },
+        { name: 'e', kind: 'directory' },
+      ]);
+    },
+  );
+
+  diskIt(
+    'a rename replaces the target file, and open handles to the replaced file still read its old contents',
     async (disk, directory) => {
       const [a, b] = [`${directory}/a`, `${directory}/b`];
       const first = await disk.open(a, 'write');
@@ -206,7 +224,7 @@ export function diskCases(makeWorld: () => Promise<DiskWorld>): void {
     },
   );
 
-  diskIt('a directory is renamed with what is in it', async (disk, directory) => {
+  diskIt('renaming a directory also moves its contents', async (disk, directory) => {
     await disk.makeDirectory(`${directory}/d`);
     await (await disk.open(`${directory}/d/a`, 'write')).close();
     await disk.rename(`${directory}/d`, `${directory}/e`);
@@ -214,16 +232,19 @@ export function diskCases(makeWorld: () => Promise<DiskWorld>): void {
     await expectFault('not-found', disk.list(`${directory}/d`));
   });
 
-  diskIt('a removed file is gone for all but those who have it open', async (disk, directory) => {
-    const file = await disk.open(`${directory}/a`, 'write');
-    await file.write(0, [bytes(5)]);
-    await disk.remove(`${directory}/a`);
-    expect(await disk.list(directory)).toEqual([]);
-    expect(await content(file)).toEqual([5]);
-    await file.close();
-  });
+  diskIt(
+    'a removed file is no longer listed, but can still be read through an open handle',
+    async (disk, directory) => {
+      const file = await disk.open(`${directory}/a`, 'write');
+      await file.write(0, [bytes(5)]);
+      await disk.remove(`${directory}/a`);
+      expect(await disk.list(directory)).toEqual([]);
+      expect(await content(file)).toEqual([5]);
+      await file.close();
+    },
+  );
 
-  diskIt('only an empty directory is removed', async (disk, directory) => {
+  diskIt('a directory can be removed only if it is empty', async (disk, directory) => {
     await disk.makeDirectory(`${directory}/d`);
     await (await disk.open(`${directory}/d/a`, 'write')).close();
     await expectFault('io', disk.removeDirectory(`${directory}/d`));
@@ -248,10 +269,13 @@ export function diskCases(makeWorld: () => Promise<DiskWorld>): void {
     await Promise.all([next.release(), other.release()]);
   });
 
-  diskIt('of many who want a lock at once, at most one gets it', async (disk, directory) => {
-    const tries = await Promise.allSettled(
-      Array.from({ length: 8 }, () => disk.lock(`${directory}/lock`)),
-    );
-    expect(tries.filter(({ status }) => status === 'fulfilled').length).toBeLessThanOrEqual(1);
-  });
+  diskIt(
+    'at most one of several concurrent attempts to acquire a lock succeeds',
+    async (disk, directory) => {
+      const tries = await Promise.allSettled(
+        Array.from({ length: 8 }, () => disk.lock(`${directory}/lock`)),
+      );
+      expect(tries.filter(({ status }) => status === 'fulfilled').length).toBeLessThanOrEqual(1);
+    },
+  );
 }

@@ -93,18 +93,21 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
     });
   }
 
-  networkIt('frames arrive whole and in order, both ways', async ({ clock }, { near, far }) => {
-    near.connection.send([text('a'), text('bc')]);
-    near.connection.send([]);
-    near.connection.send([text('d')]);
-    far.connection.send([text('x')]);
-    await until(clock, () => far.frames.length === 3 && near.frames.length === 1);
-    expect(far.texts).toEqual(['abc', '', 'd']);
-    expect(near.texts).toEqual(['x']);
-  });
+  networkIt(
+    'frames arrive complete and in order in both directions',
+    async ({ clock }, { near, far }) => {
+      near.connection.send([text('a'), text('bc')]);
+      near.connection.send([]);
+      near.connection.send([text('d')]);
+      far.connection.send([text('x')]);
+      await until(clock, () => far.frames.length === 3 && near.frames.length === 1);
+      expect(far.texts).toEqual(['abc', '', 'd']);
+      expect(near.texts).toEqual(['x']);
+    },
+  );
 
   networkIt(
-    'handlers that are set later take over, and hear the end',
+    'new handlers replace the previous ones, and receive the remaining frames and the close event',
     async ({ clock }, { near, far }) => {
       near.connection.send([text('for the first')]);
       await until(clock, () => far.frames.length === 1);
@@ -119,7 +122,7 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
     },
   );
 
-  networkIt('frames of all sizes keep their bytes', async ({ clock }, { near, far }) => {
+  networkIt('frames of all sizes arrive unchanged', async ({ clock }, { near, far }) => {
     const sizes = [1, 3, 4095, 4096, 4097, 65_535, 65_536, 65_537, 1_000_003, 2, 300_000];
     for (const size of sizes) near.connection.send([new Uint8Array(size).fill(size % 251)]);
     await until(clock, () => far.frames.length === sizes.length);
@@ -134,7 +137,7 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
   });
 
   networkIt(
-    'thousands of small frames of one turn all arrive',
+    'thousands of small frames sent in one event loop iteration all arrive',
     async ({ clock }, { near, far }) => {
       for (let i = 0; i < 5000; i += 1) near.connection.send([text(`${i}`), text(';')]);
       await until(clock, () => far.frames.length === 5000);
@@ -143,7 +146,7 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
   );
 
   networkIt(
-    'a frame belongs to its receiver: no later frame writes over it',
+    'the buffer of a received frame is not overwritten by later frames',
     async (world, pair) => {
       const { near, far } = pair;
       for (let i = 0; i < 50; i += 1) near.connection.send([new Uint8Array(3000).fill(i)]);
@@ -159,7 +162,7 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
   );
 
   networkIt(
-    'a paused end gets nothing, and all of it in order after it resumes',
+    'a paused connection delivers no frames, and delivers them all in order after it resumes',
     async (world, pair) => {
       const { near, far } = pair;
       far.connection.pause();
@@ -202,7 +205,7 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
   });
 
   networkIt(
-    'send says stop above the high mark, and drained comes once it is taken',
+    'send() returns false when the send buffer is full, and drained() is called after the peer has read the data',
     async (world, pair) => {
       const { near, far } = pair;
       far.connection.pause();
@@ -225,7 +228,7 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
   );
 
   networkIt(
-    'the closing end gets its own reason, and the other end learns that it was closed',
+    'the side that closes a connection is given its own close reason, and the other side is told that the peer closed it',
     async (world, pair) => {
       const { near, far } = pair;
       near.connection.send([text('last words')]);
@@ -243,7 +246,7 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
   );
 
   networkIt(
-    'nothing is called after closed, even when frames were in flight',
+    'no handler is called after closed(), even if frames were in flight',
     async (world, pair) => {
       const { near, far } = pair;
       for (let i = 0; i < 20; i += 1) far.connection.send([new Uint8Array(100_000)]);
@@ -257,7 +260,7 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
   );
 
   networkIt(
-    'a listener that closed lets its connections live and takes no new ones',
+    'a closed listener keeps its existing connections open and accepts no new ones',
     async (world, pair) => {
       const { listener, near, far } = pair;
       await listener.close();
@@ -270,18 +273,24 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
     },
   );
 
-  networkIt('many connections do not mix', async (world, { listener }) => {
-    const ears = await Promise.all(
-      Array.from({ length: 20 }, async () => new Ear(await world.client.connect(listener.address))),
-    );
-    ears.forEach((ear, i) => ear.connection.send([text(`${i}`)]));
-    await sleep(world.clock, 20);
-    for (const ear of ears) {
-      expect(ear.frames).toEqual([]);
-      expect(ear.connection.remote).toEqual(listener.address);
-      ear.connection.close('done');
-    }
-  });
+  networkIt(
+    'frames sent by one client are not delivered to other clients of the same listener',
+    async (world, { listener }) => {
+      const ears = await Promise.all(
+        Array.from(
+          { length: 20 },
+          async () => new Ear(await world.client.connect(listener.address)),
+        ),
+      );
+      ears.forEach((ear, i) => ear.connection.send([text(`${i}`)]));
+      await sleep(world.clock, 20);
+      for (const ear of ears) {
+        expect(ear.frames).toEqual([]);
+        expect(ear.connection.remote).toEqual(listener.address);
+        ear.connection.close('done');
+      }
+    },
+  );
 
   it('listening on a port that is taken fails with address-in-use', async () => {
     const world = makeWorld();

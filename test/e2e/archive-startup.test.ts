@@ -62,8 +62,16 @@ const ignoreConditions: RequestListener = (request, response) => {
 
 test.each([
   ['the bucket does not exist', failWith(404, 'NoSuchBucket'), /create the bucket/],
-  ['the keys are wrong', failWith(403, 'SignatureDoesNotMatch'), /check the secret access key/],
-  ['the server ignores conditions', ignoreConditions, /ignores conditional writes/],
+  [
+    'the credentials are wrong',
+    failWith(403, 'SignatureDoesNotMatch'),
+    /check the secret access key/,
+  ],
+  [
+    'the server ignores the preconditions of conditional writes',
+    ignoreConditions,
+    /ignores conditional writes/,
+  ],
 ])(
   'a broker refuses to start if its newly configured remote storage is unusable (for example, %s)',
   async (_, listener, message) => {

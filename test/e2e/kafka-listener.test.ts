@@ -377,10 +377,10 @@ describe('timestamp lookups', () => {
   );
 
   it("return the first offset of a batch if the batch's records cannot be decoded", async () => {
-    const sound = goldenBytes('compressed/java-lz4');
+    const valid = goldenBytes('compressed/java-lz4');
     // The payload is 17 MiB of zeros instead of valid records. The broker still accepts the batch,
     // because it skips record validation for a batch that decompresses to more than 16 MiB.
-    const broken = replaceRecords(sound, gzipSync(new Uint8Array(17 * 1024 * 1024)), 1);
+    const broken = replaceRecords(valid, gzipSync(new Uint8Array(17 * 1024 * 1024)), 1);
     const [last, later] = [1_700_000_039_000, 1_700_000_039_001];
     expect(await lookUp('times-broken', [broken], [last, later])).toEqual([
       [0, 0, last],

@@ -8,7 +8,7 @@ import { KafkaClient } from '../support/kafka-client.ts';
 import { Kafka, logLevel } from '../support/observed-kafkajs.ts';
 
 const TOPIC = 'moved';
-const PLACES = [
+const INITIAL_REPLICAS = [
   [1, 2, 3],
   [2, 3, 1],
 ];
@@ -23,7 +23,10 @@ beforeAll(async () => {
   admin = new Kafka({ brokers, logLevel: logLevel.NOTHING }).admin();
   client = await KafkaClient.connect(brokers[0]!);
   await admin.connect();
-  const replicaAssignment = PLACES.map((replicas, partition) => ({ partition, replicas }));
+  const replicaAssignment = INITIAL_REPLICAS.map((replicas, partition) => ({
+    partition,
+    replicas,
+  }));
   await admin.createTopics({ topics: [{ topic: TOPIC, replicaAssignment }] });
 });
 afterAll(async () => {
@@ -75,10 +78,10 @@ describe('a Kafka client', () => {
   it('moves a partition to another broker', async () => {
     await move([4, 2, 3]);
     await arrived();
-    await placed([[4, 2, 3], PLACES[1]!]);
-    await move(PLACES[0]!);
+    await placed([[4, 2, 3], INITIAL_REPLICAS[1]!]);
+    await move(INITIAL_REPLICAS[0]!);
     await arrived();
-    await placed(PLACES);
+    await placed(INITIAL_REPLICAS);
   });
 
   it('lists a partition reassignment, changes its target replicas, and cancels it', async () => {
@@ -99,7 +102,7 @@ describe('a Kafka client', () => {
     expect(others.topics).toEqual([]);
     expect(await alter([{ partitionIndex: 0, replicas: null }])).toEqual([[0, null]]);
     await arrived();
-    await placed(PLACES);
+    await placed(INITIAL_REPLICAS);
     await cluster.restart(4);
   });
 
@@ -116,7 +119,7 @@ describe('a Kafka client', () => {
       [3, `There is no partition ${TOPIC}/2 to reassign.`],
       [3, `There is no partition ${TOPIC}/-1 to reassign.`],
     ]);
-    await placed([PLACES[0]!, [3, 2, 1]]);
+    await placed([INITIAL_REPLICAS[0]!, [3, 2, 1]]);
     expect(await alter([{ partitionIndex: 0, replicas: [1, -1] }])).toEqual([
       [39, `${TOPIC}/0 cannot move: there is no broker -1.`],
     ]);

@@ -11,7 +11,7 @@ import { KafkaClient } from '../support/kafka-client.ts';
 const [NONE, UNKNOWN_TOPIC, INVALID_TOPIC, INVALID_REQUEST, UNSUPPORTED_VERSION] = [
   0, 3, 17, 42, 35,
 ];
-const STRANGE_ID = uuid('3q2-7wAAAAAAAAAAAAAAAQ');
+const UNKNOWN_ID = uuid('3q2-7wAAAAAAAAAAAAAAAQ');
 const TOPIC = 2;
 
 let cluster: TestCluster;
@@ -32,9 +32,9 @@ const topicNamed = (name: string, configs: { name: string; value: string | null 
 
 it('Metadata returns no name for an unknown topic id', async () => {
   const { topics } = await client.ask('Metadata', 12, {
-    topics: [{ name: null, topicId: STRANGE_ID }],
+    topics: [{ name: null, topicId: UNKNOWN_ID }],
   });
-  expect(topics).toMatchObject([{ errorCode: 100, name: null, topicId: STRANGE_ID }]);
+  expect(topics).toMatchObject([{ errorCode: 100, name: null, topicId: UNKNOWN_ID }]);
 });
 
 it('DescribeConfigs returns all configs for an empty list of config names, and reports the same config types as Kafka', async () => {

@@ -295,10 +295,10 @@ describe('topic configs that control writes', () => {
       Object.entries(configs),
     );
     expect(configs).toMatchObject({ 'flush.ms': '1', 'retention.ms': '1000' });
-    const saidToHaveNone = described.filter((config) =>
+    const documentedAsIgnored = described.filter((config) =>
       config.documentation?.startsWith('Accepted without effect. '),
     );
-    expect(saidToHaveNone.map(({ name }) => name)).toEqual(
+    expect(documentedAsIgnored.map(({ name }) => name)).toEqual(
       described.map(({ name }) => name).filter((name) => !TOPIC_SETTINGS[name]!.hasEffect),
     );
   });

@@ -122,21 +122,25 @@ describe.each(['/', '/?broker=2'])(
     });
 
     it.each<[string, (Buffer | string)[], [number, RegExp]]>([
-      ['sends text', [VERSIONS.toString('latin1')], [1003, /^this protocol has no text frames/]],
+      [
+        'sends a text frame',
+        [VERSIONS.toString('latin1')],
+        [1003, /^this protocol has no text frames/],
+      ],
       ['sends a message that is too large', [Buffer.alloc(MESSAGE_BYTES_MAX + 1)], [1009, /^/]],
       [
-        'announces a request that is too large',
+        'sends the size prefix of a request that is too large',
         [announcing(FRAME_BYTES_MAX + 1)],
         [1009, /^a frame of 104857601 bytes was announced, at most 104857600 are allowed$/],
       ],
       [
-        'sends much that is not Produce',
+        'exceeds the size limit for requests other than Produce',
         [announcing(REQUEST_BYTES_MAX + 1), Buffer.alloc(MIB, 3), Buffer.alloc(7 * MIB + 1, 3)],
         [1009, /^a request without records has 8388609 bytes; the maximum is 8388608$/],
       ],
       ['sends an empty request', [announcing(0)], [1002, /^a request without a header$/]],
       [
-        'asks for what is not served',
+        'sends a request for an unsupported API',
         [announcing(10), Buffer.from([0, 99, 0, 0, 0, 0, 0, 1, 255, 255])],
         [1008, /^a request of API 99 in version 0, which is not supported$/],
       ],

@@ -178,8 +178,8 @@ describe('kafkajs connected through a single WebSocket URL', () => {
   });
 
   it.each([
-    ['goes through', 1],
-    ['goes to', 2],
+    ['is proxied by', 1],
+    ['is destined for', 2],
   ])(
     "writes each record exactly once while a broker shuts down gracefully (case: the client's traffic %s the stopping broker)",
     async (_, id) => {

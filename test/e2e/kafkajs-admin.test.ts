@@ -72,7 +72,11 @@ afterAll(async () => {
 });
 
 /** The cases run in this order, because some depend on earlier ones. */
-const WORKS: readonly (readonly [string, (admin: Admin) => Promise<unknown>, unknown])[] = [
+const SUCCESSFUL_CALLS: readonly (readonly [
+  string,
+  (admin: Admin) => Promise<unknown>,
+  unknown,
+])[] = [
   [
     'createTopics, with the broker’s defaults for -1',
     async (at) => {
@@ -84,7 +88,7 @@ const WORKS: readonly (readonly [string, (admin: Admin) => Promise<unknown>, unk
     [true, 3],
   ],
   [
-    'createTopics, with replicas placed by hand',
+    'createTopics, with a manual replica assignment',
     async (at) => {
       const replicaAssignment = [
         { partition: 1, replicas: [2, 3] },
@@ -98,9 +102,13 @@ const WORKS: readonly (readonly [string, (admin: Admin) => Promise<unknown>, unk
       [2, 3],
     ],
   ],
-  ['createTopics, again', (at) => at.createTopics({ topics: [{ topic: TOPIC }] }), false],
   [
-    'createTopics, validated only',
+    'createTopics, for a topic that already exists',
+    (at) => at.createTopics({ topics: [{ topic: TOPIC }] }),
+    false,
+  ],
+  [
+    'createTopics, with validateOnly',
     async (at) => {
       const topics = [{ topic: 'only-validated' }];
       const answer = await at.createTopics({ topics, validateOnly: true, waitForLeaders: false });
@@ -109,7 +117,7 @@ const WORKS: readonly (readonly [string, (admin: Admin) => Promise<unknown>, unk
     [true, false],
   ],
   [
-    'createPartitions, with and without places',
+    'createPartitions, with and without a replica assignment',
     async (at) => {
       const topic = 'placed';
       await at.createPartitions({ topicPartitions: [{ topic, count: 3, assignments: [[1, 2]] }] });
@@ -312,83 +320,87 @@ const reassign = (topic: string, replicas: number[]) => (at: Admin) =>
     topics: [{ topic, partitionAssignment: [{ partition: 0, replicas }] }],
   });
 
-const REFUSED: readonly (readonly [string, (admin: Admin) => Promise<unknown>, string])[] = [
+const REJECTED_CALLS: readonly (readonly [string, (admin: Admin) => Promise<unknown>, string])[] = [
   ['a topic without partitions', create({ numPartitions: 0 }), 'INVALID_PARTITIONS'],
   ['a topic with -2 partitions', create({ numPartitions: -2 }), 'INVALID_PARTITIONS'],
-  ['no replicas', create({ replicationFactor: 0 }), 'INVALID_REPLICATION_FACTOR'],
+  ['a replication factor of 0', create({ replicationFactor: 0 }), 'INVALID_REPLICATION_FACTOR'],
   ['more replicas than brokers', create({ replicationFactor: 9 }), 'INVALID_REPLICATION_FACTOR'],
-  ['an illegal name', create({ topic: 'a b' }), 'INVALID_TOPIC_EXCEPTION'],
+  ['an illegal topic name', create({ topic: 'a b' }), 'INVALID_TOPIC_EXCEPTION'],
   [
-    'a name of the broker’s own',
+    'a topic name that is reserved for the broker',
     create({ topic: '__transaction_state' }),
     'INVALID_TOPIC_EXCEPTION',
   ],
   [
-    'an unknown config',
+    'a new topic with an unknown config',
     create({ configEntries: [{ name: 'retention.sm', value: '1' }] }),
     'INVALID_CONFIG',
   ],
   [
-    'an impossible config',
+    'a new topic with an invalid config value',
     create({ configEntries: [{ name: 'retention.ms', value: 'soon' }] }),
     'INVALID_CONFIG',
   ],
   [
-    'a broker that there is not',
+    'a replica assignment that names an unknown broker',
     create({ replicaAssignment: [{ partition: 0, replicas: [1, 9] }] }),
     'INVALID_REPLICA_ASSIGNMENT',
   ],
   [
-    'a partition left out',
+    'a replica assignment that skips a partition',
     create({ replicaAssignment: [{ partition: 1, replicas: [1] }] }),
     'INVALID_REPLICA_ASSIGNMENT',
   ],
   [
-    'places and a number',
+    'a replica assignment combined with a partition count',
     create({ numPartitions: 1, replicaAssignment: [{ partition: 0, replicas: [1] }] }),
     'INVALID_REQUEST',
   ],
-  ['fewer partitions', grow(TOPIC, 1), 'INVALID_PARTITIONS'],
-  ['partitions for nobody', grow('nobody', 3), 'UNKNOWN_TOPIC_OR_PARTITION'],
-  ['a place too few', grow(TOPIC, 4, [[1, 2, 3]]), 'INVALID_REPLICA_ASSIGNMENT'],
+  ['reducing the partition count', grow(TOPIC, 1), 'INVALID_PARTITIONS'],
+  ['adding partitions to an unknown topic', grow('nobody', 3), 'UNKNOWN_TOPIC_OR_PARTITION'],
   [
-    'the deletion of a topic that there is not',
+    'adding partitions with too few replica assignments',
+    grow(TOPIC, 4, [[1, 2, 3]]),
+    'INVALID_REPLICA_ASSIGNMENT',
+  ],
+  [
+    'deleting an unknown topic',
     (at) => at.deleteTopics({ topics: ['nobody'] }),
     'UNKNOWN_TOPIC_OR_PARTITION',
   ],
   [
-    'an unknown config of a topic',
+    'altering an unknown topic config',
     config(TOPIC_RESOURCE, TOPIC, 'no.such.config', '1'),
     'INVALID_CONFIG',
   ],
   [
-    'a config of a topic that there is not',
+    'altering a config of an unknown topic',
     config(TOPIC_RESOURCE, 'nobody', 'retention.ms', '1'),
     'UNKNOWN_TOPIC_OR_PARTITION',
   ],
   [
-    'a config of a broker while it runs',
+    'altering a config of a running broker',
     config(BROKER_RESOURCE, '1', 'num.partitions', '2'),
     'INVALID_CONFIG',
   ],
   [
-    'the configs of a topic that there is not',
+    'describing the configs of an unknown topic',
     describeConfigsOf(TOPIC_RESOURCE, 'nobody'),
     'UNKNOWN_TOPIC_OR_PARTITION',
   ],
-  ['records beyond the end', deleteRecords(0, '11'), 'OFFSET_OUT_OF_RANGE'],
-  ['a replica on a broker that there is not', reassign(TOPIC, [9]), 'INVALID_REPLICA_ASSIGNMENT'],
-  ['a partition without replicas', reassign(TOPIC, []), 'INVALID_REPLICA_ASSIGNMENT'],
-  ['a move of nothing', reassign('nobody', [1]), 'UNKNOWN_TOPIC_OR_PARTITION'],
-  ['a group with members', (at) => at.deleteGroups([BUSY_GROUP]), 'NON_EMPTY_GROUP'],
-  ['a group that there is not', (at) => at.deleteGroups(['nobody']), 'GROUP_ID_NOT_FOUND'],
+  ['deleting records beyond the log end offset', deleteRecords(0, '11'), 'OFFSET_OUT_OF_RANGE'],
+  ['a reassignment to an unknown broker', reassign(TOPIC, [9]), 'INVALID_REPLICA_ASSIGNMENT'],
+  ['a reassignment to an empty replica list', reassign(TOPIC, []), 'INVALID_REPLICA_ASSIGNMENT'],
+  ['a reassignment for an unknown topic', reassign('nobody', [1]), 'UNKNOWN_TOPIC_OR_PARTITION'],
+  ['deleting a group that has members', (at) => at.deleteGroups([BUSY_GROUP]), 'NON_EMPTY_GROUP'],
+  ['deleting an unknown group', (at) => at.deleteGroups(['nobody']), 'GROUP_ID_NOT_FOUND'],
   [
-    'an ACL for nobody in particular',
+    'an ACL whose principal has no type prefix',
     (at) => at.createAcls({ acl: [{ ...ACL, principal: 'alice' }] }),
     'INVALID_REQUEST',
   ],
   [
-    'an ACL for any operation',
+    'an ACL whose operation is ANY',
     (at) => at.createAcls({ acl: [{ ...ACL, operation: 1 }] }),
     'INVALID_REQUEST',
   ],
@@ -434,13 +446,16 @@ function typeIn(error: unknown): string | undefined {
 }
 
 describe('a kafkajs admin call succeeds', () => {
-  it.each(WORKS)('and returns the expected result (call: %s)', async (_, ask, answer) => {
-    expect(await ask(admin)).toEqual(answer);
-  });
+  it.each(SUCCESSFUL_CALLS)(
+    'and returns the expected result (call: %s)',
+    async (_, ask, answer) => {
+      expect(await ask(admin)).toEqual(answer);
+    },
+  );
 });
 
 describe('a kafkajs admin call is rejected', () => {
-  it.each(REFUSED)('with the expected error type for %s', async (_, ask, type) => {
+  it.each(REJECTED_CALLS)('with the expected error type for %s', async (_, ask, type) => {
     const outcome: unknown = await ask(admin).catch((error: unknown) => error);
     expect([outcome, typeIn(outcome)]).toEqual([expect.any(Error), type]);
   });

@@ -118,14 +118,14 @@ export class KafkajsWriter {
         value: `${name} ${send}/${at}`,
         ...(hasPartitions ? { partition: at % this.partitions } : {}),
       }));
-      let fate = this.sent;
+      let outcomeSet = this.sent;
       try {
         await this.producer.send({ topic: this.topic, messages });
       } catch (error) {
-        fate = this.unknown;
+        outcomeSet = this.unknown;
         this.errors.add(String(error));
       }
-      for (const { value } of messages) fate.add(value);
+      for (const { value } of messages) outcomeSet.add(value);
       await sleep(PACE_MS);
     }
   }

@@ -160,9 +160,9 @@ test('the size and free space of the data disk are reported', async () => {
 });
 
 test('each unhealthy partition appears in only one of the failed, under-replicated and leaderless partition metrics', async () => {
-  const troubles = ['failed', 'under_replicated', 'leaderless'] as const;
+  const states = ['failed', 'under_replicated', 'leaderless'] as const;
   const counted = (): Promise<number[]> =>
-    Promise.all(troubles.map((trouble) => sumOf(`flotilla_${trouble}_partitions`)));
+    Promise.all(states.map((state) => sumOf(`flotilla_${state}_partitions`)));
   expect(await counted()).toEqual([0, 0, 0]);
 
   await cluster.stopBroker(3);

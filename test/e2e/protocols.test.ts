@@ -18,8 +18,8 @@ import { AT, oneRecord, sealed, withByte } from './one-record.ts';
 import { closeCode, framed, openSocket, sendRaw, streamOf, upgradeStatus } from './raw-sockets.ts';
 
 const FRAME_BYTES_MAX = 2 << 20;
-const PLACE = { topic: 'doors', partition: 0 };
-const PRODUCE = { ...PLACE, acks: -1, timeoutMs: 5000 } as const;
+const TOPIC_PARTITION = { topic: 'events', partition: 0 };
+const PRODUCE = { ...TOPIC_PARTITION, acks: -1, timeoutMs: 5000 } as const;
 const HELLO = encodeRequest(1, { hello: { protocolVersionMin: 1, protocolVersionMax: 1 } })[0]!;
 /** The start of a TLS 1.2 handshake: a record of 512 bytes that holds a ClientHello. */
 const CLIENT_HELLO = Buffer.concat([Buffer.from('1603010200010001fc0303', 'hex'), randomBytes(64)]);
@@ -42,7 +42,7 @@ beforeAll(async () => {
       'auto.leader.rebalance.enable': false,
     },
   });
-  await cluster.createTopic(PLACE.topic);
+  await cluster.createTopic(TOPIC_PARTITION.topic);
   url = cluster.place(1).url;
   pids = cluster.nodeIds.map((id) => cluster.pidOf(id));
 });
@@ -62,7 +62,7 @@ afterAll(async () => {
   try {
     expect(cluster.nodeIds.map((id) => cluster.pidOf(id))).toEqual(pids);
     await cluster.waitHealthy();
-    expect(await readWhole(cluster, PLACE)).toEqual(acknowledged);
+    expect(await readWhole(cluster, TOPIC_PARTITION)).toEqual(acknowledged);
     for (const id of cluster.nodeIds) {
       expect(cluster.logOf(id)).not.toMatch(/request-failed|UNKNOWN_SERVER_ERROR|\n {4}at /);
     }
@@ -76,9 +76,12 @@ describe('the HTTP and WebSocket port', () => {
     { name: 'random bytes', bytes: randomBytes(4096).fill(0xff, 0, 1) },
     { name: 'a TLS ClientHello', bytes: CLIENT_HELLO },
     { name: 'a Kafka request', bytes: Buffer.from('0000000a0012000000000001ffff', 'hex') },
-    { name: 'endless headers', bytes: Buffer.from(`GET / HTTP/1.1\r\nX: ${'x'.repeat(65_536)}`) },
     {
-      name: 'a negative length',
+      name: 'an oversized header',
+      bytes: Buffer.from(`GET / HTTP/1.1\r\nX: ${'x'.repeat(65_536)}`),
+    },
+    {
+      name: 'a negative Content-Length',
       bytes: Buffer.from('POST / HTTP/1.1\r\nContent-Length: -1\r\n\r\n'),
     },
   ])('responds with a 4xx status to a connection that sends $name', async ({ bytes }) => {
@@ -90,8 +93,8 @@ describe('the HTTP and WebSocket port', () => {
     { request: 'GET /nowhere', status: 404 },
     { request: 'GET /../../etc/passwd', status: 404 },
     { request: 'GET /v1/partitions/..%2f..%2fetc/0', status: 404 },
-    { request: 'GET /v1/partitions/doors/99999999999', status: 404 },
-    { request: 'GET /v1/partitions/doors/7', status: 404 },
+    { request: 'GET /v1/partitions/events/99999999999', status: 404 },
+    { request: 'GET /v1/partitions/events/7', status: 404 },
     { request: 'GET /v1/partitions/nowhere/0', status: 404 },
     { request: 'POST /livez', status: 405 },
     { request: 'GET /livez', host: 'evil.example', status: 403 },
@@ -104,10 +107,10 @@ describe('the HTTP and WebSocket port', () => {
 
   test.each([
     { name: 'no subprotocol', protocols: [], status: 400 },
-    { name: 'a wrong subprotocol', protocols: ['mqtt'], status: 400 },
-    { name: 'another path', path: '/ws', status: 404 },
-    { name: 'a page from elsewhere', origin: 'https://evil.example', status: 403 },
-    { name: 'a page without an origin of its own', origin: 'null', status: 403 },
+    { name: 'an unsupported subprotocol', protocols: ['mqtt'], status: 400 },
+    { name: 'an unknown path', path: '/ws', status: 404 },
+    { name: 'an origin that is not allowed', origin: 'https://evil.example', status: 403 },
+    { name: 'a null origin', origin: 'null', status: 403 },
   ])(
     'a WebSocket upgrade with $name gets HTTP status $status',
     async ({ protocols, path = '', origin, status }) => {
@@ -116,13 +119,17 @@ describe('the HTTP and WebSocket port', () => {
   );
 
   test.each([
-    { name: 'silence', frames: [], code: 1008 },
-    { name: 'text', frames: ['{"hello": {}}'], code: 1003 },
-    { name: 'garbage', frames: [randomBytes(1000).fill(0xff, 0, 12)], code: 1002 },
+    { name: 'nothing', frames: [], code: 1008 },
+    { name: 'a text frame', frames: ['{"hello": {}}'], code: 1003 },
+    { name: 'random bytes', frames: [randomBytes(1000).fill(0xff, 0, 12)], code: 1002 },
     { name: 'an empty frame', frames: [new Uint8Array(0)], code: 1002 },
-    { name: 'no hello first', frames: encodeRequest(1, { clusterHealth: {} }), code: 1002 },
-    { name: 'too much', frames: [new Uint8Array(FRAME_BYTES_MAX + 1)], code: 1009 },
-  ])('a WebSocket with $name is closed with $code', async ({ frames, code }) => {
+    {
+      name: 'a request before the handshake',
+      frames: encodeRequest(1, { clusterHealth: {} }),
+      code: 1002,
+    },
+    { name: 'an oversized frame', frames: [new Uint8Array(FRAME_BYTES_MAX + 1)], code: 1009 },
+  ])('a WebSocket that sends $name is closed with code $code', async ({ frames, code }) => {
     const socket = await openSocket(url);
     for (const frame of frames) socket.send(frame);
     expect(await closeCode(socket)).toBe(code);
@@ -165,30 +172,42 @@ describe('invalid client requests', () => {
   const whole = oneRecord('damaged');
 
   test.each([
-    { name: 'a changed byte', batch: withByte(whole, AT.record, 0xff), error: 'CORRUPT_MESSAGE' },
-    { name: 'a cut batch', batch: whole.subarray(0, 70), error: 'INVALID_RECORD' },
-    { name: 'half a header', batch: whole.subarray(0, 30), error: 'INVALID_RECORD' },
+    { name: 'a corrupted byte', batch: withByte(whole, AT.record, 0xff), error: 'CORRUPT_MESSAGE' },
+    { name: 'a truncated batch', batch: whole.subarray(0, 70), error: 'INVALID_RECORD' },
+    { name: 'a truncated batch header', batch: whole.subarray(0, 30), error: 'INVALID_RECORD' },
     { name: 'no batch', batch: new Uint8Array(0), error: 'INVALID_RECORD' },
-    { name: 'a huge length', batch: withByte(whole, AT.length, 0x7f), error: 'INVALID_RECORD' },
     {
-      name: 'a negative length',
+      name: 'a batch length that exceeds the data',
+      batch: withByte(whole, AT.length, 0x7f),
+      error: 'INVALID_RECORD',
+    },
+    {
+      name: 'a negative batch length',
       batch: withByte(whole, AT.length, 0xff),
       error: 'CORRUPT_MESSAGE',
     },
     {
-      name: 'format v1',
+      name: 'message format v1',
       batch: withByte(whole, AT.magic, 1),
       error: 'UNSUPPORTED_FOR_MESSAGE_FORMAT',
     },
     { name: 'two batches', batch: Buffer.concat([whole, whole]), error: 'INVALID_RECORD' },
-    { name: 'a wrong count', batch: sealed(withByte(whole, AT.count, 9)), error: 'INVALID_RECORD' },
+    {
+      name: 'a wrong record count',
+      batch: sealed(withByte(whole, AT.count, 9)),
+      error: 'INVALID_RECORD',
+    },
     { name: 'no records', batch: sealed(withByte(whole, AT.count, 0)), error: 'INVALID_RECORD' },
     {
       name: 'a control batch',
       batch: sealed(withByte(whole, AT.attributes, 0x20)),
       error: 'INVALID_RECORD',
     },
-    { name: 'too much', batch: oneRecord(randomBytes(1_100_000)), error: 'MESSAGE_TOO_LARGE' },
+    {
+      name: 'an oversized batch',
+      batch: oneRecord(randomBytes(1_100_000)),
+      error: 'MESSAGE_TOO_LARGE',
+    },
   ])(
     'a produce request with $name fails with $error, and nothing is written',
     async ({ batch, error }) => {
@@ -197,7 +216,7 @@ describe('invalid client requests', () => {
         const outcome = cluster.ask((broker) => broker.produce({ ...PRODUCE, records }), id);
         expect(await errorOf(outcome)).toBe(error);
       }
-      expect(await readWhole(cluster, PLACE)).toEqual(acknowledged);
+      expect(await readWhole(cluster, TOPIC_PARTITION)).toEqual(acknowledged);
     },
   );
 
@@ -231,14 +250,27 @@ describe('invalid client requests', () => {
   ])(
     'a fetch at offset $offset of partition $partition fails with $error',
     async ({ error, ...place }) => {
-      const fetch = { ...PLACE, offset: 0, bytesMin: 1, bytesMax: 1000, waitMsMax: 100, ...place };
+      const fetch = {
+        ...TOPIC_PARTITION,
+        offset: 0,
+        bytesMin: 1,
+        bytesMax: 1000,
+        waitMsMax: 100,
+        ...place,
+      };
       expect(await errorOf(client.fetch(fetch))).toBe(error);
     },
   );
 
   test('a fetch with absurd sizes is clamped to the limits', async () => {
     for (const bytesMax of [0, 1, 0xffff_ffff]) {
-      const fetch = { ...PLACE, offset: 0, bytesMin: 0xffff_ffff, bytesMax, waitMsMax: 50 };
+      const fetch = {
+        ...TOPIC_PARTITION,
+        offset: 0,
+        bytesMin: 0xffff_ffff,
+        bytesMax,
+        waitMsMax: 50,
+      };
       const { batches } = await client.fetch(fetch);
       expect(batches.length).toBeGreaterThan(0);
     }
@@ -250,12 +282,12 @@ describe('invalid client requests', () => {
     { name: '', error: 'INVALID_TOPIC_EXCEPTION' },
     { name: 'x'.repeat(250), error: 'INVALID_TOPIC_EXCEPTION' },
     { name: '__consumer_offsets', error: 'INVALID_TOPIC_EXCEPTION' },
-    { name: 'many', partitionCount: 1_000_000, error: 'POLICY_VIOLATION' },
-    { name: 'none', partitionCount: 0, error: 'INVALID_PARTITIONS' },
-    { name: 'less', partitionCount: -1, error: 'INVALID_PARTITIONS' },
-    { name: 'wide', replicationFactor: 32_767, error: 'INVALID_REPLICATION_FACTOR' },
-    { name: 'thin', replicationFactor: -5, error: 'INVALID_REPLICATION_FACTOR' },
-    { name: 'odd', configs: { 'no.such.key': '1' }, error: 'INVALID_CONFIG' },
+    { name: 'too-many-partitions', partitionCount: 1_000_000, error: 'POLICY_VIOLATION' },
+    { name: 'zero-partitions', partitionCount: 0, error: 'INVALID_PARTITIONS' },
+    { name: 'negative-partitions', partitionCount: -1, error: 'INVALID_PARTITIONS' },
+    { name: 'too-many-replicas', replicationFactor: 32_767, error: 'INVALID_REPLICATION_FACTOR' },
+    { name: 'negative-replicas', replicationFactor: -5, error: 'INVALID_REPLICATION_FACTOR' },
+    { name: 'unknown-config', configs: { 'no.such.key': '1' }, error: 'INVALID_CONFIG' },
   ])('creating a topic named $name fails with $error', async ({ error, ...request }) => {
     expect(await errorOf(client.createTopic(request))).toBe(error);
   });
@@ -269,13 +301,13 @@ describe('the peer port', () => {
     { name: 'random bytes', bytes: randomBytes(4096).fill(0xff, 0, 4) },
     { name: 'a TLS ClientHello', bytes: CLIENT_HELLO },
     { name: 'an HTTP request', bytes: Buffer.from('GET / HTTP/1.1\r\n\r\n') },
-    { name: 'a frame that claims 2 GiB', bytes: Buffer.from('7fffffff', 'hex') },
-    { name: 'half a frame', bytes: Buffer.from('00000040464c', 'hex') },
+    { name: 'a size prefix of 2 GiB', bytes: Buffer.from('7fffffff', 'hex') },
+    { name: 'an incomplete frame', bytes: Buffer.from('00000040464c', 'hex') },
     { name: 'an empty frame', bytes: Buffer.from('00000000', 'hex') },
-    { name: 'silence', bytes: new Uint8Array(0) },
-    { name: 'a welcome unasked', bytes: framed(encodeHello({ kind: 'welcome' })) },
+    { name: 'nothing', bytes: new Uint8Array(0) },
+    { name: 'an unsolicited handshake response', bytes: framed(encodeHello({ kind: 'welcome' })) },
     {
-      name: 'a broker of another cluster',
+      name: 'a handshake from a broker of another cluster',
       bytes: framed(encodeHello({ kind: 'hello', hello: unknownPeer })),
     },
   ])('a connection that sends $name is closed', async ({ bytes }) => {

@@ -56,7 +56,7 @@ afterAll(async () => {
 });
 
 it.each([
-  ['alone', undefined],
+  ['without a group', undefined],
   ['in a group', 'page'],
 ])(
   'a consumer whose token is restricted to certain record keys can read only those keys (consuming %s)',

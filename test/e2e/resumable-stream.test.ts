@@ -8,11 +8,11 @@ import {
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 
 /** Long enough that no reader gives up on a live writer, however slow the machine is. */
-const PATIENT_MS = 120_000;
+const LONG_TIMEOUT_MS = 120_000;
 const realFetch = fetch;
 let cluster: TestCluster;
 
-vi.setConfig({ testTimeout: PATIENT_MS });
+vi.setConfig({ testTimeout: LONG_TIMEOUT_MS });
 beforeAll(async () => {
   cluster = await startCluster({ brokers: 3 });
 });
@@ -27,8 +27,8 @@ function newContext(options: Partial<CreateResumableStreamContextOptions> = {}) 
   const errors: unknown[] = [];
   const context = createResumableStreamContext({
     brokers: cluster.urls,
-    writerTimeoutMs: PATIENT_MS,
-    retryTimeoutMs: PATIENT_MS,
+    writerTimeoutMs: LONG_TIMEOUT_MS,
+    retryTimeoutMs: LONG_TIMEOUT_MS,
     waitUntil: (writer) => writers.push(writer),
     onError: (error) => errors.push(error),
     ...options,

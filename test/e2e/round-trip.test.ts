@@ -25,8 +25,8 @@ describe('the produce and consume commands', () => {
   afterAll(async () => await cluster.stop());
 
   test.each([
-    { name: 'real text comes back as it was, with offsets from 0 without a gap', moves: 0 },
-    { name: 'and with leaders that change before and between', moves: 2 },
+    { name: 'without leader changes', moves: 0 },
+    { name: 'with leader changes before producing and before consuming', moves: 2 },
   ])('preserve a text file byte for byte ($name)', async ({ moves }) => {
     const topic = `text-${moves}`;
     const text = realText(LINES_MIN);

@@ -45,8 +45,8 @@ it(
     const vitest = join(ROOT, 'node_modules/vitest/vitest.mjs');
     const where = ['--root', directory, '--dir', directory];
     // Vitest's default timeout of 5 s is too short on a slow or busy machine.
-    const patience = ['--testTimeout', String(RUN_MS_MAX), '--no-file-parallelism'];
-    const output = await run(vitest, 'run', ...where, ...patience, '--reporter', 'json');
+    const timeoutArgs = ['--testTimeout', String(RUN_MS_MAX), '--no-file-parallelism'];
+    const output = await run(vitest, 'run', ...where, ...timeoutArgs, '--reporter', 'json');
     expect(JSON.parse(output)).toMatchObject({ numPassedTests: 3, success: true });
   },
 );

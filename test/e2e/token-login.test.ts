@@ -13,7 +13,7 @@ import { bothProtocols, urlForUsers } from './both-protocols.ts';
 
 const ISSUER = 'https://login.example.org';
 const AUDIENCE = 'flotilla';
-const LASTING_S = 600;
+const TOKEN_LIFETIME_S = 600;
 
 const directory = mkdtempSync(join(tmpdir(), 'flotilla-tokens-'));
 let cluster: ClusterProcesses;
@@ -49,7 +49,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-function token(claims: object = {}, lifetimeS = LASTING_S): Promise<string> {
+function token(claims: object = {}, lifetimeS = TOKEN_LIFETIME_S): Promise<string> {
   const now = Math.floor(Date.now() / 1000);
   return new SignJWT({ ...claims })
     .setProtectedHeader({ alg: 'ES256', kid: 'a' })

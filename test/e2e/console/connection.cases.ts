@@ -112,7 +112,7 @@ export const cases: ConsoleCases = (rig) => {
         },
       }),
       // Speed up the page's one-second timers a hundredfold.
-      clock: hurried,
+      clock: fastClock,
       limits: { pingMs: 1e9, helloMsMax: 1e9 },
     });
     const page = await rig().open('/', { url: gateway.url });
@@ -140,7 +140,7 @@ function withOther(broker: Broker, others: Partial<Broker>): Broker {
   });
 }
 
-const hurried: Clock = {
+const fastClock: Clock = {
   now: () => systemClock.now(),
   monotonic: () => systemClock.monotonic(),
   setTimer: (delayMs, fire) => systemClock.setTimer(delayMs / 100, fire),
