@@ -20,7 +20,7 @@ export interface NetworkWorld {
 }
 
 /** One end of a connection, which records everything that it receives. */
-export class Ear {
+export class RecordingListener {
   readonly frames: Uint8Array[] = [];
   readonly closings: string[] = [];
   drainedCount = 0;
@@ -50,16 +50,16 @@ export function text(value: string): Uint8Array {
 
 export interface Pair {
   readonly listener: Listener;
-  readonly near: Ear;
-  readonly far: Ear;
+  readonly near: RecordingListener;
+  readonly far: RecordingListener;
 }
 
 export async function connectPair(world: NetworkWorld): Promise<Pair> {
-  const accepted: Ear[] = [];
+  const accepted: RecordingListener[] = [];
   const listener = await world.server.listen({ host: world.host, port: 0 }, (connection) => {
-    accepted.push(new Ear(connection));
+    accepted.push(new RecordingListener(connection));
   });
-  const near = new Ear(await world.client.connect(listener.address));
+  const near = new RecordingListener(await world.client.connect(listener.address));
   await until(world.clock, () => accepted.length === 1);
   return { listener, near, far: accepted[0]! };
 }
@@ -113,7 +113,7 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
       await until(clock, () => far.frames.length === 1);
       far.connection.pause();
       near.connection.send([text('for the second')]);
-      const successor = new Ear(far.connection);
+      const successor = new RecordingListener(far.connection);
       far.connection.resume();
       near.connection.close('done');
       await until(clock, () => successor.closings.length === 1);
@@ -191,7 +191,7 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
           closed: () => {},
         });
       });
-      const near = new Ear(await world.client.connect(listener.address));
+      const near = new RecordingListener(await world.client.connect(listener.address));
       for (const name of ['a', 'b', 'c']) near.connection.send([text(name)]);
       for (const expected of ['a', 'ab', 'abc']) {
         await until(world.clock, () => seen.length > 0 && seen.join('') === expected);
@@ -252,7 +252,7 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
       for (let i = 0; i < 20; i += 1) far.connection.send([new Uint8Array(100_000)]);
       near.connection.close('not interested');
       await until(world.clock, () => far.closings.length === 1 && near.closings.length === 1);
-      // Allow time for late frames. The `frame` handler in the `Ear` class fails the test if it is
+      // Allow time for late frames. The `frame` handler in the `RecordingListener` class fails the test if it is
       // called after the connection has closed.
       await sleep(world.clock, 30);
       expect(near.closings).toEqual(['not interested']);
@@ -279,7 +279,7 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
       const ears = await Promise.all(
         Array.from(
           { length: 20 },
-          async () => new Ear(await world.client.connect(listener.address)),
+          async () => new RecordingListener(await world.client.connect(listener.address)),
         ),
       );
       ears.forEach((ear, i) => ear.connection.send([text(`${i}`)]));

@@ -4,7 +4,13 @@ import { describe, expect, it } from 'vitest';
 import type { Network } from '../../../src/platform/network.ts';
 import { Lifetime } from '../../../src/sim/simulated-process-lifetime.ts';
 import { LocalNetwork } from '../../../src/testing/in-process-network.ts';
-import { connectPair, Ear, networkCases, text, type Pair } from '../../contract/network.cases.ts';
+import {
+  connectPair,
+  RecordingListener,
+  networkCases,
+  text,
+  type Pair,
+} from '../../contract/network.cases.ts';
 import { realWorld, until } from '../../support/worlds.ts';
 import { settle } from '../../support/settle.ts';
 
@@ -89,7 +95,10 @@ describe('a network link that is cut', () => {
       [SERVER, CLIENT],
     ] as const) {
       const links = makeLinks();
-      const listener = await links.server.listen({ host: HOST, port: 0 }, (far) => new Ear(far));
+      const listener = await links.server.listen(
+        { host: HOST, port: 0 },
+        (far) => new RecordingListener(far),
+      );
       links.network.cut(from, to);
       let isConnected = false;
       const connecting = links.client.connect(listener.address).then((connection) => {
@@ -131,8 +140,10 @@ describe('a broker or client that has been killed', () => {
     const connecting = links.client.connect({ host: HOST, port });
     await manyTurns();
     const next = links.network.of(SERVER, new Lifetime());
-    const accepted: Ear[] = [];
-    await next.listen({ host: HOST, port }, (connection) => accepted.push(new Ear(connection)));
+    const accepted: RecordingListener[] = [];
+    await next.listen({ host: HOST, port }, (connection) =>
+      accepted.push(new RecordingListener(connection)),
+    );
     (await connecting).send([text('hello')]);
     await until(clock, () => accepted[0]?.frames.length === 1);
   });

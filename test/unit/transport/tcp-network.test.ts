@@ -9,7 +9,7 @@ import { FrameBudget } from '../../../src/base/inbound-frame-memory-budget.ts';
 import { NodeClock } from '../../../src/nodejs/clock.ts';
 import type { Address, Listener } from '../../../src/platform/network.ts';
 import { TcpNetwork, type TcpNetworkOptions } from '../../../src/transport/tcp-network.ts';
-import { Ear } from '../../contract/network.cases.ts';
+import { RecordingListener } from '../../contract/network.cases.ts';
 import { sleep, until } from '../../support/worlds.ts';
 
 const clock = new NodeClock();
@@ -20,16 +20,16 @@ afterEach(() => {
 });
 
 interface Setting {
-  readonly ears: Ear[];
+  readonly ears: RecordingListener[];
   readonly listener: Listener;
   readonly connect: () => Promise<Socket>;
 }
 
 async function listening(options: Partial<TcpNetworkOptions> = {}): Promise<Setting> {
-  const ears: Ear[] = [];
+  const ears: RecordingListener[] = [];
   const network = new TcpNetwork(options);
   const listener = await network.listen({ host: '127.0.0.1', port: 0 }, (connection) => {
-    ears.push(new Ear(connection));
+    ears.push(new RecordingListener(connection));
   });
   cleanups.push(() => {
     void listener.close();
@@ -152,16 +152,16 @@ describe('TcpNetwork', () => {
   ])(
     'reassembles large and small frames while the receiver repeatedly pauses and resumes reading (on %s)',
     async (_, place) => {
-      const accepted: Ear[] = [];
+      const accepted: RecordingListener[] = [];
       const network = new TcpNetwork();
       const own = await network.listen({ host: '127.0.0.1', port: 0 }, (connection) => {
-        accepted.push(new Ear(connection));
+        accepted.push(new RecordingListener(connection));
       });
       const address = await place(own.address, (socket) =>
-        accepted.push(new Ear(network.connectionOn(socket))),
+        accepted.push(new RecordingListener(network.connectionOn(socket))),
       );
       const connection = await new TcpNetwork().connect(address);
-      const near = new Ear(connection);
+      const near = new RecordingListener(connection);
       await until(clock, () => accepted.length === 1);
       const far = accepted[0]!;
       cleanups.push(() => {
