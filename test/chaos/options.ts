@@ -37,11 +37,11 @@ export function parseOptions(args: readonly string[], anySeed: number): RunOptio
     const value = args[at] ?? '';
     if (name === '--minutes') {
       minutes = Number(value);
-      if (!(minutes > 0)) return `--minutes wants a number above 0, not "${value}".`;
+      if (!(minutes > 0)) return `--minutes requires a number above 0, not "${value}".`;
     } else if (name === '--seed') {
       seed = Number(value);
       if (value === '' || !Number.isSafeInteger(seed) || seed < 0) {
-        return `--seed wants a whole number, not "${value}".`;
+        return `--seed requires a whole number, not "${value}".`;
       }
     } else if (name === '--faults') {
       const wanted = value.split(',');

@@ -20,7 +20,7 @@ export interface NetworkWorld {
 }
 
 /** One end of a connection, which records everything that it receives. */
-export class RecordingListener {
+export class RecordingEndpoint {
   readonly frames: Uint8Array[] = [];
   readonly closings: string[] = [];
   drainedCount = 0;
@@ -50,16 +50,16 @@ export function text(value: string): Uint8Array {
 
 export interface Pair {
   readonly listener: Listener;
-  readonly near: RecordingListener;
-  readonly far: RecordingListener;
+  readonly near: RecordingEndpoint;
+  readonly far: RecordingEndpoint;
 }
 
 export async function connectPair(world: NetworkWorld): Promise<Pair> {
-  const accepted: RecordingListener[] = [];
+  const accepted: RecordingEndpoint[] = [];
   const listener = await world.server.listen({ host: world.host, port: 0 }, (connection) => {
-    accepted.push(new RecordingListener(connection));
+    accepted.push(new RecordingEndpoint(connection));
   });
-  const near = new RecordingListener(await world.client.connect(listener.address));
+  const near = new RecordingEndpoint(await world.client.connect(listener.address));
   await until(world.clock, () => accepted.length === 1);
   return { listener, near, far: accepted[0]! };
 }
@@ -113,7 +113,7 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
       await until(clock, () => far.frames.length === 1);
       far.connection.pause();
       near.connection.send([text('for the second')]);
-      const successor = new RecordingListener(far.connection);
+      const successor = new RecordingEndpoint(far.connection);
       far.connection.resume();
       near.connection.close('done');
       await until(clock, () => successor.closings.length === 1);
@@ -191,7 +191,7 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
           closed: () => {},
         });
       });
-      const near = new RecordingListener(await world.client.connect(listener.address));
+      const near = new RecordingEndpoint(await world.client.connect(listener.address));
       for (const name of ['a', 'b', 'c']) near.connection.send([text(name)]);
       for (const expected of ['a', 'ab', 'abc']) {
         await until(world.clock, () => seen.length > 0 && seen.join('') === expected);
@@ -252,7 +252,7 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
       for (let i = 0; i < 20; i += 1) far.connection.send([new Uint8Array(100_000)]);
       near.connection.close('not interested');
       await until(world.clock, () => far.closings.length === 1 && near.closings.length === 1);
-      // Allow time for late frames. The `frame` handler in the `RecordingListener` class fails the test if it is
+      // Allow time for late frames. The `RecordingEndpoint` fails the test if it is
       // called after the connection has closed.
       await sleep(world.clock, 30);
       expect(near.closings).toEqual(['not interested']);
@@ -276,18 +276,18 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
   networkIt(
     'frames sent by one client are not delivered to other clients of the same listener',
     async (world, { listener }) => {
-      const ears = await Promise.all(
+      const recorders = await Promise.all(
         Array.from(
           { length: 20 },
-          async () => new RecordingListener(await world.client.connect(listener.address)),
+          async () => new RecordingEndpoint(await world.client.connect(listener.address)),
         ),
       );
-      ears.forEach((ear, i) => ear.connection.send([text(`${i}`)]));
+      recorders.forEach((recorder, i) => recorder.connection.send([text(`${i}`)]));
       await sleep(world.clock, 20);
-      for (const ear of ears) {
-        expect(ear.frames).toEqual([]);
-        expect(ear.connection.remote).toEqual(listener.address);
-        ear.connection.close('done');
+      for (const recorder of recorders) {
+        expect(recorder.frames).toEqual([]);
+        expect(recorder.connection.remote).toEqual(listener.address);
+        recorder.connection.close('done');
       }
     },
   );

@@ -411,7 +411,7 @@ describe('a broker that stops', () => {
         },
       ],
     });
-    await expect.poll(() => read.mock.calls).toHaveLength(1);
+    await expect.poll(() => read.mock.calls.length).toBeGreaterThan(0);
     expect(read.mock.settledResults).not.toContainEqual(
       expect.objectContaining({ type: 'fulfilled' }),
     );

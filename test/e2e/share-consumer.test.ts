@@ -12,6 +12,7 @@ import { eventually } from '../support/eventually.ts';
 /** Counts the timers with this delay that test clusters start, and how many of them fire. */
 function countTimers(delayMs: number): { started: number; fired: number } {
   const counts = { started: 0, fired: 0 };
+  // oxlint-disable-next-line typescript/unbound-method -- Both calls below pass `this`.
   const { setTimer } = DrivenClock.prototype;
   const spy = vi.spyOn(DrivenClock.prototype, 'setTimer');
   spy.mockImplementation(function (this: DrivenClock, ms, fire) {

@@ -72,11 +72,11 @@ describe('the command line of the chaos test', () => {
   });
 
   it.each([
-    [['--minutes', 'x'], '--minutes wants'],
-    [['--minutes', '0'], '--minutes wants'],
-    [['--seed'], '--seed wants'],
+    [['--minutes', 'x'], '--minutes requires'],
+    [['--minutes', '0'], '--minutes requires'],
+    [['--seed'], '--seed requires'],
     [['--faults', 'kill,flood'], 'There is no fault "flood"'],
-    [['--loud'], '"--loud" is not understood'],
+    [['--loud'], 'Unknown argument "--loud"'],
   ])('is rejected with an explanation if it has the invalid arguments %j', (args, sentence) => {
     expect(parseOptions(args, 5)).toContain(sentence);
   });

@@ -3,15 +3,15 @@
 import { describe, expect, it } from 'vitest';
 import { NetworkFault } from '../../../src/platform/network.ts';
 import type { Simulation } from '../../../src/sim/simulation.ts';
-import { connectPair, text, type RecordingListener } from '../../contract/network.cases.ts';
+import { connectPair, text, type RecordingEndpoint } from '../../contract/network.cases.ts';
 import { simulatedWorld } from '../../support/worlds.ts';
 
 interface Setting {
   readonly simulation: Simulation;
   /** The client's end of the connection. */
-  readonly near: RecordingListener;
+  readonly near: RecordingEndpoint;
   /** The `server` end. */
-  readonly far: RecordingListener;
+  readonly far: RecordingEndpoint;
   readonly port: number;
 }
 

@@ -6,7 +6,7 @@ import { Lifetime } from '../../../src/sim/simulated-process-lifetime.ts';
 import { LocalNetwork } from '../../../src/testing/in-process-network.ts';
 import {
   connectPair,
-  RecordingListener,
+  RecordingEndpoint,
   networkCases,
   text,
   type Pair,
@@ -97,7 +97,7 @@ describe('a network link that is cut', () => {
       const links = makeLinks();
       const listener = await links.server.listen(
         { host: HOST, port: 0 },
-        (far) => new RecordingListener(far),
+        (far) => new RecordingEndpoint(far),
       );
       links.network.cut(from, to);
       let isConnected = false;
@@ -140,9 +140,9 @@ describe('a broker or client that has been killed', () => {
     const connecting = links.client.connect({ host: HOST, port });
     await manyTurns();
     const next = links.network.of(SERVER, new Lifetime());
-    const accepted: RecordingListener[] = [];
+    const accepted: RecordingEndpoint[] = [];
     await next.listen({ host: HOST, port }, (connection) =>
-      accepted.push(new RecordingListener(connection)),
+      accepted.push(new RecordingEndpoint(connection)),
     );
     (await connecting).send([text('hello')]);
     await until(clock, () => accepted[0]?.frames.length === 1);

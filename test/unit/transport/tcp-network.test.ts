@@ -9,7 +9,7 @@ import { FrameBudget } from '../../../src/base/inbound-frame-memory-budget.ts';
 import { NodeClock } from '../../../src/nodejs/clock.ts';
 import type { Address, Listener } from '../../../src/platform/network.ts';
 import { TcpNetwork, type TcpNetworkOptions } from '../../../src/transport/tcp-network.ts';
-import { RecordingListener } from '../../contract/network.cases.ts';
+import { RecordingEndpoint } from '../../contract/network.cases.ts';
 import { sleep, until } from '../../support/worlds.ts';
 
 const clock = new NodeClock();
@@ -20,20 +20,20 @@ afterEach(() => {
 });
 
 interface Setting {
-  readonly ears: RecordingListener[];
+  readonly recorders: RecordingEndpoint[];
   readonly listener: Listener;
   readonly connect: () => Promise<Socket>;
 }
 
 async function listening(options: Partial<TcpNetworkOptions> = {}): Promise<Setting> {
-  const ears: RecordingListener[] = [];
+  const recorders: RecordingEndpoint[] = [];
   const network = new TcpNetwork(options);
   const listener = await network.listen({ host: '127.0.0.1', port: 0 }, (connection) => {
-    ears.push(new RecordingListener(connection));
+    recorders.push(new RecordingEndpoint(connection));
   });
   cleanups.push(() => {
     void listener.close();
-    for (const ear of ears) ear.connection.close('the case is over');
+    for (const recorder of recorders) recorder.connection.close('the case is over');
   });
   const connect = async (): Promise<Socket> => {
     const socket = createConnection({ ...listener.address, noDelay: true });
@@ -42,7 +42,7 @@ async function listening(options: Partial<TcpNetworkOptions> = {}): Promise<Sett
     await once(socket, 'connect');
     return socket;
   };
-  return { ears, listener, connect };
+  return { recorders, listener, connect };
 }
 
 /**
@@ -87,22 +87,24 @@ describe('TcpNetwork', () => {
   ])(
     'closes a connection that sends %s, reports the invalid frame length, and delivers no frame',
     async (_, bytes) => {
-      const { ears, connect } = await listening();
+      const { recorders, connect } = await listening();
       const socket = await connect();
       socket.write(bytes);
       await once(socket, 'close');
-      expect(ears[0]!.frames).toEqual([]);
-      expect(ears[0]!.closings[0]).toMatch(/^a frame of \d+ bytes was announced, at most 67108864/);
+      expect(recorders[0]!.frames).toEqual([]);
+      expect(recorders[0]!.closings[0]).toMatch(
+        /^a frame of \d+ bytes was announced, at most 67108864/,
+      );
     },
   );
 
   it('reports that the peer is alive when only part of a frame has arrived', async () => {
-    const { ears, connect } = await listening();
+    const { recorders, connect } = await listening();
     const socket = await connect();
-    await until(clock, () => ears.length === 1);
+    await until(clock, () => recorders.length === 1);
     let signs = 0;
     const frames: number[] = [];
-    ears[0]!.connection.handle({
+    recorders[0]!.connection.handle({
       frame: (frame) => frames.push(frame.length),
       closed: () => undefined,
       alive: () => (signs += 1),
@@ -118,32 +120,32 @@ describe('TcpNetwork', () => {
   });
 
   it('delivers the valid frames that precede an invalid length', async () => {
-    const { ears, connect } = await listening({ frameBytesMax: 10 });
+    const { recorders, connect } = await listening({ frameBytesMax: 10 });
     const socket = await connect();
     socket.write(Buffer.concat([frame('good'), frame('more than ten')]));
-    await until(clock, () => ears[0]?.closings.length === 1);
-    expect(ears[0]!.texts).toEqual(['good']);
+    await until(clock, () => recorders[0]?.closings.length === 1);
+    expect(recorders[0]!.texts).toEqual(['good']);
   });
 
   it('does not allocate memory up front for the frame size that a length prefix announces', async () => {
-    const { ears, connect } = await listening();
+    const { recorders, connect } = await listening();
     const before = process.memoryUsage();
     for (let i = 0; i < 20; i += 1) (await connect()).write(Buffer.from([3, 0xff, 0xff, 0xff, 1]));
-    await until(clock, () => ears.length === 20);
+    await until(clock, () => recorders.length === 20);
     await sleep(clock, 20);
     const after = process.memoryUsage();
     expect(after.arrayBuffers - before.arrayBuffers).toBeLessThan(20 << 20);
   });
 
   it('reassembles frames that arrive byte by byte', async () => {
-    const { ears, connect } = await listening();
+    const { recorders, connect } = await listening();
     const socket = await connect();
     for (const byte of Buffer.concat([frame('slow'), frame('and steady')])) {
       socket.write(Uint8Array.of(byte));
       await new Promise((resolve) => setImmediate(resolve));
     }
-    await until(clock, () => ears[0]?.frames.length === 2);
-    expect(ears[0]!.texts).toEqual(['slow', 'and steady']);
+    await until(clock, () => recorders[0]?.frames.length === 2);
+    expect(recorders[0]!.texts).toEqual(['slow', 'and steady']);
   });
 
   it.each([
@@ -152,16 +154,16 @@ describe('TcpNetwork', () => {
   ])(
     'reassembles large and small frames while the receiver repeatedly pauses and resumes reading (on %s)',
     async (_, place) => {
-      const accepted: RecordingListener[] = [];
+      const accepted: RecordingEndpoint[] = [];
       const network = new TcpNetwork();
       const own = await network.listen({ host: '127.0.0.1', port: 0 }, (connection) => {
-        accepted.push(new RecordingListener(connection));
+        accepted.push(new RecordingEndpoint(connection));
       });
       const address = await place(own.address, (socket) =>
-        accepted.push(new RecordingListener(network.connectionOn(socket))),
+        accepted.push(new RecordingEndpoint(network.connectionOn(socket))),
       );
       const connection = await new TcpNetwork().connect(address);
-      const near = new RecordingListener(connection);
+      const near = new RecordingEndpoint(connection);
       await until(clock, () => accepted.length === 1);
       const far = accepted[0]!;
       cleanups.push(() => {
@@ -172,30 +174,30 @@ describe('TcpNetwork', () => {
       const bodies = [10, 3_000_000, 0, 70_000, 200_000, 1, 900_000, 131_072].map((size, i) =>
         Buffer.alloc(size, `${i} of eight `),
       );
-      for (const [ear, other] of [
+      for (const [recorder, other] of [
         [near, far],
         [far, near],
       ] as const) {
         for (const body of bodies) other.connection.send([body.subarray(0, 5), body.subarray(5)]);
-        for (let i = 0; i < 20 && ear.frames.length < bodies.length; i += 1) {
-          ear.connection.pause();
+        for (let i = 0; i < 20 && recorder.frames.length < bodies.length; i += 1) {
+          recorder.connection.pause();
           await sleep(clock, 1);
-          ear.connection.resume();
+          recorder.connection.resume();
           await sleep(clock, 1);
         }
-        await until(clock, () => ear.frames.length === bodies.length);
-        expect(ear.frames.every((frame, i) => bodies[i]!.equals(frame))).toBe(true);
+        await until(clock, () => recorder.frames.length === bodies.length);
+        expect(recorder.frames.every((frame, i) => bodies[i]!.equals(frame))).toBe(true);
       }
       expect([near.closings, far.closings]).toEqual([[], []]);
     },
   );
 
   it('closes a connection whose large frame makes no progress', async () => {
-    const { ears, connect } = await listening({ frameMsMax: 300 });
+    const { recorders, connect } = await listening({ frameMsMax: 300 });
     const socket = await connect();
     socket.write(Buffer.concat([Uint8Array.of(0, 0x10, 0, 0), Buffer.alloc(100_000)]));
-    await until(clock, () => ears[0]?.closings.length === 1);
-    expect(ears[0]!.closings).toEqual([
+    await until(clock, () => recorders[0]?.closings.length === 1);
+    expect(recorders[0]!.closings).toEqual([
       expect.stringMatching(
         /^a frame was not complete within 300 ms: 1000\d\d of 1048576 bytes arrived$/,
       ),
@@ -205,89 +207,92 @@ describe('TcpNetwork', () => {
   it('reads the large frames of many connections one at a time when their shared memory budget is low', async () => {
     const MIB = 1 << 20;
     const options = { frameMsMax: 60_000, frameBudget: new FrameBudget(4 * MIB) };
-    const { ears, connect } = await listening(options);
+    const { recorders, connect } = await listening(options);
     const sockets = await Promise.all(Array.from({ length: 6 }, connect));
-    await until(clock, () => ears.length === 6);
+    await until(clock, () => recorders.length === 6);
     const body = Buffer.alloc(8 * MIB, 'large ');
     for (const socket of sockets) socket.write(Buffer.concat([frameHeader(body.length), body]));
-    await until(clock, () => ears.every(({ frames }) => frames.length === 1));
-    expect(ears.every(({ frames }) => body.equals(frames[0]!))).toBe(true);
+    await until(clock, () => recorders.every(({ frames }) => frames.length === 1));
+    expect(recorders.every(({ frames }) => body.equals(frames[0]!))).toBe(true);
   });
 
   it('reports that the peer closed in the middle of a frame, and drops the partial frame', async () => {
-    const { ears, connect } = await listening();
+    const { recorders, connect } = await listening();
     const socket = await connect();
     socket.end(frame('cut short').subarray(0, 7));
-    await until(clock, () => ears[0]?.closings.length === 1);
-    expect(ears[0]!.frames).toEqual([]);
-    expect(ears[0]!.closings).toEqual(['the peer closed the connection']);
+    await until(clock, () => recorders[0]?.closings.length === 1);
+    expect(recorders[0]!.frames).toEqual([]);
+    expect(recorders[0]!.closings).toEqual(['the peer closed the connection']);
   });
 
   it('reports that the peer reset the connection', async () => {
-    const { ears, connect } = await listening();
+    const { recorders, connect } = await listening();
     const socket = await connect();
-    await until(clock, () => ears.length === 1);
+    await until(clock, () => recorders.length === 1);
     socket.resetAndDestroy();
-    await until(clock, () => ears[0]!.closings.length === 1);
-    expect(ears[0]!.closings).toEqual(['the peer reset the connection']);
+    await until(clock, () => recorders[0]!.closings.length === 1);
+    expect(recorders[0]!.closings).toEqual(['the peer reset the connection']);
   });
 
   it('rejects connections beyond connectionsMax', async () => {
-    const { ears, connect } = await listening({ connectionsMax: 2 });
+    const { recorders, connect } = await listening({ connectionsMax: 2 });
     await connect();
     await connect();
     const third = await connect();
     await once(third, 'close');
-    expect(ears.length).toBe(2);
-    ears[0]!.connection.close('room for another');
+    expect(recorders.length).toBe(2);
+    recorders[0]!.connection.close('room for another');
     // Keep retrying, because the server rejects new connections until the close above has
     // completed.
-    while (ears.length < 3) {
+    while (recorders.length < 3) {
       await connect();
       await sleep(clock, 5);
     }
   });
 
   it('closes a connection whose sender ignores backpressure', async () => {
-    const { ears, connect } = await listening({ frameBytesMax: 1 << 20, highMarkBytes: 1 << 20 });
+    const { recorders, connect } = await listening({
+      frameBytesMax: 1 << 20,
+      highMarkBytes: 1 << 20,
+    });
     const socket = await connect();
     socket.pause();
-    await until(clock, () => ears.length === 1);
-    const ear = ears[0]!;
+    await until(clock, () => recorders.length === 1);
+    const recorder = recorders[0]!;
     const chunk = new Uint8Array(1 << 20);
-    for (let i = 0; i < 20 && ear.closings.length === 0; i += 1) {
-      ear.connection.send([chunk]);
+    for (let i = 0; i < 20 && recorder.closings.length === 0; i += 1) {
+      recorder.connection.send([chunk]);
       await sleep(clock, 1);
     }
-    expect(ear.closings).toEqual(['the peer is reading too slowly']);
+    expect(recorder.closings).toEqual(['the peer is reading too slowly']);
   });
 
   it('closes a connection whose frame does not complete in time, but not an idle one', async () => {
-    const { ears, connect } = await listening({ frameMsMax: 50 });
+    const { recorders, connect } = await listening({ frameMsMax: 50 });
     const [slow, silent] = [await connect(), await connect()];
-    await until(clock, () => ears.length === 2);
+    await until(clock, () => recorders.length === 2);
     silent.write(Uint8Array.of(0, 0, 0, 1, 7));
     slow.write(Uint8Array.of(0, 0, 0, 2));
     slow.write(Uint8Array.of(1));
-    await until(clock, () => ears.some(({ closings }) => closings.length > 0));
-    const ended = ears.find(({ closings }) => closings.length > 0)!;
+    await until(clock, () => recorders.some(({ closings }) => closings.length > 0));
+    const ended = recorders.find(({ closings }) => closings.length > 0)!;
     expect(ended.closings).toEqual(['a frame was not complete within 50 ms: 1 of 2 bytes arrived']);
-    const other = ears.find((ear) => ear !== ended)!;
+    const other = recorders.find((recorder) => recorder !== ended)!;
     expect([other.frames.length, other.closings]).toEqual([1, []]);
   });
 
   it('can send larger frames than it accepts', async () => {
-    const { ears, connect } = await listening({ frameBytesMax: 10, sentFrameBytesMax: 11 });
+    const { recorders, connect } = await listening({ frameBytesMax: 10, sentFrameBytesMax: 11 });
     await connect();
-    await until(clock, () => ears.length === 1);
-    expect(ears[0]!.connection.send([new Uint8Array(11)])).toBe(true);
+    await until(clock, () => recorders.length === 1);
+    expect(recorders[0]!.connection.send([new Uint8Array(11)])).toBe(true);
   });
 
   it("refuses to send a frame that exceeds the peer's limit", async () => {
-    const { ears, connect } = await listening({ frameBytesMax: 10 });
+    const { recorders, connect } = await listening({ frameBytesMax: 10 });
     await connect();
-    await until(clock, () => ears.length === 1);
-    expect(() => ears[0]!.connection.send([new Uint8Array(11)])).toThrow('size limit');
+    await until(clock, () => recorders.length === 1);
+    expect(() => recorders[0]!.connection.send([new Uint8Array(11)])).toThrow('size limit');
   });
 
   it('times out a connection attempt that gets no response', async () => {

@@ -48,7 +48,7 @@ it.each(['listOffsets', 'fetch'] as const)(
     let respond: (() => void) | undefined;
     const feed = feedWith(method, () => new Promise((resolve) => (respond = resolve)));
     const replaced = feed.open(search('tea'));
-    await vi.waitUntil(() => respond, { timeout: 50_000 });
+    await expect.poll(() => respond).toBeDefined();
     await feed.open(search('tea', []));
     const shown = [feed.rows.value, feed.progress.value, feed.nextOffsets.value];
     respond!();
