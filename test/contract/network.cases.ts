@@ -252,8 +252,8 @@ export function networkCases(makeWorld: () => NetworkWorld): void {
       for (let i = 0; i < 20; i += 1) far.connection.send([new Uint8Array(100_000)]);
       near.connection.close('not interested');
       await until(world.clock, () => far.closings.length === 1 && near.closings.length === 1);
-      // Allow time for late frames. The `RecordingEndpoint` fails the test if it is
-      // called after the connection has closed.
+      // Allow time for late frames. The `RecordingEndpoint` fails the test if a frame arrives after
+      // the connection has closed.
       await sleep(world.clock, 30);
       expect(near.closings).toEqual(['not interested']);
     },
