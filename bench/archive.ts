@@ -34,7 +34,10 @@ const [RECORDS_PER_BATCH, IN_FLIGHT] = SYNC_MS === 0 ? [250, 8] : [16, 5];
 const BATCHES = Math.round((MEGABYTES * 1000) / RECORDS_PER_BATCH);
 const END = BATCHES * RECORDS_PER_BATCH;
 const READERS = 100;
-/** The benchmark's client talks to one broker, so a change of leader would add a forwarding hop. */
+/**
+ * Turns off leader rebalancing. The benchmark's client connects to the partition's leader. If
+ * leadership moved, every request would have to be forwarded to the new leader.
+ */
 const FIXED_LEADERS = { 'auto.leader.rebalance.enable': false };
 const TIERED = {
   'remote.storage.enable': 'true',
@@ -67,7 +70,8 @@ async function produce(cluster: ClusterProcesses, topic: string, configs = {}): 
     records: builder.finish(),
   } as const;
   let sent = 0;
-  // A leader whose disk falls behind hands over its leadership, and rejects writes meanwhile.
+  // Retry rejected writes. If the leader's disk falls behind, the leader transfers its leadership
+  // and rejects writes during the transfer.
   const sendAgainIfRejected = async (error: unknown): Promise<void> => {
     if (!(error instanceof BrokerError) || error.written !== 'no' || !error.retriable) throw error;
     sent -= 1;

@@ -24,7 +24,7 @@ const READ_BYTES = 100 * MIB;
 const SETTLE_MS = 3000;
 /** Linux counts CPU time in hundredths of a second. */
 const TICK_MICROS = 10_000;
-/** Long enough for a cluster with a thousand partitions on a busy machine. */
+/** The timeout for waiting on a cluster. It allows for a thousand partitions on a busy machine. */
 const WAIT_MS_MAX = 300_000;
 
 const signal = interruption();
@@ -76,7 +76,10 @@ const program = new Command('builds')
 await main(program.args, program.opts<Flags>());
 process.exit();
 
-/** `main` is the main.js of a build. */
+/**
+ * Returns the options for a cluster that runs one build. `main` is the path of that build's
+ * main.js.
+ */
 function options(main: string): ClusterOptions {
   return { commandOf: () => main, waitMsMax: WAIT_MS_MAX };
 }

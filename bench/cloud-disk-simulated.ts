@@ -1,6 +1,10 @@
 /**
- * Three brokers on cloud disks in virtual time, where the CPU is never the limit: `npx tsx bench/cloud-disk-simulated.ts`.
- * It compares sizes of libuv's thread pool, each with its default `flush.concurrency`. Every run prints the same figures.
+ * Compares the performance of three simulated brokers on cloud disks for different sizes of libuv's
+ * thread pool. Each pool size uses its default `flush.concurrency`. Usage: `npx tsx
+ * bench/cloud-disk-simulated.ts`.
+ *
+ * The brokers run in virtual time, so the CPU is never the bottleneck and every run prints the same
+ * figures.
  */
 import { Command } from 'commander';
 import { parseInteger } from '../src/cli/option-value-parsers.ts';

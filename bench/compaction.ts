@@ -19,7 +19,10 @@ const BYTES_PER_SECOND = 20e6;
 const VALUE_BYTES = 1024;
 const RECORDS_PER_BATCH = 64;
 const KEYS = 20_000;
-/** Built in advance and sent in a loop, so that the producer takes little CPU from the brokers. */
+/**
+ * The number of batches to build in advance. The producer sends them repeatedly, so that it takes
+ * little CPU time away from the brokers.
+ */
 const BATCHES = 1000;
 /**
  * The initial period that is excluded from the results, because V8 is still compiling hot code and
@@ -31,7 +34,10 @@ const ATTEMPTS = 50;
 
 let retries = 0;
 
-/** Times are those of the wall clock, which the brokers' logs use too. */
+/**
+ * A time interval in wall-clock time, so that it can be compared with the timestamps in the
+ * brokers' log output.
+ */
 interface Interval {
   readonly fromMs: number;
   readonly toMs: number;
@@ -55,7 +61,10 @@ function buildBatch(): Uint8Array {
   return builder.finish();
 }
 
-/** Retries as a producer would, for example when a leader with a slow disk hands over to another replica. */
+/**
+ * Sends a batch, and retries on failure as a real producer would. A send can fail, for example,
+ * while a leader with a slow disk is transferring leadership.
+ */
 async function send(client: FlotillaConnection, records: Uint8Array): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
     try {
@@ -69,7 +78,10 @@ async function send(client: FlotillaConnection, records: Uint8Array): Promise<vo
   }
 }
 
-/** Returns for each batch the time from when it was due until it was acknowledged. */
+/**
+ * Produces batches at a fixed rate. Returns one interval per batch, from its scheduled send time to
+ * its acknowledgment.
+ */
 async function produce(client: FlotillaConnection, durationMs: number): Promise<Interval[]> {
   const batches = Array.from({ length: BATCHES }, buildBatch);
   const everyMs = (1000 * RECORDS_PER_BATCH * VALUE_BYTES) / BYTES_PER_SECOND;
@@ -106,7 +118,10 @@ function megabytes(bytes: number): string {
   return (bytes / 1e6).toFixed(0);
 }
 
-/** A broker keeps up if its log has stopped growing from pass to pass. */
+/**
+ * Prints one broker's compaction passes. Returns true if compaction keeps up with the producer,
+ * meaning that the log has stopped growing from one pass to the next.
+ */
 function reportPasses(nodeId: number, passes: readonly Pass[], measured: Interval): boolean {
   const sizes = passes.map(({ bytesBefore }) => bytesBefore);
   const busyMs = passes.reduce(
@@ -141,7 +156,8 @@ async function measure(seconds: number, brokers: number): Promise<boolean> {
   const client = await cluster.client(await cluster.leaderOf(PARTITION));
   const all = await produce(client, WARM_UP_MS + 1000 * seconds);
   const measured = { fromMs: all[0]!.fromMs + WARM_UP_MS, toMs: now() };
-  // A pass is logged when it ends, and one may still be running.
+  // Wait for any compaction pass that is still running, because a broker logs a pass only when the
+  // pass ends.
   await sleep(15_000);
   const overlap = (a: Interval, b: Interval): boolean => a.fromMs < b.toMs && b.fromMs < a.toMs;
   const passes = cluster.nodeIds.map((nodeId) =>

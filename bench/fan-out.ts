@@ -66,7 +66,8 @@ async function produce(client: FlotillaConnection, count: number): Promise<numbe
 async function measure(checkout: string): Promise<Record<string, number>> {
   await using cluster = await ClusterProcesses.start({
     commandOf: () => join(checkout, 'dist/command/main.js'),
-    // No Kafka listener, because the listeners divide the limit of open files among them.
+    // Disable the Kafka listener, so that the WebSocket listener can accept more subscribers. The
+    // broker divides its budget of file descriptors evenly among its listeners.
     settingsOf: () => ({
       'kafka.port': null,
       'kafka.host': null,

@@ -34,7 +34,10 @@ const STREAMS = scaled(1000);
  */
 const COMPARED_STREAMS = 100;
 const IN_FLIGHT = 200;
-/** The brokers' JIT compilers share the machine's cores, so more brokers take longer to warm up. */
+/**
+ * The warm-up time grows with the number of brokers, because their JIT compilers compete for the
+ * same CPU cores.
+ */
 const WARM_UP_MS_PER_BROKER = 12_000;
 /**
  * How long to warm up at the fixed rate, after the warm-up at full load. A fixed rate produces
@@ -96,7 +99,11 @@ async function memoryOf(cluster: ClusterProcesses, nodeId: number) {
   return { live, resident: metric('process_resident_memory_bytes') };
 }
 
-/** Latency counts from the time a request is due, so a stall counts against every request that it delays. */
+/**
+ * Sends requests at a fixed rate, and returns their latencies. Each latency is measured from the
+ * time that the request was scheduled to be sent. So if a stall delays several requests, it shows
+ * up in all of their latencies.
+ */
 async function atRate(rate: number, seconds: number, send: (at: number) => Promise<void>) {
   const startedMs = performance.now();
   const latencies: Promise<number>[] = [];

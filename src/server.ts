@@ -1,6 +1,6 @@
 /**
- * The composition root: runs a broker node with the real disk, clock and network, behind its
- * gateways.
+ * Assembles and starts a production broker, with the real disk, clock and network, and with its
+ * Kafka, HTTP and WebSocket listeners.
  */
 import type { BrokerConfig } from './config/resolved-config.ts';
 import { listenersOf, type ListenerSettings } from './config/listeners.ts';
@@ -398,8 +398,8 @@ function lazyBrokerProbe(node: BrokerNode): () => Promise<readonly string[]> {
 }
 
 /**
- * Starts admitting new brokers and replacing lost ones. Resolves with a function that stops
- * replacing brokers.
+ * Starts two background tasks. One admits new brokers to the cluster, and the other replaces
+ * brokers that have lost their data. Resolves with a function that stops the second task.
  */
 async function startSelfHealing({ memberParts }: BrokerNode): Promise<() => void> {
   const { admitBrokers } = await import('./broker/cluster-formation/admit-new-brokers.ts');
@@ -587,7 +587,10 @@ const KAFKA_FRAME_MS_MAX = 30_000;
  */
 const ANSWER_SLACK_BYTES = 80 * 1024 * 1024;
 
-/** Partially received frames may use half of the byte limit for in-flight requests. */
+/**
+ * Creates the memory budget for frames that are only partly received. The budget is half of the
+ * byte limit for in-flight requests.
+ */
 export function frameBudgetOf({ inflightMaxBytes }: BrokerConfig): FrameBudget {
   return new FrameBudget(inflightMaxBytes / 2);
 }

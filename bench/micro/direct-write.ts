@@ -70,8 +70,8 @@ async function write(file: FileHandle, bytes: Uint8Array, at: number): Promise<v
 /**
  * Returns the CPU time per append, in microseconds.
  *
- * The file is deleted at the end. Later rounds therefore reuse its memory pages, as a long-running
- * broker would.
+ * Deletes the file at the end, which frees its pages in the page cache. The next measurement can
+ * then reuse that memory, as a long-running broker would.
  */
 async function microsEach(
   size: number,

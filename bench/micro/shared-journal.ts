@@ -1,4 +1,9 @@
-/** Many logs at once on the real disk, each with its own syncs and then with a shared journal. `npx tsx bench/micro/shared-journal.ts [directory]` */
+/**
+ * Compares the commit rate and CPU cost of many logs on a real disk in two setups. In the first,
+ * each log syncs its own files. In the second, the logs share one write-ahead journal.
+ *
+ * Usage: `npx tsx bench/micro/shared-journal.ts [directory]`
+ */
 import { remove } from 'fs-extra/esm';
 import { crc32c } from '@node-rs/crc32';
 import { mkdtemp } from 'node:fs/promises';

@@ -16,7 +16,9 @@ export interface Spread {
   readonly max: number;
 }
 
-/** Three significant digits: no measurement here supports more. */
+/**
+ * Rounds to three significant digits, because the benchmark results are no more precise than that.
+ */
 export function formatNumber(value: number): string {
   return value.toLocaleString('en', { maximumSignificantDigits: 3 });
 }

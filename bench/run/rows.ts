@@ -1,4 +1,7 @@
-/** What the benchmark measures. A row shows one figure of one load; rows may share a load. */
+/**
+ * Defines the rows of the benchmark's results table. Each row shows one metric of one workload.
+ * Several rows can use the same workload, for example to show its p50 and p99 latency.
+ */
 import { CliError } from '../../src/cli/cli-error.ts';
 
 export type Figure = 'recordsPerSecond' | 'megabytesPerSecond' | 'p50Ms' | 'p99Ms';
@@ -9,10 +12,16 @@ export type ClientOptions = Readonly<Record<string, string | number>>;
 
 export interface Load {
   readonly name: string;
-  /** A command of bench/peers/kafka/BenchClient.java. */
+  /**
+   * The subcommand of the Java benchmark client (bench/peers/kafka/BenchClient.java) that generates
+   * this load.
+   */
   readonly command: 'produce' | 'consume' | 'latency' | 'subscribers';
   readonly options: ClientOptions;
-  /** Whether it runs with the network delay and the slow syncs of `CLOUD`. */
+  /**
+   * True if this benchmark simulates a cloud environment, by adding the network delay and the disk
+   * sync delay that `CLOUD` specifies.
+   */
   readonly isCloud?: true;
 }
 
@@ -80,7 +89,9 @@ export const ROWS: readonly Row[] = [
     load: {
       name: 'read-12',
       command: 'consume',
-      // With the default wait, a fetch at the end of the log would delay each rewind by 500 ms.
+      // The consumer reads the topic repeatedly, and seeks back to offset 0 after each pass. With
+      // the default `fetch.max.wait.ms`, the fetch that is still waiting at the end of the log
+      // would delay the next pass by 500 ms.
       options: { partitions: 12, recordBytes: 1024, records: 300_000, 'fetch.max.wait.ms': 5 },
     },
   },

@@ -116,7 +116,10 @@ export class Suite {
     }
   }
 
-  /** Every failure is recorded and published, even if the retry succeeds. */
+  /**
+   * Runs `work` up to `ATTEMPTS` times, and returns undefined if every attempt fails. Each failure
+   * is saved in the benchmark results, even if a retry succeeds.
+   */
   private async withRetry<T>(what: string, work: () => Promise<T>): Promise<T | undefined> {
     const { testbed, signal, log } = this.options;
     for (let attempt = 1; attempt <= ATTEMPTS; attempt += 1) {

@@ -1,7 +1,7 @@
 /**
- * Starts the two clusters under comparison and the client once for the whole benchmark. After each
- * measurement, it waits for the cluster to become idle, so that leftover work does not affect the
- * next measurement.
+ * Starts the client and the two clusters that are being compared. They keep running for the whole
+ * benchmark. After each measurement, this waits for the cluster to become idle, so that leftover
+ * work does not affect the next measurement.
  */
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';

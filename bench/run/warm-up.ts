@@ -1,4 +1,7 @@
-/** Runs the measured loads on a system until its JIT compilers have little left to do. */
+/**
+ * Warms up the brokers by running the benchmark's workloads until JIT compilation takes only a
+ * small share of their CPU time.
+ */
 import type { CpuUse, WarmUp } from './results.ts';
 import type { Load } from './rows.ts';
 
@@ -12,7 +15,8 @@ const SAMPLES_MIN = 3;
 export function compilerShare(samples: readonly CpuUse[]): number {
   const brokersMs = samples.reduce((sum, cpu) => sum + cpu.brokersMs, 0);
   const compilersMs = samples.reduce((sum, cpu) => sum + cpu.compilersMs, 0);
-  // Brokers that did no work show nothing about their compilers, and must not count as warm.
+  // If the brokers used no CPU time, there is no evidence that they have warmed up. Return 1, which
+  // counts as not warmed up.
   return brokersMs === 0 ? 1 : compilersMs / brokersMs;
 }
 
@@ -24,9 +28,10 @@ export interface WarmUpOptions {
 }
 
 /**
- * Runs the loads in rotation until the brokers are warm or `secondsMax` has passed. The brokers are
- * warm when JIT compilation took only a small share of their CPU time in the recent runs, which
- * include every load at least once.
+ * Runs the loads in rotation until the brokers are warm or `secondsMax` has passed.
+ *
+ * The brokers count as warm once JIT compilation takes less than `COMPILER_SHARE_MAX` of their CPU
+ * time. This is measured over enough recent runs to include every load.
  */
 export async function warmUp(options: WarmUpOptions): Promise<Omit<WarmUp, 'side'>> {
   const { loads, secondsMax, run, nowMs } = options;

@@ -1,6 +1,7 @@
 /**
- * A minimal HTTP/1.1 client with one request per connection at a time. It shares the machine with the
- * servers, and `fetch` would use more CPU than they do.
+ * A minimal HTTP/1.1 client that sends one request at a time on each connection. The benchmark runs
+ * on the same machine as the servers. It avoids `fetch`, which would use more CPU than the servers
+ * do.
  */
 import { connect, type Socket } from 'node:net';
 

@@ -95,7 +95,8 @@ export class Cloud implements Disposable {
   }
 
   /**
-   * Overwrites the control file without truncating it, because the brokers have it memory-mapped.
+   * Sets the delay that is added to each disk sync. The brokers read the delay from a memory-mapped
+   * file, so the file must be overwritten without being truncated.
    */
   private setSyncMicros(micros: number): void {
     writeFileSync(this.controlPath, Uint32Array.of(micros), { flag: 'r+' });

@@ -12,7 +12,7 @@ import { ServerProcess } from './server-process.ts';
 const NODE_IDS = [1, 2, 3];
 const CLUSTER_ID = 'Zmxvd2VyLWJlbmNoLWthZg';
 const JVM_OPTIONS = [
-  // Twice the heap of kafka-server-start.sh.
+  // A 2 GB heap, which is twice the default in kafka-server-start.sh.
   '-Xms2G',
   '-Xmx2G',
   // The options of kafka-run-class.sh.
@@ -32,7 +32,8 @@ const BROKER_CONFIG = {
   'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT',
   'controller.listener.names': 'CONTROLLER',
   'min.insync.replicas': 2,
-  // The kernel sizes the socket buffers, as it does for Flotilla. The defaults limit throughput on a slow network.
+  // Let the kernel size the socket buffers, as Flotilla does. Kafka's default sizes would limit its
+  // throughput on a slow network.
   'socket.send.buffer.bytes': -1,
   'socket.receive.buffer.bytes': -1,
   'replica.socket.receive.buffer.bytes': -1,

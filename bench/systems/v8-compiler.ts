@@ -1,6 +1,8 @@
 /**
- * Measures the CPU time of V8's optimizing compilers from trace events. /proc cannot show it: the same threads also collect
- * garbage, which takes up to a third of a warm broker's CPU.
+ * Measures the CPU time of V8's optimizing compilers by reading trace events.
+ *
+ * The per-thread CPU times in /proc cannot be used, because the compiler threads also collect
+ * garbage. Garbage collection takes up to a third of a warmed-up broker's CPU time.
  */
 import { createReadStream, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -43,7 +45,10 @@ export class V8CompilerClock {
     ];
   }
 
-  /** The time used so far. Calls must not overlap. */
+  /**
+   * Returns the total CPU time, in milliseconds, that the optimizing compilers have used so far. Do
+   * not call this again until the previous call has resolved.
+   */
   async read(pids: readonly number[]): Promise<number> {
     await Promise.all(pids.map((pid) => this.flush(pid)));
     for (const name of readdirSync(this.directory).filter((one) => one.endsWith('.json'))) {

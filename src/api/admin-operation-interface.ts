@@ -1,6 +1,7 @@
 /**
- * An admin operation as its caller sees it: a name and a wire format. The broker defines how each
- * one is authorized and executed (broker/admin-operations/define-admin-operation.ts).
+ * The client's view of an admin operation: its name, and how to encode its request and decode its
+ * response. Authorization and execution are defined in the broker
+ * (broker/admin-operations/define-admin-operation.ts).
  */
 export interface AdminOperation<Request, Answer> {
   readonly name: string;

@@ -257,14 +257,13 @@ export interface FetchResult {
 
 export interface ListOffsetsRequest extends TopicPartition {
   /**
-   * Which offset to look up:
+   * Which offset to look up.
    *
-   * - `timestamp` finds the first record at or after `timestampMs`.
-   * - `record` finds the first record at or after offset `from`, and also returns its batch's
-   * timestamp.
+   * `timestamp` finds the first record at or after `timestampMs`.
    *
-   * A `record` lookup reads only one batch. If compaction has left no matching record in that
-   * batch, the result is the offset that the lookup reached, with no timestamp.
+   * `record` finds the first record at or after offset `from`, and also returns the timestamp of
+   * its batch. This lookup reads only one batch. If compaction has removed all records from that
+   * batch, it returns the offset after the batch and no timestamp.
    */
   readonly at:
     | { readonly kind: 'earliest' }

@@ -1,4 +1,7 @@
-/** A catalog is a periodic snapshot of everything that a restore needs besides the records. */
+/**
+ * The format of the periodic backup of the cluster metadata and group offsets, which the code calls
+ * a "catalog". It holds everything that a restore needs apart from the records themselves.
+ */
 import { z } from 'zod';
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { MetadataImage } from '../metadata/image.ts';
@@ -20,12 +23,11 @@ const GROUP = z.object({
 const CONTENT = z.object({
   groups: z.array(GROUP),
   /**
-   * The high watermark of each partition of the archived topics, or null if the partition had no
-   * leader.
+   * The high watermark of each archived partition, or null if the partition had no leader.
    *
-   * A restore uses these to avoid group offsets that point past the restored records. It prefers a
-   * snapshot whose high watermarks the archive has reached. This works because the high watermarks
-   * are read after the group offsets.
+   * These are read after the group offsets, so no group offset in this snapshot is higher. If the
+   * archive contains all records up to these high watermarks, the group offsets cannot point past
+   * the restored records. A restore prefers such a snapshot.
    */
   ends: z.array(z.object({ topicId: z.string(), offsets: z.array(count.nullable()) })),
 });

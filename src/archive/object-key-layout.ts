@@ -6,8 +6,9 @@ import type { Random } from '../platform/random.ts';
 export const OWNER = 'owner';
 export const HEAD = 'head';
 /**
- * Matches an object name in a partition's archive. The name has the form VERSION-RANDOM, where
- * VERSION is the first version of the partition's manifest that listed the object.
+ * Matches an object name in a partition's archive. The name has the form VERSION-RANDOM. Each
+ * partition has a versioned manifest that lists its objects, and VERSION is the manifest version
+ * that added this object.
  *
  * Older parts of the manifest are stored as separate objects, whose names have the same form.
  */

@@ -73,9 +73,9 @@ export class HeadUpdate {
 
   /** Removes all objects from the manifest, so that the log can be uploaded again from `start`. */
   clear(start: number): void {
-    // Mark only the manifest's own entries for deletion. Some entries are pages, which are files
-    // that list more objects. A page might be damaged, so it is not read here. The periodic cleanup
-    // deletes the objects that it lists (delete-orphaned-objects.ts).
+    // Mark each entry of the manifest for deletion. An entry can be a page, which is a file that
+    // lists further objects. Pages are not read here, because they might be damaged. The objects
+    // that they list are left for the periodic cleanup (delete-orphaned-objects.ts).
     for (const { name } of this.entries) this.obsolete.push(name);
     this.entries = [];
     Object.assign(this.next, { start, end: start, term: 0 });

@@ -26,7 +26,8 @@ class SharedListener {
   private readonly entries = new Set<{ readonly callback: () => void }>();
   private readonly aborted = (): void => {
     this.remove();
-    // Iterate over the live set, because a callback may cancel another one that has not run yet.
+    // Do not iterate over a copy of the set. One callback might unregister a later one, which must
+    // then be skipped.
     for (const entry of this.entries) {
       this.entries.delete(entry);
       entry.callback();

@@ -9,8 +9,8 @@ export class MalformedBytes extends Error {
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /**
- * Big-endian reader over a view. It never reads past the end, and never allocates memory based on a
- * length field.
+ * Reads big-endian values from a byte array. It never reads past the end of the array, and never
+ * allocates memory based on a length field in the data.
  */
 export class ByteReader {
   private readonly source: Uint8Array;

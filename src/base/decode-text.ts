@@ -1,6 +1,6 @@
 /**
- * Decodes a small text file. Windows editors and shells write a byte order mark, which is not part
- * of the text.
+ * Decodes a small text file as UTF-8, or as UTF-16 if its byte order mark says so. Windows editors
+ * and shells can write such a mark. The mark is not included in the result.
  */
 export function textOf(bytes: Uint8Array): string {
   const [first, second] = bytes;

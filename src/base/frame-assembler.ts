@@ -1,11 +1,12 @@
 /**
- * Splits a byte stream into frames: a big-endian uint32 length, followed by that many bytes. Memory
- * grows with the bytes received, never with the declared length: chunks are kept as they arrive and
- * joined once the frame is complete. A frame that lies within one chunk is returned as a view of
- * it.
+ * Splits a byte stream into frames. A frame is a big-endian uint32 length, followed by that many
+ * bytes.
  *
- * A caller that can choose its read buffer (see `room`) reads the rest of a large frame directly
- * into the frame's own buffer, so nothing has to be joined.
+ * The declared length is not trusted when allocating memory. Chunks are kept as they arrive, and
+ * joined once the frame is complete. A frame that lies within one chunk is not copied.
+ *
+ * To avoid joining chunks, a caller can read the rest of a large frame directly into that frame's
+ * buffer (see `room`).
  */
 export const FRAME_HEADER_BYTES = 4;
 /**
@@ -22,9 +23,9 @@ const LARGE_FRAME_BYTES = 128 * 1024;
  */
 const FRAME_BUFFER_BYTES_MIN = 64 * 1024;
 /**
- * The buffer for a large frame starts at the size of the peer's previous large frame, up to this
- * limit. We do not trust the declared length, because a peer could then make us allocate a lot of
- * memory by sending only a header.
+ * The maximum initial size of the buffer for a large frame. The initial size is based on the peer's
+ * previous large frame. The length in the frame header is not trusted, because a peer could
+ * otherwise force a large allocation by sending only a header.
  */
 const TRUSTED_BYTES_MAX = 4 * 1024 * 1024;
 
@@ -92,7 +93,10 @@ export class FrameAssembler {
     this.allocate = allocate;
   }
 
-  /** Takes ownership of `piece`. */
+  /**
+   * Adds a chunk of received bytes. The assembler might keep a reference to `piece`, so the caller
+   * must not modify or reuse it.
+   */
   push(piece: Uint8Array): void {
     this.heldBytes += piece.length;
     if (this.frameBuffer !== undefined && this.frameBufferUsed < this.declared!)
@@ -175,8 +179,8 @@ export class FrameAssembler {
   }
 
   /**
-   * Returns the buffer of the current frame, large enough for its first `count` bytes and
-   * containing the bytes received so far.
+   * Returns the buffer in which the current frame is assembled. If there is none yet, or it holds
+   * fewer than `count` bytes, allocates a larger one and copies the received bytes into it.
    */
   private frameBufferFor(count: number): Uint8Array {
     const { frameBuffer, declared } = this;

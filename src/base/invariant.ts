@@ -4,7 +4,8 @@ export class InvariantViolation extends Error {
 }
 
 /**
- * Stays enabled in production. Check one fact per call, so that the message identifies what broke.
+ * Throws if `condition` is false, even in production. Check one condition per call, so that the
+ * error message shows which one failed.
  */
 export function invariant(condition: boolean, fact: string): asserts condition {
   if (!condition) throw new InvariantViolation(fact);

@@ -1,8 +1,8 @@
 import { crc32cPure, installNativeCrc32c, type Crc32c } from './crc32c.ts';
 
 /**
- * Throws, and installs nothing, if the candidate's results differ from those of the JavaScript
- * implementation.
+ * Installs `candidate` as the native CRC32C implementation. If its checksums differ from those of
+ * the JavaScript implementation, this function throws without installing it.
  */
 export function installCheckedCrc32c(candidate: Crc32c): void {
   if (!agreesWithPure(candidate)) {

@@ -54,9 +54,10 @@ export function endpointOf(config: BrokerConfig, ports: BoundPorts, voterHost: s
   );
   const [kafkaPort] = ports.kafka;
   return {
-    // If the peer listener is bound to all interfaces and `advertised.host` is not set, use this
-    // broker's host from the voter list. The other brokers already reach this broker by that name,
-    // and they may not be able to reach an address meant for clients.
+    // The host at which other brokers connect to this broker. If the inter-broker listener is bound
+    // to all interfaces and `advertised.host` is not set, use this broker's host name from the
+    // voter list. The other brokers already connect to that name, whereas an address meant for
+    // clients might be unreachable for them.
     host:
       isNamed && isAnyAddress(config.peerHost)
         ? (advertised ?? voterHost)

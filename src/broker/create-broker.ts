@@ -1,7 +1,7 @@
 /**
- * A complete broker without its listeners. `server.ts` puts it behind HTTP and WebSocket, the
- * simulator runs many of them, and `flotilla/testing` starts it in-process. All access to the
- * outside world is injected as a module.
+ * Assembles a broker, except for its client listeners. The clock, disk and network are injected, so
+ * the same code runs in production (`server.ts`), in the simulator, and in the in-process clusters
+ * of `flotilla/testing`.
  */
 import { METADATA_TOPIC } from '../model/topic-partition.ts';
 import type { BrokerConfig } from '../config/resolved-config.ts';

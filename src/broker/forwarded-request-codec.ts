@@ -57,7 +57,9 @@ export interface ForwardedOperations {
   fetch(request: FetchRequest): Promise<FetchResult>;
   listOffsets(request: ListOffsetsRequest): Promise<ListedOffset>;
   describeReplica(tp: TopicPartition): Promise<ReplicaState>;
-  /** A request to the controller. Request and response are encoded by metadata/. */
+  /**
+   * Sends a request to the controller. The code in metadata/ encodes the request and the response.
+   */
   changeMetadata(request: Uint8Array): Promise<Uint8Array>;
   transferLeadership(tp: TopicPartition, to: NodeId): Promise<void>;
   /**
@@ -66,9 +68,10 @@ export interface ForwardedOperations {
    */
   group(partition: number, request: Uint8Array, call?: string): Promise<Uint8Array>;
   /**
-   * Sends an encoded request to the transaction coordinator for `partition` of
-   * `__transaction_state`. The same call also carries requests to write a transaction marker. Those
-   * name their own target partition, and pass 0 as `partition`.
+   * Sends an encoded request to the coordinator of the given `__transaction_state` partition.
+   *
+   * Requests to write a transaction marker use this method too. For those, `partition` is 0,
+   * because the request itself names the target partition.
    */
   transaction(partition: number, request: Uint8Array): Promise<Uint8Array>;
   /**
@@ -100,7 +103,7 @@ const SLACK_MS = 2000;
 const UUID_BYTES = 16;
 const NO_BYTES = new Uint8Array();
 
-/** Sends the operations to another broker. */
+/** Implements `ForwardedOperations` by sending each call to one peer broker. */
 export class RemoteBroker implements ForwardedOperations {
   private readonly peers: Pick<Peers, 'forward'>;
   private readonly peer: NodeId;

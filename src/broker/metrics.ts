@@ -185,11 +185,12 @@ function observeCompaction(meter: Meter, host: Host): void {
 }
 
 /**
- * Returns the metric labels for a partition. For `orders/0`, `partition` is "orders/0", `topic` is
- * "orders" and `partition_index` is "0".
+ * Returns the metric labels for a partition name. For example, `orders/0` gives:
  *
- * The last two labels let queries join these metrics with flotilla_group_lag, whose `partition`
- * label is only the number.
+ *   partition="orders/0", topic="orders", partition_index="0"
+ *
+ * Queries use `topic` and `partition_index` to join these metrics with flotilla_group_lag. They
+ * cannot use `partition`, because in that metric it holds only the partition number.
  */
 function labelsOf(name: string): Readonly<Record<string, string>> {
   const at = name.lastIndexOf('/');

@@ -112,7 +112,10 @@ export interface OwnReplicas extends ShareApi {
   describeNewTopic(name: string, configs: Readonly<Record<string, string>>): readonly ConfigEntry[];
   /** The settings of this broker. */
   describeConfig(): readonly ConfigEntry[];
-  /** Rejects the same changes as `alterTopicConfig`, without applying any. */
+  /**
+   * Validates topic config changes without applying them. Throws if `alterTopicConfig` would reject
+   * them.
+   */
   checkTopicConfig(name: string, changes: Readonly<Record<string, string | null>>): void;
   group<Kind extends GroupRequestKind>(
     request: GroupRequestOf<Kind>,
@@ -208,8 +211,8 @@ export interface ReadBudget {
 }
 
 /**
- * A long-lived reader that tracks its partitions, so that unchanged partitions cost nothing. Only
- * one `read` may be in progress at a time.
+ * A reader that remembers its partitions between reads, so that a read can skip the partitions that
+ * have not changed. Only one `read` may be in progress at a time.
  */
 export interface PersistentReader {
   follow(read: PartitionRead): FollowedPartition;
@@ -257,8 +260,8 @@ export interface PartitionRead extends TopicPartition, LeaderCheck, Isolation {
 export type ReadOutcome = FetchResult | Divergence | BrokerError;
 
 /**
- * The result of a read whose reader has seen records that are not in this log. It holds the last
- * epoch and offset at which the reader's records still match this log.
+ * Returned when the consumer has already read records that are not in this log, for example after a
+ * truncation. It gives the last epoch and offset up to which the consumer's records match this log.
  */
 export interface Divergence {
   readonly divergingEpoch: Term;

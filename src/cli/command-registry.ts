@@ -5,8 +5,8 @@ import { withCommandName } from './output/rewrite-npx-in-suggested-commands.ts';
 type Register = (program: Command) => void;
 
 /**
- * The commands under their help headings, in help order. Each is loaded lazily, so that a broker
- * starts without loading client code.
+ * The CLI commands, grouped and ordered as in the `--help` output. Each command is loaded lazily,
+ * so that starting a broker does not load client code.
  */
 const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, () => Promise<Register>>>>> =
   {

@@ -1,4 +1,7 @@
-/** What every build of the client exports besides its Kafka class: kafkajs's constants and errors, and all types. */
+/**
+ * The exports that the Node and browser builds of the client have in common: the kafkajs constants,
+ * the error classes and all types. Each build exports its own Kafka class.
+ */
 export * from './kafkajs-enums.ts';
 export {
   KafkaJSAggregateError,

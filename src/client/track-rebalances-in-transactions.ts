@@ -10,11 +10,12 @@ import type { Positions } from './consumer/processed-and-committed-offsets.ts';
 export interface LocalMembers {
   readonly running: Set<LocalMember>;
   /**
-   * One map per open transaction. The map lists every group session that this client's consumers
+   * One map for each open transaction. It holds every group session that this client's consumers
    * have had since the transaction began.
    *
-   * Suppose that a rebalance revokes a partition while the transaction is processing records from
-   * it. The transaction detects this from the earlier session in its map.
+   * `sendOffsets` uses the map to detect a rebalance. If a session that has ended owned the
+   * partition, then the partition was revoked during the transaction, and the transaction must
+   * abort.
    */
   readonly histories: Set<Map<MemberSession, LocalMember>>;
   /** Whether the Kafka object has created a transactional producer. */
@@ -29,8 +30,8 @@ export interface LocalMember {
    */
   readonly session: MemberSession | undefined;
   /**
-   * True if the consumer finishes records in any order, so that no single offset describes its
-   * progress.
+   * True if the consumer can finish processing a partition's records out of order. In that case, a
+   * single offset cannot describe its progress.
    */
   readonly isByRecord: boolean;
   reads(topic: string): boolean;
@@ -53,32 +54,32 @@ export interface MemberSession {
   readonly positions: Pick<Positions, 'lend' | 'takeBack'>;
   readonly committer: Pick<Committer, 'settled' | 'soon'>;
   /**
-   * True if a revocation affects only the revoked partitions. This requires that no handler was
-   * still running on them, and that the member had committed every record that it processed from
-   * them. An open transaction can then still send offsets for the member's other partitions.
+   * True if open transactions can still send offsets for the member's other partitions after a
+   * revocation. This is safe if the revoked partitions had no running handlers and no uncommitted
+   * progress.
    *
-   * This field is set only on the copy of the session that is made at each revocation. In that
-   * copy, `owns` returns true only for the revoked partitions.
+   * Each revocation makes a copy of the session, whose `owns` returns true only for the revoked
+   * partitions. This field is set only on those copies.
    */
   readonly isPartialRevocation?: boolean;
   owns(tp: TopicPartition): boolean;
   /**
-   * Called when the coordinator rejects an offset commit from this group generation. If the error
-   * means that the generation has ended, the member rejoins the group.
+   * Called when the coordinator rejects an offset commit. If the error means that the member's
+   * generation has ended, the member rejoins the group.
    *
-   * The promise resolves once the member has updated its state. So if a message handler then
-   * rethrows the error, the member already knows that the generation has ended.
+   * The promise resolves after the member has updated its state. That matters if a message handler
+   * rethrows the commit error, because the member then already knows that the generation has ended.
    */
   rejected(error: unknown): Promise<void> | void;
 }
 
 /**
- * Returns the message handlers that are still running for this partition, in any of this client's
- * consumers in the group.
+ * Returns the message handlers that are still running for this partition, across this client's
+ * consumers in the group. After a rebalance, the partition's new owner must wait for them to
+ * finish.
  *
- * After a rebalance, the partition's new owner must wait for these handlers to finish. While an old
- * handler is running, a transaction cannot tell whether a `sendOffsets` call comes from that
- * handler or from the new owner. So it would reject the new owner's calls too.
+ * Otherwise, an old handler and the new owner could both call `sendOffsets`. A transaction cannot
+ * tell the two apart, so it would have to reject both.
  */
 export function handlersInGroup(
   { running, hasTransactions }: LocalMembers,

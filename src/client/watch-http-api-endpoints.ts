@@ -10,7 +10,7 @@ import { guarded, type ServerFrame } from '../protocol/client-frame.ts';
 import type { flotilla } from '../protocol/generated/flotilla.js';
 
 export interface WatchOptions {
-  /** The path and query of a JSON view of the HTTP API, such as `/v1/topics`. */
+  /** The HTTP API endpoint to watch, such as `/v1/topics`. It can include a query string. */
   readonly path: string;
   /** How often the broker checks the view for changes. Default: 1000 ms. */
   readonly intervalMs?: number;
@@ -38,8 +38,8 @@ export interface Watch {
  */
 export interface WatchRequests {
   /**
-   * Sends the request before it returns. Throws if the request cannot be sent, for example because
-   * the connection is closed.
+   * Sends the watch request synchronously, and returns its correlation id and a promise for the
+   * response. Throws if the request cannot be sent, for example because the connection is closed.
    */
   watch(request: flotilla.v1.WatchRequest.$Properties): {
     readonly id: number;

@@ -6,7 +6,7 @@ const INT32_MAX = 0x7fff_ffff;
 
 const milliseconds = z.int().min(1).max(INT32_MAX);
 const pause = z.int().min(0).max(INT32_MAX);
-/** The wire format counts deliveries in 16 bits. */
+/** The maximum is 32,767, because the wire format stores the delivery count as an int16. */
 const deliveries = z.int().min(1).max(0x7fff);
 const locks = z.int().min(1).max(100_000);
 

@@ -1,4 +1,4 @@
-/** Parses the entries of the `seeds` setting. */
+/** Parses the `seeds` setting, which is a list of broker addresses in the form HOST:PORT. */
 import type { Address } from '../platform/network.ts';
 
 export const SEEDS_MAX = 256;

@@ -173,9 +173,10 @@ function rejectProperties(text: string, file: string): void {
   const properties = lines.flatMap((line, at) => {
     const [, name = '', value] = PROPERTY.exec(line) ?? [];
     const isKnown = Object.hasOwn(SETTINGS, name);
-    // The error message lists the property names, so it must not treat part of a password or
-    // private key as a name. Skip continuation lines, and unknown names that contain no dot. This
-    // omits no real setting, because every unsupported Kafka setting has a dot in its name.
+    // Skip the lines that might be part of a multi-line password or private key, so that the error
+    // message does not print them as property names. These are continuation lines, and unknown
+    // names without a dot. The dot check misses no real setting, because every unsupported Kafka
+    // setting has a dot in its name.
     if (CONTINUED.test(lines[at - 1] ?? '') || !(isKnown || name.includes('.'))) return [];
     return [{ name, label: `${oneLine(name)} (${file}:${at + 1})`, value, isKnown }];
   });
@@ -189,7 +190,10 @@ function rejectProperties(text: string, file: string): void {
   throw new ConfigError(sentences.filter((sentence) => sentence !== '').join(' '));
 }
 
-/** The part of a setting's environment variable after the prefix. */
+/**
+ * Converts a setting name to the suffix of its environment variable. For example, `http.port`
+ * becomes `HTTP_PORT`.
+ */
 function suffixOf(name: string): string {
   return name.toUpperCase().replaceAll('.', '_');
 }

@@ -15,7 +15,8 @@ export interface Setting {
 export type ReadSetting =
   | { readonly kind: 'value'; readonly value: unknown }
   /**
-   * `fault` is the end of an error message, such as "70000; it must be an integer from 1 to 65535".
+   * The value is invalid. `fault` contains the rejected value and the valid range, for use at the
+   * end of an error message. Example: "70000; it must be an integer from 1 to 65535".
    */
   | { readonly kind: 'fault'; readonly fault: string };
 

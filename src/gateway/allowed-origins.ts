@@ -45,12 +45,12 @@ function covers(allowed: string, origin: string): boolean {
 }
 
 /**
- * Guards against DNS rebinding by checking the Host header of a plain HTTP request, for which a
- * browser sends no Origin.
+ * Checks the Host header of an HTTP request, to guard against DNS rebinding. The Origin check is
+ * not enough, because a browser can send an ordinary HTTP request without an Origin header.
  *
- * A loopback listener checks every client. A listener without TLS or authentication checks browsers
- * only, because only a browser sends requests on behalf of another site. Other listeners accept any
- * host name.
+ * A loopback listener checks the requests of every client. A listener that has neither TLS nor
+ * authentication checks only browsers, because only a browser sends requests on behalf of another
+ * site. All other listeners accept any host name.
  */
 export function isHostAllowed(
   policy: HostPolicy,

@@ -29,8 +29,9 @@ export interface LoginPolicy extends HostPolicy {
 export const COOKIE = '__Host-flotilla';
 
 /**
- * Resolves with undefined if the request has no credentials or the listener requires none. Rejects
- * with a BrokerError.
+ * Returns the principal that the request authenticates as. Returns undefined if the request has no
+ * credentials or the listener requires none. Rejects with a BrokerError if the credentials in the
+ * `Authorization` header are invalid.
  */
 export async function principalOf(
   request: IncomingMessage,

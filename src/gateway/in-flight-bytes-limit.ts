@@ -4,8 +4,8 @@ export class ByteBudget {
   private used = 0;
   private waiting = new Set<() => void>();
   /**
-   * One callback for each session that holds bytes. All of them are called when the budget is
-   * exhausted and the first session starts to wait for bytes.
+   * One callback for each session that is using part of the budget. The callbacks notify these
+   * sessions when the budget is exhausted and another session starts to wait for it.
    */
   private readonly holders = new Set<() => void>();
 
@@ -41,7 +41,7 @@ export class ByteBudget {
     this.holders.delete(wanted);
   }
 
-  /** Calls `wake` once, when the budget is no longer exhausted. */
+  /** Registers `wake` to be called a single time, as soon as usage drops below the limit. */
   wait(wake: () => void): void {
     const isFirst = this.waiting.size === 0;
     this.waiting.add(wake);

@@ -158,8 +158,8 @@ function wrong(name: string, value: unknown): NoRecord {
   try {
     return new NoRecord(`its "${name}" cannot be ${JSON.stringify(value).slice(0, 60)}`);
   } catch {
-    // The value may parse and still overflow the stack here, because JSON.stringify is recursive
-    // and JSON.parse is not.
+    // JSON.stringify is recursive, so a deeply nested value can overflow the stack. JSON.parse is
+    // not recursive, so it accepts such a value.
     return new NoRecord(`its "${name}" is nested too deeply`);
   }
 }

@@ -32,17 +32,17 @@ interface OutboxOwner {
 }
 
 /**
- * Multiplies the stall timeout (`stallMsMax`) when the only unsent data is records for
- * subscriptions. The kernel and proxies can buffer several megabytes of those records, and accept
- * no more until the client has read a large part. During that time, the client looks stalled even
- * though it is reading.
+ * If the only unsent data is records for subscriptions, the stall timeout (`stallMsMax`) is
+ * multiplied by this factor. The kernel and proxies can buffer several megabytes of these records.
+ * Once those buffers are full, they accept nothing until the client has read a large part of the
+ * data. So a client can look stalled for a long time even though it is reading.
  */
 const PUSH_TIMEOUT_FACTOR = 4;
 
 type OutgoingConnection = Pick<Connection, 'send' | 'bufferedBytes' | 'takenBytes'> & {
   /**
-   * True if so many frames are queued that any further frame, however small, would congest the
-   * connection.
+   * True if too many frames are waiting to be sent, regardless of their size. Subscriptions push no
+   * more records while this is true.
    */
   readonly isBackedUp?: boolean;
 };

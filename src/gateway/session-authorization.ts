@@ -32,8 +32,8 @@ export class SessionAccess<Broker extends BrokerApi> {
   ) {
     const { broker, authorizer = ALLOW_ALL } = modules;
     this.principal = principal;
-    // A certificate is verified before the session exists, so it is audited here. Other logins
-    // write their own audit events.
+    // Write the audit event for a certificate login here, because the certificate was verified
+    // before this session existed. Other login mechanisms write their own audit events.
     if (principal.shownBy === 'certificate') {
       authorizer.audit?.tell('authenticated', principal, { mechanism: 'certificate' });
     }

@@ -24,7 +24,10 @@ export interface Viewer {
 export interface ViewSource {
   /** Returns the canonical form of a path, so that equivalent paths share one cached response. */
   nameOf(path: string): string;
-  /** Returns the JSON that `GET name` responds with. Rejects with a BrokerError. */
+  /**
+   * Returns the JSON response to an HTTP GET of the canonical path `name`. If the request fails,
+   * rejects with a BrokerError.
+   */
   show(name: string, viewer: Viewer): Promise<string>;
 }
 
@@ -47,7 +50,7 @@ interface Latest {
 const VIEW_CHARACTERS_MAX = 8 * 1024 * 1024;
 /** The maximum total size of all retained views, in characters. */
 const CHARACTERS_MAX = 64 * 1024 * 1024;
-/** How long a view is cached for other viewers. */
+/** How long a response stays in the cache, so that other clients can reuse it. */
 const KEPT_MS = 3000;
 
 export class SharedViews {

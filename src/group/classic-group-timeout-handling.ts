@@ -19,8 +19,8 @@ export function expire(step: CoordinatorStep, group: Group): void {
 }
 
 /**
- * Expires member ids that were issued but never used to join. A rebalance may have been waiting for
- * them, and can then complete.
+ * Expires member ids that were issued but never used to join. A rebalance that is in progress stops
+ * waiting for those members.
  */
 function expirePending(step: CoordinatorStep, group: Group): void {
   const expired = group.expiredPending(step.nowMs);

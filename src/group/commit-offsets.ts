@@ -20,9 +20,11 @@ import { recordBytes, type CoordinatorStep } from './coordinator-state-and-pendi
 
 const INT32_MAX = 0x7fff_ffff;
 /**
- * Once the coordinator's state reaches `stateBytesMax`, new offsets are rejected, but existing
- * offsets can still be updated. An update with longer metadata makes the state grow, so it is
- * accepted only until the state reaches this multiple of `stateBytesMax`.
+ * The hard limit on the size of the coordinator's state, as a multiple of `stateBytesMax`.
+ *
+ * At `stateBytesMax`, the coordinator rejects new offsets but still accepts updates to existing
+ * ones. An update with longer metadata makes the state grow further, so such updates are rejected
+ * at this hard limit.
  */
 const GROWTH_MAX = 2;
 /**
@@ -101,8 +103,9 @@ export function commitOffsets(
     const record = recordOf(step, group, committed);
     all.push(record);
     const before = step.state.ahead.offset(group.id, topic, partition);
-    // An unchanged offset must still be written if an open transaction has a pending offset for the
-    // partition, because only a new record supersedes that offset.
+    // An unchanged offset normally needs no write. The exception is a partition that has a pending
+    // offset in an open transaction. This commit must override the pending offset, and that takes a
+    // new record.
     const isStable =
       step.state.ahead.pending.at({ groupId: group.id, topic, partition }).length === 0;
     if (before !== undefined && isStable && isSame(step, before, committed)) unchanged.push(before);
@@ -182,7 +185,8 @@ function checkMayCommit(step: CoordinatorStep, group: Group, request: CommitOffs
     return;
   }
   const member = group.memberOfGeneration(request);
-  // The member knows the new generation, but not yet its assignment.
+  // Reject the commit during this phase, because the member has joined the new generation but has
+  // not received its assignment yet.
   if (group.phase.kind === 'CompletingRebalance') throw new BrokerError('REBALANCE_IN_PROGRESS');
   group.markAlive(member, step.nowMs);
 }

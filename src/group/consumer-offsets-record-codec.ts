@@ -62,9 +62,8 @@ export interface RecordedGeneration {
   /**
    * The member id of the group leader.
    *
-   * A record with a leader and only empty assignments means that the group is still waiting for the
-   * leader's assignments. So if the leader really did assign nothing to every member, this field is
-   * omitted to tell the two cases apart.
+   * It is omitted if the leader has sent its assignments and all of them are empty. Otherwise, the
+   * record would look like that of a group that is still waiting for the leader's assignments.
    */
   readonly leader?: string;
   /** When the group entered this state. For an empty group, when its last member left. */

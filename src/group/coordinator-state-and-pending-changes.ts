@@ -293,8 +293,9 @@ export class CoordinatorStep implements Outcome {
   }
 
   /**
-   * True if this call to the coordinator has already written so many records or bytes that
-   * background work should stop and continue in the next call.
+   * True if this call to the coordinator has reached its limit on the records or bytes that it
+   * writes. Background work, such as expiring offsets, must then stop and continue in the next
+   * call.
    */
   get isLong(): boolean {
     return this.isHalfFull || this.records.length >= OWN_RECORDS_MAX;

@@ -66,8 +66,8 @@ export type CoordinatorRequest =
   | GuardedHeartbeat
   | AdmittedCommit
   /**
-   * Writes a transaction marker. This request has no response type of its own, so the coordinator
-   * returns an empty offset commit response.
+   * Asks the coordinator to write a transaction's commit or abort marker. There is no dedicated
+   * response type, so the coordinator returns an empty offset commit response.
    */
   | { readonly kind: 'end-transaction'; readonly marker: TransactionMarker };
 
@@ -211,9 +211,9 @@ export class GroupCoordinator {
       if (groupId === undefined) break;
       const group = step.group(groupId);
       if (group?.consumers) {
-        // Count each group that uses the new consumer protocol toward the limit for this tick. The
-        // loop's other limits depend on how many records have been written. They are not enough
-        // here, because such a group can scan all its partitions without writing anything.
+        // Limit how many groups of the new consumer protocol are handled in one tick. Such a group
+        // can do expensive work, such as scanning all its partitions, without writing any records.
+        // The loop's other limits count only written records, so they would miss that work.
         woken += 1;
         wakeConsumers(step, group.consumers);
       }
@@ -245,8 +245,8 @@ export class GroupCoordinator {
   }
 
   /**
-   * Call this when the client of the waiting request with this `token` has disconnected. That
-   * request will get no reply.
+   * Call this when a client disconnects while its request is waiting for a response. `token`
+   * identifies the request, which then gets no response.
    */
   forget(token: number, nowMs: number): Outcome {
     const step = new CoordinatorStep(this.state, nowMs);

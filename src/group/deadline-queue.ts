@@ -1,6 +1,7 @@
 /**
- * Tracks which group has the next deadline. A coordinator may have thousands of groups, with a
- * deadline every few milliseconds.
+ * A priority queue of groups, ordered by their next deadline. A coordinator can have thousands of
+ * groups, and some deadline expires every few milliseconds, so scanning all groups each time would
+ * be too slow.
  */
 import { TimeQueue } from '../base/time-ordered-heap.ts';
 

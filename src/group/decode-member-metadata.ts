@@ -1,6 +1,7 @@
 /**
- * Decodes the only parts of the opaque member data that the coordinator needs: a consumer's topics
- * and its assigned partitions. Both come first in Kafka's messages, in every version.
+ * Decodes a consumer's subscribed topics and assigned partitions from the bytes that it sends to
+ * the coordinator. In every version of Kafka's format, these lists come first, so the remaining
+ * fields can be ignored.
  */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';

@@ -1,7 +1,7 @@
 /**
- * Deletes the offsets of unused groups, after a warning. An offset expires
- * offsets.retention.minutes after its commit, but not before its group has been empty for that
- * long.
+ * Deletes expired committed offsets. An offset expires when it is older than
+ * `offsets.retention.minutes`, and its group has also been empty for that long. The coordinator
+ * issues a warning before it deletes a group's offsets.
  */
 import { removeGroup } from './delete-groups.ts';
 import type { Group } from './group-members-and-rebalance-state.ts';

@@ -26,8 +26,9 @@ export type Phase =
       readonly kind: 'PreparingRebalance';
       readonly deadlineMs: number;
       /**
-       * The state of the initial rebalance delay, set only for a rebalance that started from Empty.
-       * The delay is extended in steps while new members keep joining, by at most `remainingMs`.
+       * The state of the initial rebalance delay. Set only if the group was Empty when the
+       * rebalance started. The delay is extended as long as new members keep joining. `remainingMs`
+       * is the most that can still be added to it.
        */
       readonly initial?: { readonly remainingMs: number; readonly hasNewMember: boolean };
     }
@@ -35,9 +36,7 @@ export type Phase =
   /** Members that have not fetched their assignment by `syncDeadlineMs` are removed. */
   | { readonly kind: 'Stable'; readonly syncDeadlineMs: number };
 
-/**
- * The number of bytes that group members take up on one coordinator, summed over all of its groups.
- */
+/** The total size of the member state in all groups of one coordinator. */
 export interface MemberTally {
   bytes: number;
 }

@@ -18,9 +18,9 @@ import { checkJoin } from './validate-requests.ts';
  */
 const NEW_MEMBER_JOIN_TIMEOUT_MS = 300_000;
 /**
- * A rejoining member can exceed the subscription size limits by this factor. Its subscription is
- * larger than when it first joined, because it also lists the partitions that the member owns.
- * Rejecting that rejoin would be a fatal error for the client.
+ * The subscription size limits are multiplied by this factor for a member that rejoins. On a
+ * rejoin, the subscription also lists the partitions that the member owns, so it is larger than
+ * before. Rejecting the rejoin would be a fatal error for the client.
  */
 const GROWTH = 3 / 2;
 
@@ -201,8 +201,8 @@ function requireSharedProtocol(
  * all members support that protocol too.
  */
 function requestProtocols(step: CoordinatorStep, group: Group): void {
-  // Start a rebalance only if the protocols of a dynamic member are unknown. Static members do not
-  // count, because they might be offline, and the rebalance would have to wait for them.
+  // Rebalance only to learn the protocols of dynamic members, not those of static members. A static
+  // member might be offline, and the rebalance would have to wait for it.
   const isAnswering = (one: Member) => one.hasUnknownProtocols && one.groupInstanceId === undefined;
   if (!group.members.some(isAnswering)) return;
   if (group.phase.kind !== 'PreparingRebalance') {

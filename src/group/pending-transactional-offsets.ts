@@ -24,8 +24,8 @@ const ENDED_MAX = 20_000;
 
 export class PendingOffsets {
   /**
-   * For each producer id, the transaction number of the last transaction that it ended in this
-   * partition. The oldest entry comes first.
+   * Maps each producer id to the sequence number of its last transaction that ended in this
+   * __consumer_offsets partition. The least recently updated entry comes first.
    */
   readonly ended = new Map<number, number>();
   sizeBytes = 0;

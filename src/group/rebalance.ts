@@ -201,8 +201,9 @@ export function removeMember(
  * the group unless it is a new dynamic member that never received its member id.
  */
 export function clientGone(step: CoordinatorStep, group: Group, member: Member): void {
-  // If a dynamic member disconnects during JoinGroup, set `hasLostJoin`, which caps its session
-  // timeout. A static member keeps its full session timeout, because it might just be restarting.
+  // A dynamic member that disconnects during JoinGroup gets a shorter session timeout, because the
+  // other members might be waiting for it to rejoin. A static member keeps its full session
+  // timeout, because it might just be restarting.
   member.hasLostJoin = member.isJoining && member.groupInstanceId === undefined;
   member.waiting = undefined;
   if (!member.isNew || member.groupInstanceId !== undefined) {

@@ -51,7 +51,8 @@ function restoreGeneration(group: Group, recorded: RecordedGeneration, nowMs: nu
   } else if (isAssigned) {
     group.enter({ kind: 'Stable', syncDeadlineMs: Number.POSITIVE_INFINITY }, nowMs);
   } else if (members.length > 0) {
-    // The members have joined, and the leader will now send its assignment to this coordinator.
+    // The failover happened between JoinGroup and SyncGroup, so wait for the group leader to send
+    // its assignment.
     const syncDeadlineMs = nowMs + group.rebalanceTimeoutMs;
     group.enter({ kind: 'CompletingRebalance', syncDeadlineMs }, nowMs);
   }
@@ -68,11 +69,12 @@ function pastAssignmentOf(
     return { assignments: members.map(({ assignment }) => assignment), atMs, isOver: false };
   }
   if (members.length === 0) return { atMs, isOver: true };
-  // The group is between JoinGroup and SyncGroup, so its previous assignment is unknown. Return an
-  // empty assignment in its place. The coordinator treats partitions that are missing from the
-  // previous assignment as newly added (start-new-partitions-at-earliest.ts), so it still detects a
-  // partition whose creation triggered this rebalance.
+  // The failover happened between JoinGroup and SyncGroup, so the group's previous assignment is
+  // unknown. Return an empty one, or undefined if this is the first generation and there never was
+  // one.
   //
-  // A group in its first generation has never had an assignment, so it gets undefined.
+  // This rebalance might have been triggered by a new partition. The coordinator detects a new
+  // partition by its absence from the previous assignment (start-new-partitions-at-earliest.ts),
+  // and that still works with an empty assignment.
   return generationId === 1 ? undefined : { assignments: [], atMs, isOver: true };
 }

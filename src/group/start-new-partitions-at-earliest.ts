@@ -1,9 +1,10 @@
 /**
- * Makes a group read newly added partitions from the beginning, regardless of its clients' offset
- * reset policy. Starting from the end is meant for partitions that existed when the group began.
- * For a partition added later, it would skip the records written before a consumer discovered the
- * partition. So the coordinator commits the start offset together with the first assignment that
- * includes the partition, and clients fetch it like any other offset.
+ * Makes a group read newly added partitions from the beginning, regardless of `auto.offset.reset`.
+ *
+ * Suppose that a partition is added while a group uses `latest`. The group would skip all records
+ * that were written before a consumer discovered the partition. To prevent that, the coordinator
+ * commits offset 0 when the partition is first assigned. Clients fetch that offset like any other
+ * committed offset.
  */
 import type { Group, PastAssignment } from './group-members-and-rebalance-state.ts';
 import { encodeOffsetKey, encodeOffsetValue } from './consumer-offsets-record-codec.ts';
@@ -11,8 +12,9 @@ import { assignedPartitions } from './decode-member-metadata.ts';
 import { recordBytes, type CoordinatorStep } from './coordinator-state-and-pending-changes.ts';
 
 /**
- * How long a consumer may take to discover a new partition. Clients typically refresh their
- * metadata every 5 minutes, and other rebalances may happen first.
+ * The longest expected delay between adding a partition and a consumer discovering it. Clients
+ * typically refresh their metadata only every 5 minutes, so assignments made in the meantime can
+ * omit the partition.
  */
 const NOTICE_MS_MAX = 600_000;
 
@@ -65,8 +67,9 @@ export function datesOfTopics(
 
 /** Returns a cutoff time. A partition that was added after this time counts as new to the group. */
 function beganMs({ assignments, atMs, isOver }: PastAssignment, isRead: boolean, dateMs: number) {
-  // The previous assignment can be unknown, for example if the coordinator failed over while the
-  // group was empty. In that case, only partitions added after `atMs` count as new.
+  // The coordinator might not know which partitions were assigned before, for example if it failed
+  // over while the group was empty. The cutoff is then `atMs`, which in that example is when the
+  // group became empty.
   if (assignments === undefined) return atMs;
   // A consumer can take up to 10 minutes to discover a new partition, so make the cutoff that much
   // earlier. For example, a partition that was added at 11:55 might be missing from an assignment
@@ -75,9 +78,9 @@ function beganMs({ assignments, atMs, isOver }: PastAssignment, isRead: boolean,
 }
 
 /**
- * Builds a substitute for the previous assignment of a group that has never had members, but whose
- * offsets were set manually. The substitute has the time of the group's latest offset commit.
- * Returns undefined if the group has no offsets.
+ * A group whose offsets were set manually might never have had members, and so has no previous
+ * assignment. This function returns a placeholder assignment for it, dated at the group's latest
+ * offset commit. Returns undefined if the group has no offsets.
  */
 function pastAssignmentFromOffsets(
   step: CoordinatorStep,

@@ -35,9 +35,9 @@ export class HeartbeatSender {
   private readonly free: number[] = [];
   private added = new Map<number, Sender>();
   /**
-   * The slots that the next `list` call must check, because their replicas were recently active.
-   * `list` frees such a slot if its replica is still active but did not call `add` in this
-   * heartbeat interval.
+   * The slots of the replicas that were recently active, which the next `list` call must check. A
+   * replica keeps its slot if it has called `add` in this heartbeat interval, or if it has been
+   * quiesced (is no longer ticked). Otherwise `list` frees the slot.
    */
   private unsettled = new Set<number>();
 
@@ -66,8 +66,8 @@ export class HeartbeatSender {
   }
 
   /**
-   * Returns the list of idle heartbeats to send in this interval. The entries of quiesced (idle)
-   * replicas are carried over unchanged.
+   * Returns the list of heartbeats to send in this interval. A replica that is quiesced (no longer
+   * ticked) does not call `add`, so its previous heartbeat is reused.
    */
   list(isQuiesced: (key: PartitionKey) => boolean): HeartbeatList {
     const awake = this.added;

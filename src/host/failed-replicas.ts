@@ -24,7 +24,10 @@ export class Failures {
     this.unopened.set(key, unopened);
   }
 
-  /** Forgets a partition that has since been opened or removed. */
+  /**
+   * Clears the record that a partition's log could not be opened. Called once the partition has
+   * been opened or removed.
+   */
   forget(key: PartitionKey): void {
     this.unopened.delete(key);
   }

@@ -91,8 +91,8 @@ export class Heartbeats {
   }
 
   /**
-   * A newly opened replica is awake, which means that it gets every Raft tick until it becomes
-   * idle.
+   * Starts sending Raft ticks to a newly opened replica. The replica gets every tick until it
+   * becomes idle.
    */
   opened(replica: Replica): void {
     this.awake.add(replica);

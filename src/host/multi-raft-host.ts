@@ -217,8 +217,8 @@ export class Host {
   static async start(options: HostOptions, modules: HostModules): Promise<Host> {
     const opened = await openBrokerFiles(options, modules);
     const host = new Host(options, modules, opened);
-    // Wake the quiesced (idle) replicas. Otherwise they would not notice that they can no longer
-    // accept records and should hand over leadership.
+    // When the disk becomes full, wake the idle replicas. Otherwise they would not notice that they
+    // cannot accept records, and would not hand over leadership.
     opened.reserve.onFull(() => {
       for (const replica of host.allReplicas()) replica.wake();
     });
@@ -370,7 +370,7 @@ export class Host {
     await this.files.addTombstones(spec, metadataEnd);
   }
 
-  /** Removes this broker's replica of a partition that continues on other brokers. */
+  /** Removes this broker's replica of a partition that has been reassigned to other brokers. */
   async leaveReplica(spec: Pick<PartitionSpec, 'id' | 'topic' | 'self'>): Promise<void> {
     await this.close(spec.id);
     await this.files.leave(spec);
@@ -535,9 +535,12 @@ export class Host {
   }
 
   /**
-   * If a partition has no known leader, its first replica campaigns as soon as it can reach a
-   * majority, so that a new topic or a starting cluster does not wait for an election timeout.
-   * PreVote keeps this from disrupting a leader that only this broker has not heard from yet.
+   * Starts an election if this broker is the partition's preferred leader, knows of no current
+   * leader, and can reach a majority. This saves a new topic or a starting cluster from waiting for
+   * an election timeout.
+   *
+   * The partition might already have a leader that this broker has not heard from yet. PreVote
+   * protects that leader from being disrupted.
    */
   private campaignIfPreferred(replica: Replica): void {
     const { raft } = replica;

@@ -4,13 +4,13 @@
  * (partition/compaction-progress-across-replicas.ts).
  *
  * The leader polls each replica for its "clean end", the offset below which its log has at most one
- * record per key. One round of polling is not enough, because the replicas respond at different
- * times. A replica could respond, and then receive an old value from a replica that has not been
- * compacted yet. So the leader accepts the results of a round only after the next round confirms
- * them. docs/internals/storage.md has the full argument.
+ * record per key. It polls only while its own clean end is ahead of the offset that all replicas
+ * are known to have reached.
  *
- * The leader polls only while its own clean end is ahead of the offset that all replicas are known
- * to have reached.
+ * The leader accepts the results of a polling round only after the next round confirms them.
+ * Suppose that replica A responds, and then repairs its log with old records from replica B. B then
+ * compacts its log and responds too. Both responses look fine, but A has the old records again.
+ * docs/internals/storage.md has the full argument.
  */
 import type { CleanEverywhere } from '../model/compaction-status.ts';
 import {
@@ -36,10 +36,9 @@ export interface CleanEndRequest {
   /** The offset up to which all replicas have been compacted, as far as the leader knows. */
   readonly everywhere: Offset;
   /**
-   * Transactions for which compaction must keep a commit or abort marker, even below the offset
-   * `everywhere`. Each replica stores a snapshot of the producer state at its log start. If any
-   * replica's snapshot shows a transaction as open, a marker is still needed to end that
-   * transaction.
+   * The transactions that are still open in any replica's producer state snapshot, which each
+   * replica stores at its log start. That replica needs a commit or abort marker to end such a
+   * transaction. So compaction must keep the marker, even if it is below the offset `everywhere`.
    */
   readonly openInBases: readonly OpenInBase[];
 }
@@ -155,8 +154,8 @@ export class CleanEnds {
   asked(from: NodeId, { id, term, round, everywhere, openInBases }: CleanEndRequest): void {
     const replica = this.modules.replica(partitionKey(id));
     if (replica === undefined || replica.faultReason !== undefined) return;
-    // Ignore a request from a leader of an older term. This replica might receive records from a
-    // newer leader, and the old leader would not know about those records.
+    // Ignore a request from a deposed leader. A response could mislead that leader, because it does
+    // not know which records this replica receives from the new leader.
     if (term < replica.raft.currentTerm) return;
     learn(replica, everywhere, openInBases);
     const { directoryId } = replica.options.self;
@@ -273,13 +272,14 @@ export class CleanEnds {
   }
 
   /**
-   * Returns an offset up to which all replicas were compacted at the same moment. It is the lowest
-   * `cleanEnd` reported in the last two polling rounds.
+   * Returns an offset that all replicas had compacted up to at one and the same moment, or 0 if no
+   * such offset is confirmed. The offset is the lowest `cleanEnd` from the last two polling rounds.
    *
-   * One round is not enough, because the replicas respond at different times. But a replica's
-   * `cleanEnd` decreases only if the replica is reopened or reset, which changes its `life` id. So
-   * if each replica reports the same `life` in both rounds, all of them were at or above this
-   * offset between the rounds. Otherwise this returns 0.
+   * One round is not enough, because the replicas respond at different times. With two rounds, a
+   * replica that reported at least this offset both times was also at or above it in between.
+   *
+   * The exception is a replica that was reopened or reset in between, because its `cleanEnd` can
+   * decrease. Such a replica reports a new incarnation id (`life`), and the result is then 0.
    */
   private confirmed({ replica, before, answers }: Ledger): number {
     const ends = this.membersOf(replica).map((member) => {
@@ -358,16 +358,14 @@ function learn({ compaction }: Replica, reached: Offset, openInBases: readonly O
 }
 
 /**
- * Returns the transactions whose commit or abort markers compaction must keep.
+ * Returns the transactions that are still open in any replica's producer state snapshot. Compaction
+ * must keep their markers, or a replica that loads the snapshot would never see them end.
  *
- * Each replica stores a snapshot of its producer state at its log start. If a transaction is still
- * open in that snapshot, the replica needs the marker to learn that the transaction has ended.
+ * Compaction removes markers only below `reached`, so snapshots at or above that offset are
+ * ignored.
  *
- * Compaction removes markers only below the offset `reached`. A snapshot whose offset (`tableEnd`)
- * is at least `reached` needs none of those markers, so it is ignored.
- *
- * Snapshots that the replicas store later are safe too. Each one is either taken at `reached` or
- * later, or copied from a snapshot that has already been reported.
+ * Future snapshots need no other markers. Each one is either taken at or above `reached`, or copied
+ * from a snapshot that is counted here.
  */
 function openBelow(reached: Offset, { before, answers }: Ledger): OpenInBase[] {
   const open = [...before.values(), ...answers.values()]

@@ -32,7 +32,10 @@ export class Ticker {
     this.modules = modules;
   }
 
-  /** The number of ticks so far, including those that have elapsed since the timer last fired. */
+  /**
+   * The number of ticks so far. While the broker is idle, the timer does not fire on every tick, so
+   * the ticks since it last fired are calculated from the clock.
+   */
   get ticks(): number {
     return this.counted + this.passed();
   }

@@ -88,7 +88,8 @@ export class HeartbeatReceiver {
   }
 
   private markQuiesced(key: PartitionKey, place: number): void {
-    // Fill the holes, because a sparse array would be slow.
+    // Pad the array up to index `place`. Assigning beyond its end would make it a sparse array,
+    // which is slower.
     while (this.quiesced.length < place) this.quiesced.push(undefined);
     this.quiesced[place] = key;
     this.slots.set(key, place);

@@ -47,10 +47,13 @@ interface Attempt {
 
 export class Reopening {
   private readonly modules: ReopeningModules;
-  /** How each partition was opened, with its latest settings. */
+  /** The options with which to reopen each partition. They include its latest log settings. */
   private readonly specs = new Map<PartitionKey, PartitionSpec>();
   private readonly attempts = new Map<PartitionKey, Attempt>();
-  /** Operations in progress that use a replica's files. */
+  /**
+   * The open or close operation that is in progress for each replica. `giveUp` waits for this
+   * operation, so that the replica's files can then be deleted safely.
+   */
   private readonly inFlight = new Map<PartitionKey, Promise<unknown>>();
   private stopped = false;
 
@@ -118,8 +121,8 @@ export class Reopening {
     try {
       // Write the term and vote again, because the reopened replica assumes that they are durable.
       //
-      // Do not wrap this write in `withFiles`. On a full disk, the write blocks until there is
-      // space. `giveUp` waits for whatever `withFiles` is running, so it would block too.
+      // This write is deliberately not tracked by `withFiles`. It can block for as long as the disk
+      // is full, and canceling the reopen (`giveUp`) would then have to wait for it.
       const last = wanted() && hardState.read(key);
       if (last !== undefined) await hardState.write(key, last);
       const spec = wanted();

@@ -132,8 +132,9 @@ export class ReplicaLogs {
   /**
    * Opens a partition's log. Rejects with LogDamage if the log is damaged.
    *
-   * The `mark` callback is called only if this broker had an earlier replica of the same partition.
-   * It records on disk that the new replica's log has been created.
+   * A partition can move away from this broker and later move back, as a new replica. In that case,
+   * `mark` is called once the new log has been created. It records on disk that the new replica is
+   * on this broker.
    */
   async open(
     spec: PartitionSpec,

@@ -23,9 +23,10 @@ export function targetsOf(topic: Topic): readonly PartitionReplicas[] {
  * Sets the target replicas of the given partitions. This starts a reassignment, unless the target
  * only reorders the current replicas.
  *
- * All existing replicas are kept until the reassignment completes. If a reassignment is already in
- * progress, that includes the replicas of its previous target, because the Raft group might already
- * have switched to them. The previous throttle rate is kept unless `rate` is given.
+ * No replica is removed until the reassignment completes. Suppose that the new target replaces the
+ * target of an unfinished reassignment. The replicas of the old target are kept too, because the
+ * Raft group might already have switched to them. The old throttle rate is kept unless `rate` is
+ * given.
  */
 export function withTargets(
   topic: Topic,

@@ -105,8 +105,9 @@ export function isRestoring(image: Entries, { name, topicId }: Topic): boolean {
 }
 
 /**
- * Returns the changes to the archive and restore entries that must accompany the deletion of a
- * topic.
+ * Returns the metadata changes to make when a topic is deleted. They clear the topic's restore
+ * status. If the cluster has an archive, they also add the topic to the list of deleted topics,
+ * unless that list is full.
  */
 export function entriesAfterDeletion(image: Entries, topic: Topic): EntriesChange {
   const { name, topicId } = topic;

@@ -57,8 +57,9 @@ class Search<Broker> {
   }
 
   /**
-   * Finds the next chain of replica moves, from the most loaded broker that can give up a replica
-   * to the least loaded broker that may receive one.
+   * Finds the next replica move that improves the balance. It tries the most loaded brokers first
+   * as the source, and the least loaded first as the target. If a direct move is not allowed, the
+   * result is a chain of moves through other brokers.
    */
   next(): readonly Step<Broker>[] | undefined {
     const hasSkipped = this.barred.size > 0;

@@ -96,7 +96,11 @@ export function membershipToWire(request: MembershipRequest): WireRequest {
   }
 }
 
-/** Returns undefined if this is not a membership request. Throws MalformedBytes. */
+/**
+ * Decodes a request that finalizes an upgrade, changes a broker's state, or starts or completes a
+ * reassignment. Returns undefined for any other request. Throws MalformedBytes if the request is
+ * invalid.
+ */
 export function membershipFromWire(wire: WireRequest): MembershipRequest | undefined {
   if (wire.finalizeUpgrade != null) {
     const { isAutomatic, expectedBrokers, level } = wire.finalizeUpgrade;

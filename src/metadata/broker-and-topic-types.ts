@@ -42,9 +42,9 @@ export interface PartitionMove {
 }
 
 /**
- * The reassignment history of a partition. It is kept forever, because a broker must be able to
- * tell whether its replica is one of the original replicas (`first`). Those start with a list of
- * voters, whereas later replicas learn the membership from the leader.
+ * The reassignment history of a partition. It is kept forever, because a broker needs `first` to
+ * decide how to start its replica. One of the partition's original replicas starts with a list of
+ * voters, whereas a replica that was added later learns the voters from the leader.
  */
 export interface MovedPartition {
   readonly rounds: number;

@@ -1,7 +1,7 @@
 /**
- * The requests that brokers send to the leader of the metadata partition, and its responses. They
- * have a wire form because brokers forward their clients' requests (ForwardRequest.metadata_request
- * in peer.proto).
+ * The requests that brokers send to the controller (the leader of the metadata partition), and its
+ * responses. Brokers forward their clients' requests to the controller, so these types have a wire
+ * encoding (ForwardRequest.metadata_request in peer.proto).
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import type { NodeId, Uuid } from '../model/branded-id-and-offset-types.ts';
@@ -71,8 +71,8 @@ export type MetadataRequest =
       readonly before?: ReadonlyMap<string, string>;
     }
   /**
-   * Allocates a block of producer ids. A retried request gets a new block, and the block from the
-   * first attempt is never used.
+   * Allocates a block of producer ids. If the request is retried, it allocates a second block, and
+   * the ids in the first block go unused.
    */
   | { readonly kind: 'allocate-producer-ids'; readonly brokerId: NodeId }
   | (EntriesChange & {

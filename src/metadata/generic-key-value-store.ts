@@ -49,7 +49,6 @@ export function isUnchanged(entries: Entries, { kind, key, value }: EntryBefore)
 
 const NOTHING = new Uint8Array(0);
 
-/** Applies a change to `entries` in place. */
 export function applyEntries(
   entries: Map<string, Map<string, Uint8Array>>,
   { set, removed }: EntriesChange,
@@ -60,9 +59,10 @@ export function applyEntries(
   }
   for (const { kind, key } of removed) {
     entries.get(kind)?.delete(key);
-    // Delete the inner map once it is empty, so that all brokers write identical snapshots. A
-    // broker that starts from a snapshot has no empty maps. If other brokers kept theirs, they
-    // could later serialize the same entries in a different order.
+    // Delete the inner map once it is empty, so that all brokers write identical snapshots. An
+    // empty map would keep its position in `entries`, but a broker that starts from a snapshot
+    // would not have that map. If the kind were used again, the two brokers would serialize their
+    // entries in a different order.
     if (entries.get(kind)?.size === 0) entries.delete(kind);
   }
 }

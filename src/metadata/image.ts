@@ -35,7 +35,10 @@ const NO_ENTRIES: ReadonlyMap<string, Uint8Array> = new Map();
  */
 const FORMER_TOPICS_MAX = 1000;
 
-/** The effect of a replayed record, for the code that opens, closes and configures partitions. */
+/**
+ * Describes what a replayed metadata record has changed. The broker uses it to open, close and
+ * reconfigure partitions.
+ */
 export type MetadataChange =
   | { readonly kind: 'broker-registered'; readonly broker: BrokerRegistration }
   | { readonly kind: 'topic-created'; readonly topic: Topic }
@@ -191,7 +194,10 @@ export class MetadataImage {
     return this.formerTopics.has(name);
   }
 
-  /** Another topic whose name differs only in dots and underscores. */
+  /**
+   * Returns the name of an existing topic that collides with `name`. As in Kafka, names collide if
+   * they differ only in dots and underscores, like `a.b` and `a_b`.
+   */
   collidingTopicOf(name: string): string | undefined {
     return this.collidingNames.of(name);
   }

@@ -1,14 +1,15 @@
 /**
- * The metadata level says which features every broker of the cluster understands. It rises only
- * when all of them do, because a broker halts on a record that it does not know.
+ * The metadata level is the cluster's feature version. The cluster moves to a higher level only
+ * when every broker supports that level, because a broker halts on a record type that it does not
+ * know.
  *
- * Level 1: records for levels, broker states and moves.
+ * Level 1: metadata records for the level itself, broker states and partition moves.
  * Level 2: brokers keep acknowledged records in a journal, which older brokers would not read.
  * Level 3: data directories are marked so that older versions do not open them.
- * Level 4: compacted topics, whose records older brokers would delete by age.
- * Level 5: transactions, on whose markers older brokers would halt.
- * Level 6: the new consumer protocol, share groups and group configs, on whose records older
- * brokers would halt.
+ * Level 4: compacted topics. Older brokers would delete their records by age.
+ * Level 5: transactions. Older brokers would halt on a transaction marker.
+ * Level 6: the new consumer protocol, share groups and group configs. Older brokers would halt on
+ * the new record types.
  * Level 7: scheduled records. Older brokers would not deliver them, and would let clients read and
  * write their internal topic.
  * Level 8: conditional appends. Older brokers would ignore the condition.
@@ -55,14 +56,14 @@ export const GROUPS_LEVEL = 6;
 export const SCHEDULING_LEVEL = 7;
 
 /**
- * From this metadata level (the cluster's feature version) on, a produce request can have
- * `ifEndOffset`.
+ * The lowest metadata level (the cluster's feature version) that supports conditional appends,
+ * which are produce requests that set `ifEndOffset`.
  */
 export const CONDITIONAL_APPEND_LEVEL = 8;
 
 /**
- * From this metadata level (the cluster's feature version) on, a cluster can have an archive, and
- * topics can be restored into it.
+ * The lowest metadata level (the cluster's feature version) that supports archiving to object
+ * storage and restoring topics from an archive.
  */
 export const ARCHIVE_LEVEL = 9;
 

@@ -21,7 +21,10 @@ import type { MetadataRequestOf } from './controller-requests.ts';
 
 type Moves = MetadataRequestOf<'move-partitions'>;
 
-/** Spreads replicas to brokers that joined, as `cluster balance` does. */
+/**
+ * Plans partition moves that put replicas on newly joined brokers. It uses the same algorithm as
+ * the `cluster balance` command.
+ */
 export function planForNewBrokers(
   image: MetadataImage,
   newcomers: ReadonlySet<NodeId>,

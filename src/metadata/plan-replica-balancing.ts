@@ -105,12 +105,12 @@ function balanceLeaders(replicas: readonly NodeId[][], { ids }: EligibleBrokers)
 }
 
 /**
- * Chooses one partition to take from the broker that leads the most partitions, and a new leader
- * for it. `led` holds the replica list of each partition that this broker leads. Among those
- * replicas, the broker that leads the fewest partitions becomes the new leader.
+ * Chooses one leadership to move away from the busiest broker. `led` holds the replica list of each
+ * partition that the busiest broker leads. The new leader is the broker in those lists that leads
+ * the fewest partitions.
  *
- * `fewest` is the lowest leader count in the cluster. The search stops early at a broker with that
- * count.
+ * `fewest` is the lowest number of partitions that any broker leads. The search stops as soon as it
+ * finds a broker with that number.
  */
 function leaderSwap(
   led: Iterable<NodeId[]>,

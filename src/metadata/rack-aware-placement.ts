@@ -1,10 +1,10 @@
 /**
- * Racks say which brokers fail together. The replicas of a partition should be spread over as many
- * racks as possible, and no rack should have many more of them than another.
+ * Rack-aware replica placement. Brokers in the same rack can fail together, so a partition's
+ * replicas should be spread evenly over as many racks as possible.
  *
  * A broker without `broker.rack` counts as a rack of its own. So topics can be created while the
- * setting is being rolled out, and one forgotten broker does not disable rack awareness for the
- * others.
+ * setting is being rolled out, and one broker that lacks the setting does not disable rack
+ * awareness for the others.
  */
 import type { NodeId } from '../model/branded-id-and-offset-types.ts';
 
@@ -29,9 +29,9 @@ export function neighboursOf(
 }
 
 /**
- * Returns a key that identifies the broker's machine. Brokers count as being on one machine if they
- * have the same rack and the same host. The host alone is not enough, because test clusters
- * simulate several machines on one address.
+ * Returns a key that identifies the broker's machine. Two brokers share a machine if they have the
+ * same host and the same rack. The rack matters because test clusters simulate several machines on
+ * one address. A broker without a rack counts as being on its own machine.
  */
 export function machineOf(broker: {
   readonly nodeId: NodeId;

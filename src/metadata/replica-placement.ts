@@ -194,10 +194,9 @@ function fromAllRacks(sorted: readonly Load[], count: number): Load[] {
  * shifted along a chain of brokers between them.
  */
 function evenOutLeaders(loads: readonly Load[], placed: readonly Load[][]): void {
-  // The loop terminates because every leadership transfer improves the balance, within this topic
-  // or across the cluster. The balance is measured as the sum of the squared leader counts. For
-  // example, two brokers with 3 and 1 leaders give 9 + 1 = 10. With 2 leaders each, they give 4 + 4
-  // = 8.
+  // The loop terminates because every iteration that changes a leader makes the leader counts more
+  // even, either for this topic or for the whole cluster. More precisely, the sum of the squared
+  // counts decreases. For example, going from 3 and 1 leaders to 2 and 2 lowers it from 10 to 8.
   for (let hasChanged = true; hasChanged;) {
     hasChanged = false;
     for (const giver of loads) {

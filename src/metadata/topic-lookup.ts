@@ -10,10 +10,10 @@ const SHOWN_CHARACTERS_MAX = 60;
 export function existingTopic(image: MetadataImage, name: string): Topic {
   const shown =
     name.length <= SHOWN_CHARACTERS_MAX ? name : `${name.slice(0, SHOWN_CHARACTERS_MAX)}...`;
-  // Clients cannot change internal topics, with two exceptions. One is STREAM_TABLE_TOPIC, because
-  // it only holds cached state of durable streams, and because a client might have created a topic
-  // with that name before the name was reserved. The other is SCHEDULE_TOPIC, but only if the
-  // existing topic with that name belongs to a client.
+  // Clients cannot change internal topics, with two exceptions:
+  // - STREAM_TABLE_TOPIC, which only holds cached state of durable streams. A client might also
+  // have created a topic with this name before the name was reserved.
+  // - SCHEDULE_TOPIC, if a client created it before the name was reserved.
   if (isOwnTopic(name) && name !== STREAM_TABLE_TOPIC && !isClientsScheduleTopic(image, name)) {
     throw new BrokerError(
       'INVALID_TOPIC_EXCEPTION',
@@ -28,11 +28,11 @@ export function existingTopic(image: MetadataImage, name: string): Topic {
 }
 
 /**
- * True if `name` is SCHEDULE_TOPIC, but the existing topic with that name belongs to a client. The
- * client could have created it in an older version, which did not reserve the name.
+ * True if a client created its own topic with the name SCHEDULE_TOPIC, which older versions did not
+ * reserve.
  *
- * Brokers create their internal topic only after the upgrade is finalized. So a topic that exists
- * before then must be a client's.
+ * The brokers create the internal topic of that name only after the cluster upgrade is finalized.
+ * If the topic exists before then, a client must have created it.
  */
 export function isClientsScheduleTopic(image: MetadataImage, name: string): boolean {
   return (

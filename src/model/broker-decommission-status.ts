@@ -1,5 +1,5 @@
 /**
- * A draining broker gets no new replicas. A removed broker has none and takes no part in the
- * cluster, and its id is never reused.
+ * A broker's decommissioning state. A `draining` broker is not assigned any new replicas. A
+ * `removed` broker has no replicas and has left the cluster. Its id is never reused.
  */
 export type BrokerState = 'active' | 'draining' | 'removed';

@@ -59,7 +59,10 @@ export interface LogBase {
   readonly configuration: Configuration;
 }
 
-/** The positions `(from, to]` belong to entries of one term. */
+/**
+ * A range of consecutive log entries that have the same term. `from` is exclusive and `to` is
+ * inclusive.
+ */
 export interface TermRun {
   readonly term: Term;
   readonly from: Position;

@@ -9,8 +9,9 @@ export function timeOf(text: string): number | undefined {
 }
 
 /**
- * Numbers in this range are treated as seconds, as `date +%s` prints them. As seconds they are
- * dates from 2001 on, and as milliseconds they would be before 1973.
+ * A number in this range is read as seconds since 1970, which is what `date +%s` prints. Such a
+ * number is unlikely to mean milliseconds. For example, 1e9 seconds is a date in 2001, but 1e9
+ * milliseconds is a date in January 1970.
  */
 const SECONDS_MIN = 1e9;
 const SECONDS_MAX = 1e11;
@@ -21,6 +22,7 @@ function sinceEpoch(number: number): number {
 
 function dateOf(text: string): number {
   if (!/^\d{4}-\d\d/.test(text)) return Number.NaN;
-  // JavaScript parses a plain date as UTC, but a date with a time of day as local time.
+  // Append `T00:00` to a plain date so that it is parsed as local time. JavaScript would otherwise
+  // parse it as UTC.
   return Date.parse(/^\d{4}-\d\d-\d\d$/.test(text) ? `${text}T00:00` : text);
 }

@@ -47,7 +47,7 @@ export interface Grant {
   readonly bytesPerSecond?: number;
 }
 
-/** Kafka's name for a client that did not authenticate. */
+/** The user name that Kafka gives to an unauthenticated client. */
 export const ANONYMOUS = 'ANONYMOUS';
 
 export function anonymous(client: Pick<Principal, 'host' | 'door' | 'listener'>): Principal {

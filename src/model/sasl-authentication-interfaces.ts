@@ -27,8 +27,9 @@ export interface Authentication {
 /** One login attempt. It ends with a principal or a rejection, and is not reused. */
 export interface SaslExchange {
   /**
-   * Rejects with a BrokerError SASL_AUTHENTICATION_FAILED. Its message is safe to send to the
-   * client, because it does not reveal whether the user exists.
+   * Handles the client's next SASL message. If authentication fails, it rejects with
+   * SASL_AUTHENTICATION_FAILED. The error message is safe to send to the client, because it does
+   * not reveal whether the user exists.
    */
   answer(message: Uint8Array): Promise<SaslResponse>;
   /** The identity that the client claimed, for logging only. */

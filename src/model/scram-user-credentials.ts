@@ -16,10 +16,11 @@ export const SCRAM_KEY_BYTES: Readonly<Record<ScramMechanism, number>> = {
 
 /**
  * Kafka's minimum, default and maximum SCRAM iteration counts. The maximum limits the cost of a
- * PLAIN login, in which the broker computes every iteration itself.
+ * PLAIN login, in which the broker has to hash the password itself.
  *
- * All users should have the same count. Unknown users are checked against a fake credential, so an
- * unusual count would reveal that a user exists.
+ * All users should have the same count. The broker sends the count to the client during a SCRAM
+ * login, and fakes one for a user that does not exist. An unusual count would therefore reveal that
+ * a user is real.
  */
 export const SCRAM_ITERATIONS = { min: 4096, usual: 4096, max: 16_384 } as const;
 
@@ -58,7 +59,7 @@ export interface UserRefusal {
   readonly error: BrokerError;
 }
 
-/** The user store, as authentication uses it. */
+/** The read-only view of the user store that is used to authenticate clients. */
 export interface Users {
   find(id: UserId): ScramCredential | undefined;
   /**

@@ -10,7 +10,10 @@ interface Target {
   readonly name?: string;
 }
 
-/** As with ACLs, some operations imply permission to describe the resource. */
+/**
+ * Maps each describe operation to the operations that imply it. As with ACLs, for example,
+ * permission to read a topic includes permission to describe it.
+ */
 const SHOWS: Partial<Record<AclOperation, readonly AclOperation[]>> = {
   describe: ['read', 'write', 'delete', 'alter'],
   'describe-configs': ['alter-configs'],

@@ -1,7 +1,8 @@
 /**
  * Decides whether a lock file is stale, which means that it has not been touched for a given time.
- * The wall clock can jump, so the machine's uptime is checked too if the file was touched on the
- * same machine. The file counts as stale only if all of these clocks agree.
+ *
+ * The wall clock can jump, so it is not trusted alone. If the file was touched on this machine, the
+ * machine's uptime must also show that enough time has passed.
  */
 import { open, utimes } from 'node:fs/promises';
 
@@ -18,8 +19,8 @@ export interface Touch {
    */
   readonly ctimeMs: number;
   /**
-   * When the file was last touched, measured as the machine's uptime. `touch` stores this value in
-   * the file's access time. A file that has never been touched has its creation time here, which is
+   * The machine's uptime when the file was last touched. `touch` stores the uptime in the file's
+   * access time. Before the first touch, this field still holds the file's creation time, which is
    * much larger than any uptime.
    */
   readonly atimeMs: number;
@@ -48,8 +49,8 @@ export async function lastTouch(path: string): Promise<Touch | undefined> {
 }
 
 /**
- * True if `one` definitely happened at least `ms` before `other`. Returns false if the clocks
- * disagree.
+ * True if the touch `one` happened at least `ms` before the touch `other`, according to the wall
+ * clock. If both touches were on the same machine, the uptime must confirm that.
  */
 export function isLongBefore(
   one: Touch,

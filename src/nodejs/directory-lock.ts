@@ -57,10 +57,10 @@ export async function lockByAnnouncement(
   { lost, ...times }: { readonly lost?: LockLost | undefined } & HeartbeatTimes = {},
 ): Promise<DirectoryLock> {
   const start = (await processes.startOf(process.pid)) ?? UNKNOWN;
-  // On Linux, the process start time goes in the lock file's name. On other systems, older Flotilla
-  // versions expect a different time format in the name. So there the name says "unknown", and the
-  // start time goes inside the file. An older version that sees "unknown" assumes that this process
-  // holds the lock.
+  // On Linux, the process start time is part of the lock file's name. On other systems, an older
+  // Flotilla version would misread the time, because it expects a different format. On those
+  // systems, the time is stored inside the file, and the name contains "unknown". An older version
+  // then assumes that this process holds the lock.
   const [named, written] = processes.isStartInName ? [start, ''] : [UNKNOWN, start];
   const own = await nextName(named, processes);
   const announce = async (): Promise<void> => {

@@ -21,14 +21,17 @@ export function observeDiskSpace(meter: PromMeter, directory: string): void {
 
 export interface DiskSpace {
   readonly size: number;
-  /** The bytes that any user may write; file systems keep some blocks for root. */
+  /**
+   * The free bytes that an unprivileged user can use. This can be less than `free`, because file
+   * systems reserve some blocks for root.
+   */
   readonly available: number;
   readonly free: number;
 }
 
 /**
- * `f_type` of FUSE, and therefore of virtiofs, which mounts host directories in Docker Desktop and
- * Colima.
+ * The file system type that `statfs` reports for FUSE. This includes virtiofs, which Docker Desktop
+ * and Colima use to mount host directories.
  */
 const FUSE = 0x65735546;
 /**
@@ -88,7 +91,7 @@ export async function freeBytes(path: string): Promise<number | undefined> {
   return process.getuid?.() === 0 ? space?.free : space?.available;
 }
 
-/** Returns no sample if the system does not report the space. */
+/** Returns the disk space as a gauge sample, or an empty list if the OS does not report it. */
 async function sampleOf(directory: string, kind: 'available' | 'size'): Promise<GaugeSample[]> {
   const space = await diskSpace(directory);
   return space === undefined ? [] : [{ labels: {}, value: space[kind] }];

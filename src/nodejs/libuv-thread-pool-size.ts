@@ -25,11 +25,11 @@ interface Process {
 }
 
 /**
- * Returns the value that a starting broker should assign to UV_THREADPOOL_SIZE, or undefined if the
- * user has already set the variable.
+ * Returns the value that a starting broker should assign to UV_THREADPOOL_SIZE. Returns undefined
+ * if the user has already set the variable, or if libuv would ignore the new value.
  *
- * The result is also undefined if libuv would ignore the change. Setting the variable anyway would
- * make the default of `flush.concurrency` too high, because that default is computed from it.
+ * An ignored value would do harm, because the default of `flush.concurrency` is computed from this
+ * variable. That default would then be too high for the actual pool.
  */
 export function poolSizeToSet({ env, execArgv, platform }: Process): number | undefined {
   if (env['UV_THREADPOOL_SIZE']) return undefined;

@@ -5,7 +5,7 @@ import { LogOutput } from './non-blocking-logger-output.ts';
 
 export interface LoggerOptions {
   readonly level: 'debug' | 'info' | 'warn' | 'error' | 'silent';
-  /** Human-readable lines, intended for terminals. */
+  /** If true, the logger writes human-readable lines instead of JSON. */
   readonly pretty: boolean;
   /** A file descriptor or a path. Default: standard output. */
   readonly to?: number | string;

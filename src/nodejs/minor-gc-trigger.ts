@@ -57,12 +57,9 @@ export class MinorGc {
     const cameBytes = heldBytes - this.before;
     this.before = heldBytes;
     this.least = Math.min(this.least, heldBytes);
-    // Do not trigger a minor collection while a major collection is in its marking phase. Doing so
-    // has two costs in Node 24:
-    //
-    // - V8 finishes the marking in a single pause.
-    // - The hidden classes of short-lived objects go unmarked and are freed. V8 then discards all
-    // compiled code that depends on them.
+    // Do not trigger a minor collection while a major collection is in its marking phase. In Node
+    // 24, V8 would then finish the marking in a single pause. It would also free the hidden classes
+    // of short-lived objects, and discard all optimized code that depends on those classes.
     if (heldBytes - this.least >= COLLECT_BYTES && !this.modules.isMarking()) {
       this.modules.collectYoung();
       this.least = heldBytes;

@@ -53,11 +53,11 @@ export class LogOutput {
    */
   finish(exitCode: number): void {
     const giveUpMs = performance.now() + LAST_LINES_MS_MAX;
-    // A background write is still in progress, and Node cannot exit until it ends. If the write
-    // appears to be stuck, kill the process with a signal.
+    // Handle a background write that is still in progress. Node cannot exit until that write ends,
+    // so if it appears to be stuck, kill the process with a signal.
     //
-    // If it is not stuck, go on to write the queued lines. Skip `rest`, because the background
-    // write might already have written some of it.
+    // Otherwise, discard the bytes that were passed to that write (`rest`), because writing them
+    // again could duplicate output. Only the lines that are still queued are written below.
     if (this.handedOverMs !== undefined) {
       // Use SIGKILL after a crash, because supervisors such as systemd treat SIGTERM as a clean
       // stop and would not restart the broker.

@@ -59,7 +59,8 @@ function parseAll(text: string, references: Files): protobuf.Root {
  */
 function topMessages(source: string, references: Files, visited: Set<string>): MessageNode[] {
   const { text, publicImports } = prepareProto(source);
-  // Parse this file on its own, because other files may add messages to the same package.
+  // Parse this file into a new, empty root. Other files can declare messages in the same package,
+  // and those messages must not appear in this file's list.
   const own = protobuf.parse(text, new protobuf.Root(), OPTIONS);
   const messages = messageNodesIn(
     own.package === undefined ? own.root : own.root.define(own.package),

@@ -1,6 +1,7 @@
 /**
- * Looks up the schemas that clients ask for, with their references. Schemas never change, so each is fetched once. The cache,
- * the number of concurrent lookups and their duration are bounded.
+ * Fetches schemas from the schema registry for clients, including the other schemas that they
+ * reference. A schema never changes, so it is cached. There are limits on the size of the cache,
+ * the number of concurrent lookups, and the duration of a lookup.
  */
 import { BrokerError } from '../model/errors.ts';
 import type { Clock } from '../platform/clock.ts';

@@ -16,8 +16,9 @@ export interface RegisteredSchema {
   readonly schema: string;
   readonly schemaType?: string;
   /**
-   * The schema's subject. Outside the registry's default context, it starts with `:.CONTEXT:`.
-   * Older registries omit this field.
+   * The schema's subject. If the schema is in a registry context other than the default one, the
+   * subject starts with the context's name, as in `:.staging:orders-value`. Older registries omit
+   * this field.
    */
   readonly subject?: string;
   readonly references: readonly SchemaReference[];

@@ -21,9 +21,9 @@ export interface Append {
    */
   readonly reusesSequences?: boolean | undefined;
   /**
-   * True if the producer may have written to a deleted topic that had the same name. Such a
-   * producer continues with the sequence numbers of that topic, so its first batch in this log need
-   * not start at sequence 0.
+   * True if the producer might have written to an earlier topic of the same name, which has since
+   * been deleted. Such a producer does not reset its sequence numbers, so its first batch in this
+   * log is allowed to start above sequence 0.
    */
   readonly hasPast?: boolean;
   /**

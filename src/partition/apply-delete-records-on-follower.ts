@@ -1,10 +1,10 @@
 /**
- * Applies the leader's DeleteRecords operations on a follower. A new follower copies the leader's
- * whole first segment, including any deleted records in it. So every AppendEntries carries the
- * offset below which records are deleted (raft/messages.ts).
+ * Applies the leader's DeleteRecords operations on a follower. Every AppendEntries request carries
+ * the offset below which the leader has deleted records (raft/messages.ts). The follower deletes up
+ * to that offset once it has received and committed those records.
  *
- * The follower may receive that offset before it has the records. It then waits until the records
- * are committed locally before it deletes them.
+ * Even a new follower has to do this. It copies the leader's whole first segment, which can still
+ * contain deleted records.
  */
 import type { Offset } from '../model/branded-id-and-offset-types.ts';
 import type { Position } from '../model/log-position.ts';

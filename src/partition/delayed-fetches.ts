@@ -49,7 +49,10 @@ export class HighWatermarkWaiters {
     return { name: 'readers', length: this.waiting.size, lengthMax: this.waitersMax };
   }
 
-  /** Resolves when the high watermark passed `after`, when leadership changed, or after `waitMs`. */
+  /**
+   * Resolves when the high watermark passes `after`, when leadership changes, or when `waitMs` has
+   * elapsed.
+   */
   wait(after: Offset, waitMs: number, { isReader = false } = {}): Promise<void> {
     return new Promise((resolve, reject) => {
       const waiter = {
@@ -89,7 +92,10 @@ export class HighWatermarkWaiters {
     );
   }
 
-  /** Wakes the waiters that are due, the longest-waiting first. */
+  /**
+   * Wakes each long poll whose offset is below the new high watermark, starting with the oldest
+   * poll.
+   */
   advanced(highWatermark: Offset): void {
     this.nextTurn?.cancel();
     this.nextTurn = undefined;

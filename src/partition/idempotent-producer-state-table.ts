@@ -71,8 +71,8 @@ export const REMEMBERED_BATCHES = 5;
  */
 const PRODUCERS_MAX = 20_000;
 /**
- * Eviction never shrinks the table below this many producers, even if they have expired. A producer
- * that is kept can continue with its next sequence number after a long idle period.
+ * Expired producers are evicted only while the table holds more than this many producers. Keeping
+ * them lets a producer continue with its next sequence number after a long idle period.
  */
 const IDLE_PRODUCERS_KEPT = 1_000;
 const SEQUENCES = 0x8000_0000;

@@ -1,8 +1,11 @@
 /**
- * Keeps a replica's producer state table in sync with its log. It sees every append, truncation,
- * commit and reset in order, so in steady state it never reads the log back. A checkpoint limits
- * how much of the log a restart must read. The producer state of deleted records is stored with the
- * log start (docs/internals/formats/files.md).
+ * Keeps a replica's producer state table in sync with its log. The table is updated on every
+ * append, truncation, commit and reset, so the log does not have to be read during normal
+ * operation.
+ *
+ * A checkpoint of the table limits how much of the log a restart must read. The state of producers
+ * whose batches were deleted is saved along with the log start offset
+ * (docs/internals/formats/files.md).
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { invariant } from '../base/invariant.ts';
@@ -78,11 +81,11 @@ export class Producers {
   private readonly modules: ProducersModules;
   private table: ProducerTable;
   /**
-   * The producer state cannot be rolled back below this offset, so the log must never be truncated
-   * below it. The offset is normally 0.
+   * The lowest offset to which the log can safely be truncated, because the producer state cannot
+   * be rolled back any further. It is normally 0.
    *
-   * At startup, the log is replayed and its batches are kept in memory for a possible rollback. If
-   * there are too many, the replay treats them as committed and raises this offset.
+   * It rises only if the log replay at startup reads too many batches to keep in memory for a
+   * rollback. The replay then assumes that those batches are committed.
    */
   private presumedTo: Offset = offset(0);
   /**
@@ -93,8 +96,8 @@ export class Producers {
   private readonly unknownProducers = new UnknownProducers();
   private bytesSinceCheckpoint = 0;
   /**
-   * The latest checkpoint, whose write may still be in progress. Undefined if it is outdated or was
-   * not written.
+   * The latest checkpoint of the producer state. Its write to disk might still be in progress.
+   * Undefined if that write failed, or if the checkpoint is outdated.
    */
   private checkpoint: { readonly at: Offset; readonly isStored: Promise<boolean> } | undefined;
   private decodedBase: { readonly state: Uint8Array; readonly open: OpenInBase[] } | undefined;
@@ -288,13 +291,15 @@ export class Producers {
    * before appending the batch to the log. Adding the same batch twice has no effect.
    */
   appended(batch: Uint8Array): void {
-    // Suppose that this replica got its producer state from a leader's snapshot, and is now copying
-    // an older batch that the snapshot already covers. If the batch was aborted and that leader had
-    // compacted it away, the snapshot's list of aborted transactions omits it. Readers would then
-    // treat the batch as committed.
+    // Prevent readers from treating an aborted batch as committed, which could happen as follows:
     //
-    // To prevent that, mark the list as incomplete, so that readers search the log for transaction
-    // markers. A checkpoint saves this flag to disk before the batch is written.
+    // 1. The leader compacts the aborted batch away, and drops it from its list of aborted
+    // transactions.
+    // 2. This replica receives that list in a snapshot.
+    // 3. This replica later copies the batch from a replica that still has it.
+    //
+    // So mark the list as incomplete, which makes readers search the log for abort markers. The
+    // checkpoint stores that flag before the batch is written.
     const isCovered = baseOffsetAt(batch) < this.table.committedTo;
     if (isCovered && isInTransaction(batch) && this.markAbortsIncomplete())
       void this.writeCheckpoint();
@@ -308,8 +313,9 @@ export class Producers {
   }
 
   /**
-   * Call this before a log repair overwrites old entries with copies from another replica. If the
-   * returned promise rejects, the caller must not write the entries.
+   * Call this before a log repair writes `entries`, which were copied from another replica. If they
+   * include transactional batches, this first saves a checkpoint of the producer state. If this
+   * rejects, the repair must not write the entries.
    */
   async restoring(entries: readonly LogEntry[], commitIndex: Position): Promise<void> {
     if (!entries.some((entry) => entry.kind === 'batch' && isInTransaction(entry.bytes))) return;
@@ -438,8 +444,8 @@ export class Producers {
   }
 
   /**
-   * True if the producer state treats nothing beyond `commitIndex` as committed. This can be false
-   * after a restart, until the replica's commit index catches up with the loaded state.
+   * True if the replica's commit index has caught up with the producer state. After a restart, the
+   * loaded producer state can be ahead of the commit index for a while.
    */
   isTrueAt(commitIndex: Position): boolean {
     return this.table.committedTo <= commitIndex.nextOffset;
@@ -488,11 +494,11 @@ function bestTableOf(options: ProducersOptions, modules: ProducersModules): Prod
   try {
     if (log.checkpoint !== undefined) {
       const checkpoint = decodeProducerTable(log.checkpoint, expirationMs, abortedMax);
-      // Reject a checkpoint that goes beyond both the log end and the stored producer state
-      // (`table`).
+      // Reject the checkpoint if it is ahead of both the log end and `table`, the producer state
+      // snapshot.
       //
-      // Going beyond the log end alone is valid, because a new replica receives the leader's
-      // producer state before it has copied the batches.
+      // A checkpoint that is only ahead of the log end can be valid. A new replica receives the
+      // leader's producer state before it has copied the batches.
       if (checkpoint.committedTo > Math.max(log.lastPosition.nextOffset, table.committedTo)) {
         throw new MalformedBytes('it belongs to a longer log');
       }
@@ -502,11 +508,11 @@ function bestTableOf(options: ProducersOptions, modules: ProducersModules): Prod
     if (!(error instanceof MalformedBytes)) throw error;
     logger.warn('producer-state-unusable', { reason: error.message });
   }
-  // There is no usable checkpoint, so it is unknown whether the list of aborted transactions is
-  // complete. To be safe, mark the list as incomplete.
+  // Without a usable checkpoint, the list of aborted transactions might be missing entries, so mark
+  // it as incomplete.
   //
-  // Leave a partition without any transaction state unchanged, because older Flotilla versions
-  // could not read its producer state once it had this mark.
+  // Skip this if the partition has no transaction state. The mark would make that partition's
+  // producer state unreadable to older Flotilla versions.
   if (!table.transactions.isEmpty) table.transactions.aborted.distrustBefore(table.committedTo);
   return table;
 }

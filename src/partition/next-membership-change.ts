@@ -13,11 +13,11 @@ import { isSameList, isSameReplica } from '../raft/quorum.ts';
  * Returns the next set of voters and learners. Returns undefined if a change is in progress, or if
  * the voters already equal `target`, including their order.
  *
- * `keepsUp` returns true for a learner that has caught up. Such learners can be promoted ahead of
- * the others.
+ * The caller must check that Raft allows the returned change before applying it, because the change
+ * might promote a learner that is still lagging.
  *
- * The result can still promote a learner that has not caught up. So the caller must check that Raft
- * allows the change before applying it.
+ * `keepsUp` returns true for a learner that has caught up. It is used only to decide which learners
+ * can be promoted early, without waiting for the others.
  */
 export function nextMembership(
   now: Configuration,

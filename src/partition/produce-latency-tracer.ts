@@ -182,7 +182,8 @@ export class BatchTraces {
   }
 
   /**
-   * Call this after anything that may have advanced the commit index or a replica's match position.
+   * Updates the traces with the replication progress of their batches. Call this whenever the
+   * commit index or a replica's match index might have advanced.
    */
   observe(log: TracedLog): void {
     if (this.followed.length === 0) return;

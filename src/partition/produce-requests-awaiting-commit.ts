@@ -6,12 +6,12 @@
  * later leader. So only the committed log decides the outcome.
  *
  * Suppose that a batch was appended in term 3 and ends at offset 100. Once the log is committed up
- * to offset 100, the request succeeds if the entry there has term 3. Otherwise it fails (State
- * Machine Safety).
+ * to offset 100, the request succeeds if the entry there has term 3. Otherwise it fails (Raft's
+ * State Machine Safety property).
  *
  * The request can also fail sooner. If an entry of term 4 is committed at offset 90, the batch can
- * never be committed, because terms never decrease along a log. So as soon as a new leader commits
- * its first entry, the requests fail whose batches are missing from the new leader's log.
+ * never be committed, because terms never decrease along a log. So if a new leader does not have
+ * the batch, the request fails as soon as that leader commits its first entry.
  *
  * The outcome is reported as unknown only if the request times out, or if the batch is idempotent
  * and this replica has lost contact with the others.
@@ -137,10 +137,10 @@ export class PendingAcks {
     let count = 0;
     while (count < waiting.length && isAtOrBefore(waiting[count]!.end, log.commitIndex)) count += 1;
     if (count === 0) return;
-    // A batch is acknowledged only when enough replicas have synced it. As an optimization, count
-    // just once how many replicas have synced up to the commit index, since each of them has all
-    // these batches. If a batch needs more replicas than that, `settleOne` counts the replicas for
-    // that batch.
+    // A batch is acknowledged only when enough replicas have synced it. A replica that has synced
+    // up to the commit index has all of these batches, so one count of those replicas usually works
+    // for every batch. If that count is too low for a batch, `settleOne` counts again at the
+    // batch's own end position.
     const syncedMin = log.replicasSyncedAt(log.commitIndex);
     const kept = waiting.splice(0, count).filter((ack) => !settleOne(ack, log, syncedMin));
     if (kept.length === 0) return;
@@ -223,12 +223,12 @@ function insertByEnd(waiting: PendingAck[], ack: PendingAck): void {
 }
 
 /**
- * Resolves or rejects the produce request for one batch. Call it only once the log is committed up
- * to the end of that batch. Returns false if the request must keep waiting, because too few
- * replicas have synced the batch.
+ * Resolves or rejects the produce request for one batch. The log must already be committed up to
+ * the end of that batch. Returns false if the request must keep waiting for more replicas to sync
+ * the batch.
  *
- * At least `syncedMin` replicas are known to have synced it. If that is enough, the replicas are
- * not counted again.
+ * `syncedMin` is a lower bound on the number of replicas that have synced the batch. The exact
+ * number is computed only if that bound is below the required number.
  */
 function settleOne(ack: PendingAck, log: CommittedLog, syncedMin: number | undefined): boolean {
   if (isBefore(ack.end, log.base.position)) {

@@ -214,9 +214,9 @@ export async function readKnownCommitted(
   if (replica.faultReason !== undefined || from < replica.log.logStartOffset || from >= before) {
     return undefined;
   }
-  // Leave the read to the leader if the producer state is ahead of the commit index. This can
-  // happen after a snapshot is installed. The producer state might then reflect transaction markers
-  // that have not reached this replica's log yet.
+  // Let the leader serve the read if this replica's producer state is ahead of its commit index, as
+  // can happen after a snapshot is installed. In that case, the producer state might show a
+  // transaction as ended although its marker is not in this replica's log yet.
   const isTableAhead = replica.producers?.isTrueAt(replica.commitIndex) === false;
   if (isTableAhead && !replica.producers.transactions.isEmpty) return undefined;
   try {
@@ -230,11 +230,12 @@ export async function readKnownCommitted(
 }
 
 /**
- * Reads the batches up to the offset `before` (exclusive). It omits batches that compaction has
- * emptied. Unless the reader asks for them, it also omits aborted batches and transaction markers.
+ * Reads the batches up to the offset `before` (exclusive). Batches that compaction has emptied are
+ * always filtered out. Aborted batches and transaction markers are filtered out unless the reader
+ * asks for them.
  *
- * If that leaves nothing, it returns one batch without records, because an empty response would
- * stall some clients forever.
+ * If every batch is filtered out, returns one empty batch that advances the reader's position. A
+ * response without any batch would stall some clients forever.
  */
 async function recordsBetween(
   replica: Replica,
@@ -304,8 +305,8 @@ export function isCutShort(result: ReadBatches, wanted: Omit<Wanted, 'bytesMax'>
 }
 
 /**
- * Waits briefly for a new leader to become ready for reads. It does not know its commit index until
- * one round trip and one sync after its election.
+ * Waits briefly for a new leader to become ready for reads. After an election, the leader needs one
+ * round trip and one disk sync to learn its commit index.
  */
 export function untilServing(replica: Replica): Promise<void> | undefined {
   if (!replica.isLeader || replica.isServing) return undefined;

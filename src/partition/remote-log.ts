@@ -8,8 +8,8 @@ import type { FoundTimestamp } from '../storage/reading/find-record-by-timestamp
 
 export interface RemoteLog {
   /**
-   * No archived record lies below this offset. It is 0 until the partition's archive manifest (its
-   * head) has been downloaded.
+   * The first offset in the archive. It is 0 until the partition's archive manifest has been
+   * downloaded.
    */
   readonly startOffset: number;
   /** Resolves when `startOffset` and `endOffset` are current, or rejects with a retriable error. */

@@ -1,6 +1,7 @@
 /**
- * What a replica needs: its options, the parts of the broker that it uses, and its observers. The
- * type parameter `Self` stands for the replica's own type.
+ * The types for creating a replica: its options, its dependencies on the rest of the broker, and
+ * its observers. Some callbacks receive the replica itself, and the type parameter `Self` is the
+ * type of that argument.
  */
 import type { NodeId, Term } from '../model/branded-id-and-offset-types.ts';
 import type { HardState, ReplicaId } from '../model/log-entry.ts';

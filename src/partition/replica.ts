@@ -253,7 +253,10 @@ export class Replica {
     if (this.isLeader) this.watchInSync();
   }
 
-  /** True if ticks would only advance timers (raft/quiescence.ts) and no producer is waiting. */
+  /**
+   * True if the replica is healthy and has nothing to do: no producer is waiting for an
+   * acknowledgment, and a Raft tick would only advance timers (raft/quiescence.ts).
+   */
   get isIdle(): boolean {
     return this.obstacle === undefined && this.acks.size === 0 && this.raft.isIdle;
   }
@@ -333,12 +336,11 @@ export class Replica {
   }
 
   /**
-   * Handles a retry of a batch that was already appended, by waiting until the original batch is
+   * Handles a retry of a batch that was already appended. Resolves when the original batch is
    * committed.
    *
-   * If retention has already deleted the original batch, this waits for the commit index to reach
-   * the start of the log. Everything before that point, including the original batch, is then
-   * committed.
+   * If retention has already deleted the original batch, this waits only until the commit index
+   * reaches the start of the log.
    */
   awaitWritten(
     batch: Pick<ProducedBatch, 'baseOffset' | 'count' | 'leaderEpoch'>,

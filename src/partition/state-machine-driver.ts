@@ -28,11 +28,11 @@ export interface ApplierModules {
   readonly log: Log;
   readonly stateMachine: StateMachine;
   /**
-   * Set only if an existing state machine is reused with a replacement log. It is the position up
-   * to which that state machine has already applied entries. Those entries are committed, so the
-   * new log cannot differ from them.
+   * The position up to which the state machine has already applied entries. Set only if the
+   * replica's log was replaced but its state machine was kept. The applied entries are committed,
+   * so the new log cannot contradict them.
    *
-   * The driver resumes from this position, unless the new log has a snapshot that is at least as
+   * Applying resumes from this position, unless the new log has a snapshot that is at least as
    * recent.
    */
   readonly before?: Position | undefined;
@@ -89,7 +89,10 @@ export class Applier {
     this.resume();
   }
 
-  /** True if committed entries are not being applied because they cannot be read. */
+  /**
+   * True if the state machine has stopped advancing because committed entries cannot be read from
+   * the log.
+   */
   get isStuck(): boolean {
     return !this.running && isBefore(this.appliedPosition, this.target);
   }

@@ -63,8 +63,8 @@ export class Uncommitted {
   }
 
   /**
-   * The number of bytes that are uncommitted or not synced yet. Both counts measure back from the
-   * end of the log, so they overlap, and the total is the larger of the two.
+   * The number of bytes that are uncommitted or not synced yet. Both ranges end at the end of the
+   * log, so the larger one contains the smaller one.
    */
   private get bytes(): number {
     return Math.max(this.total, this.modules.log.unsyncedBytes);

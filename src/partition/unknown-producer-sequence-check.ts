@@ -26,9 +26,9 @@ interface FirstSeen {
  */
 const SEEN_MAX = 1000;
 /**
- * Once a previously unknown producer has written this many records, the leader forgets the
- * producer's first sequence number. The leader needs that number only to reject delayed batches
- * with a lower sequence, and by then none can still be in flight.
+ * The leader remembers the first sequence number of an unknown producer, so that it can reject
+ * delayed batches with a lower sequence. It forgets that number after the producer has written this
+ * many records, because no such batch can still be in flight by then.
  */
 const RECORDS_OPEN_MAX = 2 ** 24;
 
@@ -82,7 +82,10 @@ export class UnknownProducers {
   }
 }
 
-/** Sequence numbers wrap around, so `sequence` is before `other` if it is less than half the range behind. */
+/**
+ * Returns true if `sequence` comes before `other`. Sequence numbers wrap around, so a number counts
+ * as earlier only if it is behind by less than half of their range.
+ */
 function isBefore(sequence: number, other: number): boolean {
   const behind = (other - sequence + SEQUENCE_COUNT) % SEQUENCE_COUNT;
   return behind > 0 && behind < SEQUENCE_COUNT / 2;

@@ -1,4 +1,4 @@
-/** Callers that wait until the state machine has applied the log up to a position. */
+/** Lets callers wait until the state machine has applied the log up to a given position. */
 import type { BrokerError } from '../model/errors.ts';
 import { isAtOrBefore, type Position } from '../model/log-position.ts';
 

@@ -20,8 +20,10 @@ export interface Disk {
    */
   open(path: string, mode: OpenMode): Promise<DiskFile>;
   /**
-   * Atomic; replaces the target. On Windows it fails if the target, or a file in a renamed
-   * directory, stays open for several seconds.
+   * Renames a file or directory atomically, and replaces the target if it exists.
+   *
+   * On Windows, an open file blocks the rename if it is the target or is inside the directory being
+   * renamed. The call fails if that file stays open for several seconds.
    */
   rename(from: string, to: string): Promise<void>;
   /**
@@ -29,7 +31,10 @@ export interface Disk {
    * them to be closed, and fails after several seconds.
    */
   remove(path: string): Promise<void>;
-  /** Deletes an empty directory. If it is not empty, this is a DiskFault of kind io. */
+  /**
+   * Deletes an empty directory. Rejects with a DiskFault of kind `io` if the directory is not
+   * empty.
+   */
   removeDirectory(path: string): Promise<void>;
   syncDirectory(path: string): Promise<void>;
   /**

@@ -106,7 +106,7 @@ export class Condition {
     });
   }
 
-  /** Checks the waiters in the order in which they arrived. */
+  /** Wakes each waiter whose condition is met, in the order in which they started waiting. */
   notifyAll(): void {
     for (const check of this.waiters) check();
   }

@@ -23,8 +23,8 @@ export class BackwardWriter {
   private at = BUFFER_BYTES;
 
   /**
-   * The number of bytes written so far. Read it before writing a message's fields, and pass it to
-   * `message` as `end`.
+   * The number of bytes written so far. To write a nested message, save this value, write the
+   * fields, and then pass the saved value to the `message` method.
    */
   get length(): number {
     return this.buffer.length - this.at;

@@ -193,9 +193,10 @@ interface FrameStart {
 }
 
 /**
- * Writes the same bytes as the generated protobuf code, but leaves the records as separate chunks.
- * Copying 64 KiB of records takes 48 microseconds, whereas writing only the header takes 0.7
- * microseconds.
+ * Encodes a frame without copying its records, which are returned as separate chunks after the
+ * header. The bytes are the same as those that the generated protobuf code would write.
+ *
+ * Encoding the header takes 0.7 microseconds. Copying 64 KiB of records would take 48 microseconds.
  */
 function withRecords(start: FrameStart, records: readonly Uint8Array[]): Uint8Array[] {
   const size = records.reduce((sum, chunk) => sum + chunk.length, 0);

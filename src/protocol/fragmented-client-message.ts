@@ -23,7 +23,7 @@ export interface ClientMessage {
   readonly size: number;
   /** Throws MalformedBytes. */
   envelope(): Envelope;
-  /** Throws MalformedBytes. */
+  /** Decodes the whole message. Throws MalformedBytes if the message is invalid. */
   decode(): ClientFrame;
 }
 
@@ -65,9 +65,9 @@ interface ProduceStart {
 }
 
 /**
- * Parses the first fragment (`head`) of a produce request whose records are in a second fragment of
- * `recordBytes` bytes. Returns undefined if the message is not a produce request, or if it is split
- * anywhere else.
+ * Parses `head`, the first of a message's two fragments. The message must be a produce request
+ * whose second fragment contains exactly its records (`recordBytes` bytes). Returns undefined for
+ * any other message.
  */
 function startOfProduce(head: Uint8Array, recordBytes: number): ProduceStart | undefined {
   try {

@@ -32,9 +32,10 @@ export interface SplitFrame {
 const writer = new BackwardWriter();
 
 /**
- * Returns the frame as chunks, without copying the payloads. If `writeMessages` is given, it
- * encodes the header's `messages` field in place of `header.messages`. It must write back to front,
- * because it uses a `BackwardWriter`.
+ * Encodes a frame and returns it as a list of chunks. The payloads are not copied.
+ *
+ * A caller can pass `writeMessages` to encode the header's `messages` field itself. That callback
+ * must write the last byte first, as `BackwardWriter` requires.
  */
 export function joinFrame(
   header: PeerHeader | undefined,

@@ -27,7 +27,7 @@ export interface Probe {
    * response arrives, each heartbeat resends the probe without its entries.
    */
   isOutstanding: boolean;
-  /** The entries in the outstanding probe. */
+  /** The range of log entries that was sent in the probe that is awaiting a response. */
   carried: LogRange | undefined;
 }
 
@@ -59,9 +59,9 @@ export interface Peer {
   matchIndex: Position;
   progress: Progress;
   /**
-   * The highest commit index that the leader has sent to this peer. For each message, the value is
-   * capped at the end of that message's entries, because the peer does not commit beyond that
-   * point.
+   * The highest commit index that this peer can have learned from the leader's messages. For
+   * example, if a message carries commit index 10 but its entries end at 7, the peer can only
+   * commit up to 7, so the message counts as 7.
    */
   commitSent: Position;
   /**
@@ -80,9 +80,9 @@ export interface Peer {
    */
   ticksSinceCaughtUp: number;
   /**
-   * The position that the peer is trying to catch up to: the end of the leader's log as of `ticks`
-   * ticks ago. Once the peer reaches that position, it is considered to have been caught up `ticks`
-   * ticks ago (see `ticksSinceCaughtUp`).
+   * An earlier end position of the leader's log, and how many ticks ago it was recorded. This is
+   * used to compute `ticksSinceCaughtUp`. For example, suppose that the log ended at offset 100
+   * three ticks ago. If the peer reaches offset 100 now, it is at most three ticks behind.
    */
   readonly target: { position: Position; ticks: number };
   /** The latest ReadIndex round that the peer confirmed. */
@@ -129,8 +129,9 @@ export function probeFrom(nextIndex: Position): Probe {
 }
 
 /**
- * Creates the `replicate` state. If the entries in `sent` extend beyond `matchIndex`, they remain
- * in flight.
+ * Creates the `replicate` state for a follower whose log matches up to `matchIndex`. `sent` is the
+ * range of entries that the last probe carried. If the follower has not acknowledged that whole
+ * range yet, the range counts as in flight and is not sent again.
  */
 export function replicateFrom(matchIndex: Position, sent: LogRange | undefined): Replicate {
   const isInFlight = sent !== undefined && isBefore(matchIndex, sent.end);
@@ -150,7 +151,10 @@ export function noteSent(progress: Replicate, sent: LogRange): void {
   progress.nextIndex = sent.end;
 }
 
-/** Returns how many bytes are no longer in flight. */
+/**
+ * Removes the entries up to `matchIndex` from the in-flight list, and returns their total size in
+ * bytes.
+ */
 export function noteAcknowledged(progress: Replicate, matchIndex: Position): number {
   const before = progress.inflightBytes;
   while (progress.inflight.length > 0 && isAtOrBefore(progress.inflight[0]!.end, matchIndex)) {

@@ -98,13 +98,14 @@ function handleRejection(raft: RaftState, peer: Peer, refused: Rejection): void 
 }
 
 /**
- * Moves nextIndex back after a rejection (Raft 5.3). The follower's response includes a hint: a log
- * position and a term. The leader goes back to its last entry that ends at or before that position
- * and has that term or an older one. This takes about one round trip per term, rather than one per
- * entry.
+ * Moves nextIndex back after a follower has rejected AppendEntries (Raft 5.3).
  *
- * If the hinted position is in the middle of one of the leader's entries, it must be rounded down
- * to the start of that entry. Otherwise, the search might never end.
+ * The rejection carries a hint, such as position 40 and term 3. The leader then goes back to its
+ * last entry that ends at or before 40 and has a term of 3 or lower. Finding the point where the
+ * logs match therefore takes about one round trip per term, not one per entry.
+ *
+ * If the hint points into the middle of one of the leader's entries, it must be rounded down to the
+ * start of that entry. Otherwise, the search might never end.
  */
 function backtrack(raft: RaftState, peer: Peer, refused: Rejection): void {
   const { hint } = refused;

@@ -19,12 +19,12 @@ export function transferRequested(raft: RaftState, to: NodeId): void {
 }
 
 /**
- * Transfers leadership away from a leader whose disk is full. That leader rejects writes but still
- * serves reads, so it remains the leader until another server can accept writes.
+ * Transfers leadership away from a leader whose disk is full. Until another server can accept
+ * writes, the leader stays in place and keeps serving reads.
  *
- * The leader first appends one more entry and waits for a majority to sync it, because a server
- * that has not written recently may not know that its own disk is full. It then picks the transfer
- * target round-robin from the voters with free space.
+ * A follower might not know that its own disk is full until it tries to write. So the leader first
+ * appends one more entry, and waits for a majority to sync it. It then picks the new leader
+ * round-robin from the voters that have free space.
  */
 export function offerLeadership(raft: RaftState, leader: Leader): void {
   if (raft.hasRoom || raft.transfer !== undefined || leader.isLeaving) return;

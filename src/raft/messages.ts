@@ -1,7 +1,9 @@
 /**
- * The messages between two members of a Raft group. They use the names from the Raft paper, but log
- * positions replace the paper's indexes. A position is the boundary between two entries. It
- * therefore serves both as prevLogIndex (the field `prev`) and as nextIndex.
+ * The messages between two members of a Raft group. Their field names come from the Raft paper.
+ *
+ * Where the paper uses a log index, these messages use a position, which is the boundary between
+ * two entries. For example, the position between entries A and B can mean both "A is the previous
+ * entry" (prevLogIndex) and "B is the next entry to send" (nextIndex).
  */
 import type { NodeId, Offset, Term } from '../model/branded-id-and-offset-types.ts';
 import type { LogBase, LogEntry } from '../model/log-entry.ts';
@@ -114,8 +116,8 @@ export interface Envelope {
 }
 
 /**
- * Copies the fields one by one, because object spread costs microseconds and this runs for every
- * batch.
+ * Returns a copy of the AppendEntries request with `entries` added. The fields are copied one by
+ * one, because this runs for every batch and an object spread would cost microseconds each time.
  */
 export function withEntries(
   request: Omit<AppendEntriesRequest, 'entries' | 'deletedBefore'>,

@@ -10,8 +10,8 @@ export interface RaftOptions {
    */
   readonly drawElectionTicks: () => number;
   /**
-   * A leader that this server has heard from within this many ticks is considered alive, so other
-   * candidates get no vote (leader stickiness). Default 30.
+   * The lower bound of the randomized election timeout. After a message from the leader, a server
+   * rejects vote requests for this many ticks (leader stickiness). Default 30.
    */
   readonly electionTicksMin?: number;
   /**
@@ -41,8 +41,8 @@ export interface RaftOptions {
    */
   readonly sendsCommitsEagerly?: boolean;
   /**
-   * Receives trace events, which tests use for golden traces and coverage. If it is not set, the
-   * events are not created at all.
+   * Receives trace events. Tests compare them with stored traces, and use them to see which code
+   * branches ran. If this option is not set, no events are created.
    */
   readonly trace?: (event: TraceEvent) => void;
 }

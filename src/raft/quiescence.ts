@@ -41,9 +41,9 @@ function isIdleLeader(raft: RaftState, leader: Leader): boolean {
 /**
  * Advances the timers by the `ticks` that the replica missed while it was idle.
  *
- * The host exchanges heartbeats on behalf of idle replicas. `ticksSinceIdleHeartbeat` returns how
- * long ago the last one was. On a leader, that is the last heartbeat that the follower accepted. On
- * a follower, it is the last one that the leader sent.
+ * The host keeps exchanging heartbeats on behalf of idle replicas, and those count as contact.
+ * `ticksSinceIdleHeartbeat(peer)` returns the ticks since the last successful heartbeat between
+ * this replica and `peer`.
  */
 export function catchUpTimers(
   raft: RaftState,

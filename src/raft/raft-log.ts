@@ -39,8 +39,8 @@ export class RaftLog {
   configurations: ConfigurationHistory;
   private readonly index: LogIndex;
   /**
-   * The position up to which the host's `LogIndex` matches this log. Later entries are tracked in
-   * `recent`.
+   * Entries up to this position have been passed to the storage layer, and can be looked up in
+   * `index`. Later entries are tracked in `recent`.
    */
   private handedOver: Position;
   /**

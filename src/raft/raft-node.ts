@@ -1,10 +1,14 @@
 /**
- * One server of one Raft group, without I/O, clock or randomness: `step(input)` changes the state and collects effects,
- * `drain()` returns them. This class only selects the rule for an input. Each rule has its own file:
+ * One server of one Raft group. It does no I/O and uses no clock or randomness. `step(input)`
+ * updates the state and collects the resulting effects, and `drain()` returns those effects.
  *
- * tick.ts, request-vote.ts, send-append-entries.ts (leader), handle-append-entries-request.ts (follower),
- * handle-append-entries-response.ts, advance-commit-index.ts, install-snapshot.ts, read-index.ts, leadership-transfer.ts,
- * membership.ts, learner-throttle.ts, quiescence.ts, disk-backpressure.ts
+ * This class only dispatches each input to the Raft rule that handles it. Each rule has its own
+ * file:
+ *
+ * tick.ts, request-vote.ts, send-append-entries.ts (leader), handle-append-entries-request.ts
+ * (follower), handle-append-entries-response.ts, advance-commit-index.ts, install-snapshot.ts,
+ * read-index.ts, leadership-transfer.ts, membership.ts, learner-throttle.ts, quiescence.ts,
+ * disk-backpressure.ts
  *
  * docs/internals/raft.md describes where and why Flotilla differs from the paper.
  */

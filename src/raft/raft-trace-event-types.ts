@@ -21,7 +21,9 @@ export type RecordedEvent =
   /** A free-text description of an event. */
   | { readonly kind: 'note'; readonly atMs: number; readonly text: string };
 
-/** The state of a server from this moment on. */
+/**
+ * A server's Raft state as of `atMs`. It stays valid until the next state event for that server.
+ */
 export interface RecordedState {
   readonly kind: 'state';
   readonly atMs: number;

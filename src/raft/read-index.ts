@@ -24,9 +24,8 @@ export function readRequested(raft: RaftState, id: number): void {
 }
 
 /**
- * Starts a ReadIndex round for all waiting reads by sending heartbeats, unless a round has already
- * started in this tick. Called each time the broker collects the Raft state machine's pending
- * output.
+ * Sends heartbeats to confirm this server's leadership for all waiting reads. At most one such
+ * round starts per tick. `drain()` in raft-node.ts calls this function.
  */
 export function startReadRound(raft: RaftState): void {
   const { role } = raft;

@@ -42,8 +42,8 @@ export interface CompactionRules {
   /** Records at or after this offset are left unchanged. */
   readonly before: number;
   /**
-   * Returns the offset of the newest record with this key, if known. The key is `bytes[keyStart,
-   * keyEnd)`.
+   * Returns the offset of the newest record with a given key, or undefined if that is not known.
+   * The key is the part of `bytes` from `keyStart` up to, but not including, `keyEnd`.
    */
   readonly newestOf: (bytes: Uint8Array, keyStart: number, keyEnd: number) => number | undefined;
   /** Tombstones whose delete horizon is at or before this time may be removed. */
@@ -69,9 +69,9 @@ export interface CompactionRules {
    */
   readonly isAborted?: (baseOffset: number) => boolean;
   /**
-   * True if compaction must keep this transaction marker, because a stored snapshot of the
-   * partition's transaction state may depend on it. If this callback is omitted, no marker is
-   * considered needed.
+   * Returns true if compaction must keep this transaction marker. A stored snapshot might list the
+   * transaction as open, and a replica that loads the snapshot needs the marker to see it end.
+   * Defaults to false for every marker.
    */
   readonly isMarkerNeeded?: (producerId: number, baseOffset: number) => boolean;
   /**
@@ -100,8 +100,10 @@ export interface CompactedBatch {
 }
 
 /**
- * Compacts `batch`, which must be complete and uncorrupted. If its records cannot be decoded, the
- * batch is kept. Keeping it is safe, because no consumer can read a stale value from it.
+ * Compacts `batch`, which must be complete and uncorrupted.
+ *
+ * If its records cannot be decoded, the batch is kept unchanged. That is safe because consumers
+ * cannot decode the records either, so they never read a stale value from the batch.
  */
 export async function compactBatch(
   batch: Uint8Array,
@@ -118,7 +120,10 @@ export async function compactBatch(
   return { bytes: rules.isRemembered(baseOffset) ? headerOf(batch) : undefined };
 }
 
-/** Keeps only the header, so that a producer's retry is still detected as a duplicate. */
+/**
+ * Returns the batch without its records. The header is kept so that the broker can still detect a
+ * producer's retry of this batch as a duplicate.
+ */
 function headerOf(batch: Uint8Array): Uint8Array {
   const left = { compression: 0, recordsCount: 0, maxTimestamp: NONE, horizonMs: undefined };
   return outsideTransaction(writeCompactedBatch(batch, new Uint8Array(), left));

@@ -133,9 +133,9 @@ export class BatchBuilder {
   }
 
   /**
-   * Returns the appended records as a batch with base offset 0. The caller owns the bytes, and the
-   * builder is ready for the next batch. The parameter `of` supplies the producer identity if the
-   * identity was not known when the builder was created.
+   * Returns the appended records as a batch with base offset 0, and resets the builder for the next
+   * batch. The caller owns the returned bytes. Pass `of` if the producer id and epoch were not
+   * known when the builder was created.
    */
   finish(of?: BatchProducer): Uint8Array {
     invariant(this.recordsCount > 0, 'a batch has at least one record');

@@ -29,8 +29,8 @@ export const CONTROL_BIT = 0x20;
 export const DELETE_HORIZON_BIT = 0x40;
 
 /**
- * Kafka's -1: the producer id, epoch and sequence of a non-idempotent batch, and also "no
- * timestamp".
+ * The value that Kafka uses for an absent field. A non-idempotent batch has it as its producer id,
+ * epoch and sequence. In a timestamp field, it means that there is no timestamp.
  */
 export const NONE = -1;
 

@@ -72,7 +72,10 @@ export function installBackgroundCodec(id: CompressionId, codec: BackgroundCodec
   backgroundCodecs.set(id, codec);
 }
 
-/** For tests. A simulation in the same process must not wait for real threads. */
+/**
+ * Uninstalls the codecs that run on other threads. Tests call this so that a simulation, which runs
+ * in virtual time, never has to wait for a real thread.
+ */
 export function removeBackgroundCodecs(): void {
   backgroundCodecs.clear();
 }

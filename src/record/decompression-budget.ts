@@ -19,9 +19,9 @@ export const READ_BYTES_MAX = 16 * MIB;
  */
 const SMALL_BYTES_MAX = MIB;
 /**
- * If at least this much of the budget is left, a batch is allowed to decompress to the full 16 MiB
- * (see `wholeBytesMax`). For example, a 16 MiB batch takes a budget of 12 MiB down to -4 MiB. Later
- * large batches must then wait for the budget to refill.
+ * The remaining budget that a batch needs in order to be allowed the full 16 MiB (see
+ * `wholeBytesMax`). The budget can therefore go negative: a 16 MiB batch takes it from 12 MiB to -4
+ * MiB. Later large batches must wait until it has refilled.
  */
 const ENOUGH_BYTES = 12 * MIB;
 

@@ -4,7 +4,7 @@ import type { RecordView } from './iterate-records.ts';
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** The key or value as decoded with its schema, as UTF-8 JSON text. */
+/** A record's key and value after schema decoding. Each is JSON text, encoded as UTF-8. */
 type Decoded = { readonly key?: Uint8Array; readonly value?: Uint8Array };
 
 /**

@@ -67,8 +67,8 @@ export class OpenBatch {
   }
 
   /**
-   * Returns a batch with at least the records at these ascending offsets. It is never larger than
-   * the original batch.
+   * Returns a batch that contains only the records at `offsets`, which must be in ascending order.
+   * Falls back to the whole original batch if that is smaller or cannot be decoded.
    */
   cut(offsets: readonly number[]): Uint8Array {
     const only = offsets.length < this.count ? this.only(offsets, this.bytes.length) : undefined;

@@ -73,20 +73,20 @@ export class RemoteStream {
   }
 
   /**
-   * Makes the caller the stream's writer, which fences the previous writer. Returns a function that
-   * appends to the stream. The takeover fails and returns undefined if someone else has written
-   * after `offset`.
+   * Makes the caller the stream's only writer, and fences the previous writer. Returns a function
+   * that appends to the stream. Returns undefined if the takeover failed because another writer has
+   * already appended after `offset`.
    */
   async takeOver(claim: Claim, offset: string): Promise<Append | undefined> {
     const headers = producerHeaders(claim, 0, offset);
     const body = JSON.stringify([claim]);
     const { status, wasRetried } = await this.send({ method: 'POST', headers, body }, [409, 412]);
-    // After status 204 (duplicate) or a retry, we do not know whether our takeover succeeded. Read
-    // the stream to see whose claim was stored.
+    // After status 204 (duplicate) or a retry, the outcome is unknown, so read the stream to see
+    // whose claim was stored.
     //
-    // Two writers that take over at the same time use the same epoch and sequence number, so the
-    // stored claim could be the other writer's. It could also be ours even though we sent it only
-    // once, because the broker retries appends after a failover.
+    // A 204 can mean that another writer won, because two writers that take over at the same time
+    // use the same epoch and sequence number. It can also mean that this writer won, and that the
+    // broker itself retried the append after a failover.
     const isUnclear = status === 204 || wasRetried;
     const hasWon = status === 200 || (isUnclear && startsWith(await this.read(offset), claim));
     return hasWon ? this.appender(claim, 1, offset) : undefined;
@@ -131,7 +131,8 @@ export class RemoteStream {
     expected: readonly number[],
     query = '',
   ): Promise<BrokerResponse> {
-    // Slashes are encoded too, or else fetch would resolve a ".." in the name.
+    // Encode the slashes in the stream name. Otherwise, `fetch` would treat a name such as `a/../b`
+    // as a path and shorten it to `b`.
     const path = `/v1/stream/${encodeURIComponent(this.name)}${query}`;
     const response = await this.brokers.send(path, request);
     const { status, headers, body } = response;

@@ -1,4 +1,7 @@
-/** Sends HTTP requests to one broker, and fails over to the next. Every request must be safe to retry. */
+/**
+ * An HTTP client that sends its requests to one broker. If a request fails, the client retries it
+ * on the next broker in the list. So every request must be safe to retry.
+ */
 import { listenForAbort } from '../base/abort-signal-listeners.ts';
 import { backoffMs, sleep } from '../platform/sleep-timeout-backoff.ts';
 import type { Clock } from '../platform/clock.ts';

@@ -51,8 +51,9 @@ export function createResumableStreamContext(
     try {
       waitUntil?.(written);
     } catch (error) {
-      // The serverless platform's `waitUntil` can throw when it is called outside an HTTP request.
-      // That can happen when a reader takes over from an unresponsive writer.
+      // The serverless platform's `waitUntil` can throw outside an HTTP request. This code can run
+      // outside a request when a reader takes over writing because the original writer has stopped
+      // responding.
       onError(error);
     }
   }

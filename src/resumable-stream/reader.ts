@@ -76,9 +76,10 @@ async function* readChunks(
 }
 
 /**
- * Waits up to `waitMs` for new data after `offset`. If none arrives, it reads the stream one last
- * time. An empty result therefore means that nothing was written, and not merely that the broker
- * was unreachable.
+ * Waits up to `waitMs` for new data after `offset`.
+ *
+ * The wait could time out just because the broker is unreachable. So after a timeout, this reads
+ * the stream once more. If that read is empty too, nothing was written.
  */
 async function waitForPage(
   stream: RemoteStream,

@@ -7,9 +7,9 @@ import { timers } from './http-client-with-failover.ts';
 import type { Append, Message } from './durable-stream-client.ts';
 
 /**
- * The writer pauses its source when a batch reaches this many characters. A batch always stays
- * below twice this size, so it fits in the default `max.message.bytes` even if JSON escapes every
- * character.
+ * The writer stops reading its source when a batch reaches this many characters. The last chunk can
+ * push the batch over this limit, but never to twice the limit. Such a batch fits in the default
+ * `max.message.bytes`, even if JSON escapes every character.
  */
 const BATCH_CHARACTERS = 64 * 1024;
 const BATCH_CHUNKS_MAX = 4096;
@@ -17,7 +17,10 @@ const BATCH_CHUNKS_MAX = 4096;
 const BATCH_INTERVAL_MS = 20;
 const HEARTBEATS_PER_TIMEOUT = 4;
 
-/** Resolves when the stream is closed. If the source fails, the stream is closed as failed first. */
+/**
+ * Resolves once all of `source` is written and the durable stream is closed. If `source` fails,
+ * this appends a `failed` message, closes the stream, and then rejects with the source's error.
+ */
 export async function writeStream(
   append: Append,
   source: ReadableStreamDefaultReader<string>,

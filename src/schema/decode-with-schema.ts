@@ -1,4 +1,7 @@
-/** Decodes one key or value that a serializer for a schema registry has written. */
+/**
+ * Decodes a record key or value that was written by a Schema Registry serializer (Avro, Protobuf or
+ * JSON).
+ */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import { readAvro } from './avro.ts';
 import { GUID_BYTES, NUMBER_ID_BYTES } from './schema-id-framing.ts';

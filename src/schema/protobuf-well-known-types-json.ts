@@ -1,4 +1,7 @@
-/** Messages that have a JSON form of their own: Protobuf's well-known types, and Confluent's decimal. */
+/**
+ * Converts the Protobuf types that have a special JSON representation. These are the well-known
+ * types, such as Timestamp and Duration, and Confluent's Decimal.
+ */
 import { dateTimeText, decimalText } from './format-times-decimals-and-uuids.ts';
 import type { Shown } from './varint-and-number-decoding.ts';
 
@@ -56,8 +59,9 @@ export const KNOWN_TYPES: ReadonlyMap<string, Show> = new Map<string, Show>([
 ]);
 
 /**
- * Converts a message with `seconds` and `nanos` fields to nanoseconds. Returns undefined if a
- * schema has redefined the type with other fields, or if the value is far out of range.
+ * Converts a Timestamp or Duration message to nanoseconds. Returns undefined unless its `seconds`
+ * and `nanos` fields are integers. That check fails if a value is too large for a JavaScript
+ * number, or if the schema defines the type with different fields.
  */
 function nanosOf({ value }: KnownMessage): bigint | undefined {
   const [seconds, nanos] = [value(1) ?? 0, value(2) ?? 0];

@@ -47,8 +47,9 @@ export interface MessageNode {
   readonly name: string;
   readonly messages: readonly MessageNode[];
   /**
-   * True if the message has Protobuf's `map_entry` option, which marks it as the key-value pair of
-   * a map field. It is skipped when looking up the message type of a record.
+   * True if this message type has Protobuf's `map_entry` option, which means that it represents one
+   * key-value pair of a map field. The decoder skips such types when it looks up a record's message
+   * type by index.
    */
   readonly isMapEntry?: boolean;
 }

@@ -1,7 +1,9 @@
 /**
- * Locates the schema id, which Confluent's serializers put either before the data or in a record
- * header. The id is encoded as the byte 0 followed by a 32-bit number or, in a header only, as the
- * byte 1 followed by a GUID. For Protobuf, the message indexes follow the id.
+ * Finds the schema id of a record's key or value. Confluent's serializers put the id either before
+ * the data or in a record header.
+ *
+ * The id is the byte 0 followed by a 32-bit number. A header can also hold another form: the byte 1
+ * followed by a GUID. For Protobuf, the message indexes follow the id.
  */
 
 export type RecordPart = 'key' | 'value';

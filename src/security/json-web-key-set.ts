@@ -100,9 +100,8 @@ export class KeySet {
     await this.reading;
     const pauseMs = RELOAD_INTERVAL_MS_MIN - this.passedSince(this.triedAtMs);
     if (pauseMs > 0) await sleep(this.modules.clock, pauseMs);
-    // Another reload might have started during the pause. A token that arrived after that start
-    // could name a key that the reload misses. So wait for that reload to finish, and then start a
-    // new one.
+    // Another reload might have started during the pause. It would miss any key that is published
+    // after it started. So wait for it to finish, and then start a new reload.
     await this.reading;
     this.nextReading = undefined;
     return this.readNow();

@@ -19,7 +19,10 @@ export type CheckToken = (token: string) => Promise<Identity>;
  * characters.
  */
 const SEPARATOR = '\u0001';
-/** Matches the GS2 header of a SASL OAUTHBEARER message, which may contain an authorization id. */
+/**
+ * Matches the first field of an OAUTHBEARER message (the GS2 header), such as `n,,` or
+ * `n,a=alice,`. The optional `a=` part is the authorization id.
+ */
 const HEADER = /^[ny],(?:a=([^,]*))?,$/i;
 const TOKEN = /^auth=bearer +([\w.~+/-]+=*) *$/i;
 

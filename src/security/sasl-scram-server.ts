@@ -19,8 +19,8 @@ interface ExchangeState {
   readonly header: string;
   readonly nonce: string;
   /**
-   * The start of the text that the proof signs: the client's first message without its header,
-   * followed by the server's reply.
+   * The first two parts of SCRAM's AuthMessage, which is the text that the client signs: the
+   * client's first message without its header, and the server's first message.
    */
   readonly messages: string;
 }

@@ -44,12 +44,11 @@ export interface Opened {
    */
   readonly state: Uint8Array | undefined;
   /**
-   * Why the group should read this partition from the beginning, or undefined if there is no reason
-   * to.
+   * Set if the group should read this partition from the beginning. The value gives the reason:
    *
-   * - `start`: the partition was added after the group subscribed. This always applies.
-   * - `wished-start`: a member subscribed with `fromBeginning`. The group's config can override
-   * this.
+   * - `start`: the partition was added after the group subscribed. The group's config is ignored.
+   * - `wished-start`: a member subscribed with `fromBeginning`. The group's config takes
+   * precedence.
    */
   readonly begins: 'start' | 'wished-start' | undefined;
 }
@@ -81,7 +80,7 @@ export function encodeCall(call: CoordinatorCall): Uint8Array {
   return finish({ write: { writes } });
 }
 
-/** Throws MalformedBytes. */
+/** Decodes a call to the coordinator. Throws MalformedBytes if the bytes are invalid. */
 export function decodeCall(bytes: Uint8Array): CoordinatorCall {
   const { request, open, write } = guarded('a share call', () => WireCall.decode(bytes));
   if (open) return { kind: 'open', ...idOf(open) };

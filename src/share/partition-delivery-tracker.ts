@@ -6,17 +6,16 @@
  *       ^            |-------> archiving --dead letter--> finished
  *       +- delayed <-+ release, end of the lock or of the connection
  *
- * The tracker holds only the unfinished records, and limits their number. So one slow record does
- * not stall the partition. In Kafka it does, because delivery stops 2,000 records after the first
- * unfinished one.
+ * The tracker limits only the number of unfinished records, so one slow record does not stall the
+ * partition. (Kafka stops delivering 2,000 records after the first unfinished one.)
  *
- * Acquiring a record needs no write, because a delivery attempt is counted only when it ends. The
- * record is redelivered only after the new count is stored, so the attempt number never goes down
- * after a leader change.
+ * A delivery attempt is counted when it ends, so acquiring a record needs no write. The new count
+ * is stored before the record is redelivered, so a leader change never lowers the attempt number.
+ * Retry delays are stored too.
  *
- * Retry delays are stored too. Record locks are stored only for members that fetch with
- * `keepsLocks` (api/share/requests.ts). If such a member's connection closes or the leader changes,
- * its locks become "detached": they stay valid for a short time so that the member can renew them.
+ * Record locks are stored only for members that fetch with `keepsLocks` (api/share/requests.ts). If
+ * such a member disconnects or the leader changes, the member has a short time to renew its locks.
+ * During that time, the locks are called "detached".
  */
 import { invariant } from '../base/invariant.ts';
 import { BrokerError } from '../model/errors.ts';
@@ -51,11 +50,11 @@ export interface Lease {
    */
   readonly isKept?: boolean | undefined;
   /**
-   * If true, this delivery does not count as an attempt until the member renews the lock.
+   * If true, this delivery counts as an attempt only after the member has renewed the lock.
    *
-   * This is set for the last attempt of a record that is suspected of crashing consumers. The
-   * member processes such a record only after all its other records. If the lock expires in the
-   * meantime, the record must not lose its last attempt.
+   * This is set when a record is on its last attempt. Such a record might be crashing consumers, so
+   * the member finishes all its other records first. The lock can expire during that wait, and the
+   * record would then use up its last attempt without being processed.
    */
   readonly isProvisional?: boolean | undefined;
   /**
@@ -176,8 +175,8 @@ export class Delivery {
   }
 
   /**
-   * Whether the limit on unfinished records allows acquiring a record that has never been
-   * delivered.
+   * True if the number of unfinished records is below its limit, so that another record can be
+   * acquired for its first delivery.
    */
   get hasRoom(): boolean {
     const { unfinishedMax, delayedMax } = this.modules.rules();
@@ -354,8 +353,8 @@ export class Delivery {
   }
 
   /**
-   * Releases the records of a fetch response that never reached the member. Their delivery attempt
-   * is not counted.
+   * Makes records available again if they were acquired for a fetch whose response never reached
+   * the member. This does not count as a delivery attempt.
    */
   takeBack(holder: Lease['holder'], serial: number): void {
     for (const [offset, entry] of this.entries) {
@@ -376,8 +375,9 @@ export class Delivery {
   }
 
   /**
-   * Returns the delivery state to persist. The next leader redelivers an acquired record
-   * immediately, unless the member that holds it fetched with `keepsLocks`.
+   * Returns the delivery state to persist. A record's lock is included only if its member fetched
+   * with `keepsLocks`. After a leader change, all other acquired records are redelivered
+   * immediately.
    */
   toStored(): StoredDelivery {
     const unfinished: { -readonly [Field in keyof StoredRange]: StoredRange[Field] }[] = [];

@@ -83,9 +83,9 @@ export class FetchBudget {
 
   private sizeFor(attempts: number): number {
     const { recordsMax, aheadMax = 0, attemptsMax } = this.limits;
-    // If the consumer crashes, its prefetched records can lose a delivery attempt without having
-    // been processed. So prefetch `aheadMax` extra records only if each record gets more than one
-    // attempt.
+    // Allow `aheadMax` extra records for prefetching only if records get more than one delivery
+    // attempt. If the consumer crashes, a prefetched record can lose an attempt without having been
+    // processed, and that must not be its only attempt.
     if (attempts === 0) return attemptsMax > 1 ? recordsMax + aheadMax : recordsMax;
     if (attempts + 1 >= attemptsMax) return 1;
     const halvings = attempts - Math.max(2, Math.ceil(attemptsMax / 2)) + 1;

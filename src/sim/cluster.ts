@@ -71,12 +71,15 @@ export interface SimClusterOptions {
   readonly archiveOf?: (id: number) => CreateArchive;
 }
 
-/** The data directory of every broker, on its own disk. */
+/**
+ * The path of the data directory. All brokers use the same path, because each has its own simulated
+ * disk.
+ */
 export const DATA_DIRECTORY = '/data';
 const PEER_PORT = 9090;
 /**
- * The first peer port for brokers that change their address. It is far from the gateway ports, so
- * they cannot collide.
+ * When a broker changes its address, it gets a new peer port above this number. The number is far
+ * from the client listeners' ports, so that the ports do not collide.
  */
 const FIRST_NEW_PORT = 20_000;
 /**

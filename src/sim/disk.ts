@@ -303,7 +303,10 @@ export class SimDisk implements Disk {
     this.engine.slowUs = range && [Math.ceil(range[0] * 1000), Math.ceil(range[1] * 1000)];
   }
 
-  /** Operations continue, but their callers are not notified until `resume`. */
+  /**
+   * Holds back completion callbacks until `resume` is called. The disk operations themselves keep
+   * running.
+   */
   suspend(): void {
     this.engine.lifetime.suspend();
   }
@@ -410,7 +413,9 @@ export class SimDisk implements Disk {
     return node;
   }
 
-  /** Frees a file's space at once, even while it is open. */
+  /**
+   * Frees the disk space of a deleted or replaced file immediately, even if the file is still open.
+   */
   private giveBack(node: TreeNode): void {
     this.capacity.giveName();
     if (node.kind === 'file') this.capacity.give(node.size);

@@ -16,8 +16,8 @@ export const SECTOR_BYTES = 512;
 
 export interface PowerCut {
   /**
-   * What happens to unsynced bytes: all are lost, all survive, or they are torn at random sectors.
-   * Default: torn.
+   * What happens to unsynced bytes. With 'synced', all of them are lost. With 'written', all of
+   * them survive. With 'torn' (the default), a random subset of the sectors survives.
    */
   readonly data?: 'synced' | 'written' | 'torn';
   /**
@@ -129,8 +129,8 @@ export class FileNode {
   }
 
   /**
-   * After a failed sync, ext4 marks the pages clean: the bytes stay readable until power is lost,
-   * and no later sync writes them.
+   * Simulates a failed sync on ext4, which marks the unwritten pages as clean. Their bytes stay
+   * readable until power is lost, but no later sync writes them to disk.
    */
   failSync(mark: number): void {
     this.unsynced = this.unsynced.filter((change) => change.id > mark || change.kind === 'resize');
@@ -245,9 +245,9 @@ export class DirectoryNode {
   private durable = new Map<string, TreeNode>();
   private unsynced: EntryChange[] = [];
   /**
-   * Caches the result of `durableFiles`. The `of` field is the `durable` map from which the result
-   * was computed. Every change replaces that map, so the cache is stale if `of` is a different
-   * object.
+   * The cached result of `durableFiles`. The cache is valid as long as its `of` field is the same
+   * object as `this.durable`. This works because `this.durable` is replaced with a new map on every
+   * change.
    */
   private files:
     | { readonly of: unknown; readonly byName: ReadonlyMap<string, FileNode> }

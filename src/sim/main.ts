@@ -1,8 +1,14 @@
 /**
- * The simulator's command line. `npm run sim -- --seed 7 [--trace]` replays one random run of a
- * cluster. `--seeds 1..100 [--jobs 2] [--minutes 5] [--journal FILE]` runs many, and prints a line
- * for each failure. `--figures FILE` summarizes a journal. The exit code is 1 if a guarantee was
- * violated. docs/internals/testing/simulation.md explains the output.
+ * The simulator's command line, which is run as `npm run sim -- OPTIONS`.
+ *
+ * `--seed 7 [--trace]` replays the cluster simulation for one seed.
+ *
+ * `--seeds 1..100 [--jobs 2] [--minutes 5]` runs a range of seeds and prints a line for each
+ * failure. Add `--journal FILE` to save the results, and use `--figures FILE` to summarize them
+ * later.
+ *
+ * The exit code is 1 if a guarantee was violated. docs/internals/testing/simulation.md explains the
+ * output.
  */
 import { Command, InvalidArgumentError } from 'commander';
 import { codeIdentity } from './seed-runner/git-revision-and-source-hash.ts';

@@ -30,7 +30,10 @@ export interface PipeWorld {
   readonly giveUpAfterUs: number;
   /** The link from sender to receiver. */
   readonly link: Link;
-  /** True if the receiver's machine is up and could respond with a reset. */
+  /**
+   * True if the receiver's machine is reachable. It then responds with a TCP reset to data that
+   * arrives for a closed connection.
+   */
   readonly canRefuse: () => boolean;
   readonly fold: (text: string) => void;
   /**
@@ -130,8 +133,8 @@ export class Pipe {
   }
 
   /**
-   * Called when the receiver no longer knows this connection. Any data that is still sent on it is
-   * rejected.
+   * Called when the receiver has died or dropped the connection. Data that arrives afterward is
+   * never delivered, and can cause a connection reset.
    */
   abandon(): void {
     this.reader = 'is gone';

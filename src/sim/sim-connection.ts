@@ -93,7 +93,10 @@ export class SimConnection implements Connection, PipeSender, PipeReceiver {
     this.finish(reason);
   }
 
-  /** Called when the connection is reset at both ends. */
+  /**
+   * Simulates a connection reset, such as one caused by a firewall. The simulated network calls
+   * this on both ends of the connection.
+   */
   reset(): void {
     if (this.closeReason !== undefined) return;
     this.drop('the peer reset the connection');

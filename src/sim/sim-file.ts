@@ -13,9 +13,9 @@ export interface SimFileOptions {
   readonly path: string;
   readonly isWritable: boolean;
   /**
-   * If true, the file is opened in write-through mode, in which each write is durable when it
-   * completes. This is simulated as a write followed by a separate sync, which is the weakest way
-   * for a system to implement it.
+   * If true, each write is durable when it completes (write-through mode). The simulation performs
+   * the write and then a separate sync, so a crash can happen between the two. That is the weakest
+   * implementation that a real system could have.
    */
   readonly isWriteThrough: boolean;
   readonly random: SimRandom;

@@ -1,15 +1,16 @@
 /**
- * Simulates the operations that Windows rejects while a file is open. libuv opens files with all
- * three share modes, so an open file can still be opened again, truncated and renamed. Windows
- * differs from POSIX in these ways:
+ * Simulates the file operations that Windows rejects but POSIX allows:
  *
  * - A rename (MoveFileExW) cannot replace an open file or any directory.
- * - A directory cannot be renamed while a file below it is open.
- * - Before libuv 1.49, and on file systems without POSIX deletes, a deleted file keeps its name
- *   until its last handle is closed. NodeDisk waits for that, so the simulation rejects the
- *   deletion of an open file.
+ * - A directory cannot be renamed while it contains an open file.
+ * - An open file cannot be deleted. On real Windows, the deleted file can keep its name until its
+ * last handle is closed (before libuv 1.49, or on file systems without POSIX deletes). `NodeDisk`
+ * does not treat the deletion as complete until then.
  *
- * Windows cannot sync a directory either. What a power loss does to NTFS is not simulated.
+ * An open file can still be opened again, truncated and renamed, because libuv opens files with
+ * read, write and delete sharing.
+ *
+ * Windows also cannot sync a directory. The effects of a power loss on NTFS are not simulated.
  */
 import { DiskFault } from '../platform/disk.ts';
 import type { TreeNode } from './file-tree-with-unsynced-changes.ts';

@@ -82,11 +82,11 @@ export class DirectoryFormat {
   }
 
   /**
-   * Records in `meta.properties` which legacy per-thread journals are still needed. Resolves when
-   * the change is durable.
+   * Saves the names of the legacy per-thread journals that are still needed to `meta.properties`.
+   * Resolves when the change is durable.
    *
-   * A format upgrade (`raise`) writes the same file, and the two writes must not overlap. So call
-   * this only before the first `raise`, or after `close`.
+   * Call this only before the first format upgrade (`raise`), or after `close`. An upgrade writes
+   * the same file, and the two writes must not overlap.
    */
   async nameJournals(journals: readonly string[]): Promise<void> {
     if (journals.join() === this.journals.join()) return;
@@ -113,9 +113,9 @@ export class DirectoryFormat {
   }
 
   /**
-   * Upgrades the data directory to format `version`, and retries until that succeeds. Call this
-   * only after it has become impossible to downgrade any broker to a release that cannot read the
-   * new format.
+   * Upgrades the data directory to format `version`, and retries until that succeeds. Older
+   * releases cannot read the new format, so call this only when the cluster can no longer be
+   * downgraded to them.
    */
   raise(version: number): void {
     this.wanted = Math.max(this.wanted, version);

@@ -162,8 +162,8 @@ class HardStateFileStore implements HardStateStore {
   }
 
   private async flush(): Promise<void> {
-    // Yield once, so that other writes made in this event loop turn are included in the first
-    // block.
+    // Yield before the first disk write, so that several updates made in a row share one write and
+    // one sync.
     await Promise.resolve();
     while (this.pending.size > 0) {
       const rows = [...this.pending];

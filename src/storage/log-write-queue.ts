@@ -1,7 +1,10 @@
 /**
- * Queues the changes that the log has accepted but not yet started writing, in call order. A change
- * is an append, a truncation (`cut`), a reset, or a task on whole segments. If a truncation is
- * queued while a write is in flight, the queue also tracks how much of that write remains valid.
+ * Queues the changes that the log has accepted but has not started writing, in call order. A change
+ * is an append, a truncation (`cut`), a reset, or an operation on whole segment files.
+ *
+ * A truncation can remove entries that are currently being written. The queue then tracks how much
+ * of that write remains valid.
+ *
  * The queue needs no size limit, because Raft limits the entries in flight.
  */
 import type { LogEntry } from '../model/log-entry.ts';
@@ -111,7 +114,7 @@ export class ChangeQueue {
       );
   }
 
-  /** Removes an item from the queue because it is starting now. */
+  /** Removes a queued task that is about to run. */
   remove(work: DirectoryWork): void {
     this.changes = this.changes.filter((change) => change.kind !== 'work' || change.work !== work);
   }

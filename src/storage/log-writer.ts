@@ -24,9 +24,9 @@ const WRITE_BYTES_MAX = 8 * 1024 * 1024;
  */
 const JOURNAL_WRITE_BYTES_MAX = 32 * 1024;
 /**
- * When a log has `settleBytes` in the shared journal, it starts writing those entries to its own
- * files in the background. If the backlog grows to `SETTLE_LAG_MAX` times `settleBytes`, further
- * appends wait for the background write.
+ * Limits how many bytes a log can have waiting in the shared journal, as a multiple of
+ * `settleBytes`. At `settleBytes`, the log starts copying those entries to its own files in the
+ * background. At this multiple, new appends wait for that copy to finish.
  */
 const SETTLE_LAG_MAX = 4;
 
@@ -41,16 +41,17 @@ export interface LogWriterModules {
   /** Called when the writer starts to write the entries up to `end`. */
   readonly writing: (end: Position) => void;
   /**
-   * Called when everything written up to `end` is durable. A truncation that is still queued might
-   * remove some of those entries, so the log must not report them as durable.
+   * Called when everything written up to `end` is durable. If a truncation is still queued, the log
+   * must report only the entries before the truncation point as durable, because the later ones are
+   * about to be removed.
    */
   readonly persisted: (end: Position) => void;
   /** Called when more of the log's in-memory entries have reached its files. */
   readonly onWrittenToFiles: () => void;
   /**
-   * Called when a write of this log's entries to the shared journal has finished. `rest` is any
-   * follow-up work that the write requires. The log must run it before it writes its next queued
-   * change.
+   * Called when a write of this log's entries to the shared journal has finished. If `rest` is
+   * given, the log must call it before writing its next queued change. `rest` does follow-up work,
+   * such as copying the entries to the log's own files.
    */
   readonly journaled: (rest?: () => Promise<void>) => void;
   /**
@@ -61,7 +62,7 @@ export interface LogWriterModules {
 }
 
 export class LogWriter {
-  /** The end of everything written or being written. */
+  /** The log position at the end of the latest write, even if that write is still in progress. */
   end: Position;
   /**
    * The number of times that the log has been reset. A reset invalidates all writes in progress.
@@ -74,13 +75,13 @@ export class LogWriter {
   private settling: Promise<void> | undefined;
 
   /**
-   * The queued append that is allowed to use part of the reserved space on a full disk, and how
-   * many bytes it may use.
+   * When the disk is full, a queued append can get permission to use the disk's reserved space.
+   * This field holds the entries of that append and the number of bytes that it is allowed to use.
    */
   private borrowed: { readonly entries: readonly LogEntry[]; readonly bytes: number } | undefined;
   /**
-   * The log's reset count (`resets`) when the latest journal write started. If the count has
-   * changed since then, the log was reset during the write.
+   * The value of `resets` when the latest journal write started. It is used to detect that the log
+   * was reset during that write.
    */
   private resetsAtTake = 0;
   /**
@@ -111,8 +112,8 @@ export class LogWriter {
   }
 
   /**
-   * The size limit for writing the first queued append to the shared journal. It is 0 if that
-   * append cannot use the journal at the moment.
+   * How many bytes of the first queued append can be written to the shared journal. Returns 0 if
+   * that append cannot use the journal at the moment.
    */
   private get journalBytesMax(): number {
     const { journal, queue, space } = this.modules;
@@ -206,9 +207,9 @@ export class LogWriter {
       const space = await files.prepareWrite(entryBytesOf(journal.entries[0]!), settings());
       const entries = firstOf(journal.entries, Math.min(space, WRITE_BYTES_MAX));
       await this.writeToFiles(entries, resets, journal.syncedTo);
-      // Tell the journal that these entries are in the log's files, even if a log reset was
-      // requested during the write. Otherwise the entries could be written a second time before
-      // that reset runs.
+      // Remove the entries from the journal's list of entries that still have to be written to the
+      // log's files. Do this even if a log reset was requested during the write. The reset runs
+      // later, and until then, entries left in the list could be written a second time.
       journal.settledTo(files.end);
       this.modules.onWrittenToFiles();
     }

@@ -15,7 +15,10 @@ import type { Configuration, LogBase, LogEntry, RecoveredLog } from '../model/lo
 import type { Position } from '../model/log-position.ts';
 
 export interface LogListener {
-  /** Called when the write of everything up to `end` starts. Not called by a log without files. */
+  /**
+   * Called when the log starts to write the entries up to `end` to disk. An in-memory log never
+   * calls this.
+   */
   writing?(end: Position): void;
   /**
    * Called when the log is durable up to `position`. `term` is the term of the last durable entry.
@@ -27,8 +30,8 @@ export interface LogListener {
    */
   reset(base: LogBase): void;
   /**
-   * Called when retention has advanced the base (the position at which the log starts) and the new
-   * checkpoint is durable.
+   * Called when retention has advanced the start of the log to `base`, once the new start is
+   * durable.
    */
   baseMoved(base: LogBase, logStartOffset: Offset): void;
   failed(reason: string, isDamaged: boolean): void;
@@ -47,9 +50,11 @@ export interface Log {
   readonly syncedPosition: Position;
   readonly logStartOffset: Offset;
   /**
-   * The snapshot that replaces the records before the start of the log (`base`). It holds the state
-   * machine's state if the partition has a state machine, and otherwise the producer state. The
-   * producer state can also cover some batches after `base`. `reset` installs a new snapshot.
+   * The snapshot that replaces the records before the start of the log (`base`). `reset` installs a
+   * new one.
+   *
+   * For a partition with a state machine, it is a snapshot of that state machine. For other
+   * partitions, it is the producer state, which can include some batches after `base`.
    */
   readonly baseState: Uint8Array;
   /**
@@ -175,7 +180,9 @@ export interface Log {
    * truncated.
    */
   configurationAt(position: Position): Configuration;
-  /** The settings apply from the next append or retention run on. */
+  /**
+   * Changes the log's settings. They take effect at the next append or the next retention check.
+   */
   configure(settings: LogSettings): void;
   /**
    * Writes the queued changes and marks the log as cleanly shut down. Pass `willBeDeleted` to skip
@@ -184,7 +191,10 @@ export interface Log {
   close(options?: { readonly willBeDeleted?: boolean }): Promise<void>;
 }
 
-/** The entries of `(from, to]`. */
+/**
+ * A range of log entries: those after the position `from`, up to and including the entry that ends
+ * at `to`.
+ */
 export interface LogRange {
   readonly from: Position;
   readonly to: Position;

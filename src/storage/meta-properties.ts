@@ -20,7 +20,10 @@ import { StorageRefused } from './unusable-directory-error.ts';
 
 export const META_PROPERTIES = 'meta.properties';
 export const HARD_STATE = 'hard-state';
-/** These two files exist only while a broker waits to format the directory (broker/cluster-formation/). */
+/**
+ * The next two files are used during cluster formation (broker/cluster-formation/). They exist only
+ * while the broker is waiting to format its empty data directory.
+ */
 export const PENDING_DIRECTORY_ID = 'pending-directory-id';
 export const FORMAT_REJECTED = 'format-rejected';
 /**
@@ -30,9 +33,10 @@ export const FORMAT_REJECTED = 'format-rejected';
  */
 export const FORMAT_VERSION = 5;
 /**
- * Added to the format version in the file while the directory still contains legacy per-thread
- * journals. For example, version 5 is written as 1005. A release that does not know about these
- * journals then refuses to start, instead of ignoring the records in them.
+ * An earlier release kept one write-ahead journal per thread. While the directory still contains
+ * such journals, this number is added to the format version in the file, so version 5 is written as
+ * 1005. A release that cannot read those journals then fails to start, instead of ignoring their
+ * records.
  */
 const WITH_JOURNALS = 1000;
 const PORT_MAX = 65_535;

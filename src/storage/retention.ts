@@ -43,9 +43,10 @@ export function segmentsToDrop(segments: readonly Segment[], query: RetentionInp
  * Returns how many of the oldest segments to delete when DeleteRecords moves the log start to
  * `startOffset`.
  *
- * A segment that ends exactly at `startOffset` is kept until retention deletes it. This lets a
- * restarted broker tell what moved the log start. After retention, the log start equals the start
- * of the first segment. After DeleteRecords, it is higher.
+ * A segment that ends exactly at `startOffset` is kept, even though all of its records are deleted.
+ * So after DeleteRecords, the log start lies past the beginning of the first segment, whereas after
+ * retention, the two are equal. A restarted broker uses this difference to tell which of the two
+ * moved the log start.
  */
 export function segmentsBelow(
   segments: readonly Segment[],

@@ -60,8 +60,8 @@ export interface SegmentedLogOptions {
 }
 
 /**
- * Returns the Disk for operations that free space. They may use the reserved space when the disk is
- * full.
+ * Returns the `Disk` to use for operations that free space, such as retention. When the disk is
+ * full, these operations are allowed to use the reserved space.
  */
 export function priorityDiskOf({ disk, reserve }: SegmentedLogOptions): Disk {
   return reserve?.priorityDisk ?? disk;

@@ -495,8 +495,8 @@ export class SegmentedLog implements Log {
   }
 
   /**
-   * Executes the queued changes until the queue is empty or the next change can be written to the
-   * shared journal instead.
+   * Applies the queued changes to this log's own files, in order. Stops when the queue is empty, or
+   * when it reaches a change that can be written to the broker's shared journal.
    */
   private async drain(first?: () => Promise<void>): Promise<void> {
     const { queue, writer } = this;
@@ -519,9 +519,8 @@ export class SegmentedLog implements Log {
     }
     if (change.kind === 'work') {
       await this.writer.settleBefore(change.work);
-      // Check that the task is still first in the queue after the `await`. A log reset may have
-      // dropped it. Or, if the disk is full, the task may already have been run ahead of a blocked
-      // write.
+      // Run the task only if it is still first in the queue. During the `await`, a log reset might
+      // have dropped the task, or the task might have been run early because the disk is full.
       return this.queue.first === change ? this.executeWork(change.work) : undefined;
     }
     this.queue.shift();

@@ -56,7 +56,10 @@ export interface ClientOptions {
   readonly requestTimeoutMs?: number;
 }
 
-/** The config that a test cluster passes to the clients that it creates, such as its clock. */
+/**
+ * The settings that a test cluster passes to every client that it creates, such as the clock to
+ * use.
+ */
 export type ClientEnvironment = Pick<KafkaConfig, 'clock' | 'random' | 'createSocket' | 'logLevel'>;
 
 /** @internal */
@@ -173,9 +176,11 @@ export abstract class ClusterControls {
 
   /**
    * Moves time forward for all brokers and for the clients from `kafka()`, for example
-   * `advance('7d')`. The effect is that of a machine waking from sleep: nothing happens in between,
-   * and everything that was due happens once, now. For example, retention runs and offsets expire.
-   * Group members count as silent for that time, so they are removed and rejoin.
+   * `advance('7d')`.
+   *
+   * The clock jumps, as it does when a machine wakes from sleep. Work that became due during the
+   * skipped time then runs once, so retention deletes old records and offsets expire. Group members
+   * have sent no heartbeats in that time, so they are removed from their groups and rejoin.
    */
   async advance(duration: Duration): Promise<void> {
     this.assertAlive();

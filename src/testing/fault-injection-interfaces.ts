@@ -23,7 +23,7 @@ export interface Slot {
   crash(cut: PowerCut): Promise<void>;
 }
 
-/** The links between the brokers, by their ids. */
+/** Controls the network links between brokers. `from` and `to` are broker ids. */
 export interface Links {
   /** Cuts this direction only. */
   cut(from: number, to: number): void;

@@ -38,7 +38,7 @@ export class HeldPort {
     this.take = take;
   }
 
-  /** Resets new connections from now on. */
+  /** Stops accepting connections. Any new connection is closed with a TCP reset. */
   detach(): void {
     this.take = undefined;
   }

@@ -154,7 +154,10 @@ export class BrokerSlot implements TestBroker, Slot {
     cutPower(cut);
   }
 
-  /** Like SIGTERM: the broker hands over its leaderships first. */
+  /**
+   * Shuts the broker down gracefully, as on SIGTERM. The broker first transfers the leadership of
+   * its partitions to other brokers.
+   */
   async stop(): Promise<void> {
     const { running } = this;
     if (this.state === 'down') throw this.downAlready();

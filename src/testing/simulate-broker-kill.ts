@@ -103,8 +103,8 @@ export class Incarnation {
   }
 
   /**
-   * Like the kernel, this completes an operation that is in progress when the process dies, but
-   * does not report the result.
+   * Runs a disk operation. If the broker is killed in the meantime, the operation still completes,
+   * as it would in a real kernel, but the returned promise never settles.
    */
   private run<T>(operation: () => Promise<T>): Promise<T> {
     if (this.isOver) return never();

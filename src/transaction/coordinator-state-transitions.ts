@@ -247,8 +247,9 @@ function raised(
 }
 
 /**
- * Returns the producer id and epoch to use. If the epochs are exhausted, a new producer id is
- * assigned, but only after the transaction markers have been written with the old id.
+ * Returns the producer id and epoch that the producer should use next. If the epoch has reached its
+ * maximum, the producer gets a new id with epoch 0. If a transaction is still ending, that switch
+ * has to wait, because the transaction's markers must carry the old id.
  */
 function usable(state: TransactionState, { freshProducerId }: Context): Step<ProducerIdentity> {
   if (state.producerEpoch < FENCING_EPOCH) return { kind: 'answer', answer: identityOf(state) };
@@ -312,8 +313,8 @@ function fenced(): BrokerError {
 }
 
 /**
- * Returns the same error code as Kafka does for a timed-out transaction, which makes transactional
- * applications start over.
+ * Returns the error for a timed-out transaction. As in Kafka, the code is PRODUCER_FENCED, which
+ * makes a transactional application start over.
  */
 function timedOut({ timeoutMs }: TransactionState): BrokerError {
   return new BrokerError(

@@ -52,8 +52,8 @@ export class TransactionImage {
   }
 
   /**
-   * Applies the next record of the log. A null value means that the id has expired. If it throws
-   * MalformedBytes, the image is unchanged.
+   * Applies the next record of the log. A null value means that the transactional id has expired.
+   * If the record is invalid, this method throws MalformedBytes and leaves the image unchanged.
    */
   replay(key: Uint8Array, value: Uint8Array | null): void {
     const transactionalId = decodeTransactionKey(key);

@@ -23,8 +23,8 @@ export interface TcpConnectionOptions extends CertifiedIdentity {
   /** The size limit for outgoing frames. Defaults to the limit for incoming frames. */
   readonly sentFrameBytesMax?: number;
   /**
-   * The timeout for a partly received frame. It starts over if enough of the frame has arrived in
-   * the meantime. Default: no limit.
+   * The timeout for receiving the rest of a partly received frame. The timer restarts if at least
+   * PROGRESS_BYTES_MIN bytes arrived during that time. Default: no timeout.
    */
   readonly frameMsMax?: number;
   /**

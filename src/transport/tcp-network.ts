@@ -25,7 +25,10 @@ import {
 
 export interface TcpNetworkOptions extends TcpConnectionOptions {
   readonly connectTimeoutMs: number;
-  /** The limit for one listener. Further connections are closed at once. */
+  /**
+   * The maximum number of open connections per listener. Any further connection is closed
+   * immediately.
+   */
   readonly connectionsMax: number;
   readonly logger?: Logger;
   /** TLS for incoming connections. Undefined means plain TCP. */
@@ -42,7 +45,10 @@ const DEFAULTS: TcpNetworkOptions = {
 
 export const SOCKET_OPTIONS = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 10_000 };
 
-/** Frames with a uint32 length prefix, over TCP or, for clients, over TLS. */
+/**
+ * Sends and receives frames over TCP. Each frame has a uint32 length prefix. Incoming client
+ * connections can use TLS.
+ */
 export class TcpNetwork implements Network {
   readonly options: TcpNetworkOptions;
 
@@ -69,7 +75,10 @@ export class TcpNetwork implements Network {
     return server;
   }
 
-  /** Wraps a socket that another server has accepted. */
+  /**
+   * Wraps a socket that is already connected, such as one that a TLS server has accepted, in a
+   * `Connection`.
+   */
   connectionOn(socket: Socket, shown: CertifiedIdentity = {}): Connection {
     return new TcpConnection(socket, { ...this.options, ...shown });
   }

@@ -22,7 +22,10 @@ export interface ServerTlsOptions {
    * Defaults to OpenSSL's format.
    */
   readonly nameOf?: (certificate: X509Certificate) => string;
-  /** An additional check. Returns the reason if the certificate fails it. */
+  /**
+   * An optional check of the client's certificate, which runs after the standard TLS verification.
+   * Returns the reason for rejecting the certificate, or undefined to accept it.
+   */
   readonly examine?: (certificate: X509Certificate) => string | undefined;
   /** The handshake timeout. Default: 10 s. */
   readonly handshakeMsMax?: number;
@@ -66,8 +69,8 @@ export class ServerTls {
   }
 
   /**
-   * Installs the certificate checks and renewal on a server. Call it before the server accepts
-   * connections.
+   * Makes the server check client certificates, and use its own new certificate after a renewal.
+   * Call this before the server accepts connections.
    */
   guard(server: Server): void {
     evictPendingHandshakes(server);
@@ -107,9 +110,9 @@ export class ServerTls {
     const certificate = socket.getPeerX509Certificate();
     if (certificate === undefined) {
       if (clientAuth === 'required') return `A ${caller} showed no certificate.`;
-      // Record the client as the user ANONYMOUS. A connection without a recorded user looks as if
-      // its listener required no authentication, and the authorizer may trust such connections. A
-      // client could then gain permissions by omitting its certificate.
+      // Record the client as the user ANONYMOUS, so that it cannot gain permissions by omitting its
+      // certificate. A connection with no user at all looks like one from a listener without
+      // authentication, which the authorizer might trust.
       if (userOf !== undefined) this.users.set(socket, ANONYMOUS);
       return undefined;
     }
@@ -133,9 +136,9 @@ export class ServerTls {
 }
 
 /**
- * A connection that does not complete its handshake occupies a slot until it times out. When all
- * slots are taken, the oldest such connection is closed, so a flood of them cannot lock out other
- * clients.
+ * When the server reaches its connection limit, closes the oldest connection that has not finished
+ * its TLS handshake. Otherwise, a flood of unfinished handshakes could lock out other clients until
+ * those handshakes time out.
  */
 function evictPendingHandshakes(server: Server): void {
   const connected = new Set<Socket>();

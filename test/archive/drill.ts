@@ -1,6 +1,7 @@
 /**
- * The restore drill on real processes: destroy a cluster under load, and restore it into a new one
- * with a restore that is killed halfway. Then real clients read the restored tiered topic.
+ * Tests disaster recovery with real broker processes. The test destroys a cluster under load and
+ * restores its archive into a new cluster. The restore command is killed halfway and then run
+ * again. Finally, real clients read the restored tiered topic.
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';

@@ -1,4 +1,7 @@
-/** The applications of the restore drill. They use the real client, and run until the cluster dies. */
+/**
+ * The producers and consumers for the test that restores a cluster from its archive. They use the
+ * real client, and run until the test destroys the cluster.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, logLevel } from '../../src/client/index.ts';
 
@@ -17,8 +20,8 @@ async function stopAll(...stops: Promise<unknown>[]): Promise<void> {
 }
 
 /**
- * Produces one order per transaction, and aborts every third transaction. The returned `committed`
- * map holds the committed orders by offset.
+ * Starts producing to the `orders` topic, with one record per transaction. Every third transaction
+ * is aborted. The returned `committed` map has the value of each committed record, keyed by offset.
  */
 export async function startOrders(brokers: string[]) {
   const producer = clientOf(brokers).producer({ transactionalId: 'shop' });

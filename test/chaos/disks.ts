@@ -9,7 +9,10 @@ const STOPPED_MS_MAX = 10_000;
 const POLL_MS = 5;
 
 export class Disks {
-  /** The number of simulated power failures, and how many of them lost an unsynced file. */
+  /**
+   * `images` counts the simulated power failures. `losses` counts the ones in which an unsynced
+   * file was lost.
+   */
   images = 0;
   losses = 0;
   private readonly disks = new Map<number, LoopDisk>();

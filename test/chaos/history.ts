@@ -66,7 +66,10 @@ export type Happening =
       /** Null if no offset is committed. */
       readonly offset: number | null;
     }
-  /** Claims that `reader`, a process or a group, has now polled all of [start, end). */
+  /**
+   * A reader reports that it has polled every record from `start` up to `end` (exclusive). `reader`
+   * names a process or a consumer group.
+   */
   | {
       readonly kind: 'read-to-end';
       readonly reader: string;

@@ -37,9 +37,11 @@ export class Link {
   }
 
   /**
-   * Routes a connection through this link. `sentAlready` holds the bytes that were already read
-   * from `dialer`, and they are forwarded first. `speaks` is the link direction that carries the
-   * data from `dialer` to `listener`.
+   * Routes a connection through this link. `dialer` is the socket of the connecting side, and
+   * `listener` is the socket of the accepting side.
+   *
+   * `sentAlready` holds bytes that were already read from `dialer`, which are forwarded first.
+   * `speaks` says which of the link's two directions runs from `dialer` to `listener`.
    */
   join(
     dialer: Socket,
@@ -164,7 +166,10 @@ class Pipe {
     if (this.queuedBytes <= QUEUED_BYTES_MAX && this.source.isPaused()) this.source.resume();
   }
 
-  /** The sink has closed. Keep reading the source to notice when it ends. */
+  /**
+   * Called when the destination socket has closed. Discards the queued data, but keeps reading from
+   * the source socket to detect when that socket ends.
+   */
   drop(): void {
     clearTimeout(this.timer);
     this.isDropped = true;

@@ -23,7 +23,10 @@ export interface Reaper {
   reap(): Promise<void>;
 }
 
-/** Starts a reaper for all resources named after `directory`, which must be unique to the run. */
+/**
+ * Starts the cleanup process for one test run. The path `directory` also serves as the run's name,
+ * so it must be unique to the run.
+ */
 export function startReaper(directory: string): Reaper {
   const main = fileURLToPath(new URL('reaper-main.ts', import.meta.url));
   // Detach the reaper process from the terminal, so that Ctrl-C does not kill it.

@@ -228,7 +228,7 @@ async function openWorld(directory: string, tools: Tools, seed: number): Promise
     environmentOf: (nodeId) => ({
       ...(disks === undefined ? {} : { dataRoot: disks.rootOf(nodeId) }),
       ...(namespaces === undefined
-        ? // Advertise the address of the broker's proxies, which use the same ports.
+        ? // Advertise the address of the fault-injection proxies in front of this broker. They listen on the same port numbers as the broker.
           { advertisedHost: `127.0.0.${10 + nodeId}` }
         : {
             host: namespaces.hostOf(nodeId),

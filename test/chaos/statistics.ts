@@ -9,8 +9,8 @@ export interface Figures {
   readonly polled: number;
   readonly commits: number;
   /**
-   * The longest time that a send to one partition (`log`) waited without any acknowledgement
-   * arriving from that partition.
+   * The longest time that any partition went without acknowledging a write. `log` names that
+   * partition, and `fromMs` is the start of that period.
    */
   readonly longestSilence: { readonly ms: number; readonly log: string; readonly fromMs: number };
 }

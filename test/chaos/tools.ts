@@ -46,7 +46,7 @@ export class Tools {
     const isRoot = process.getuid?.() === 0;
     found.set('root', isRoot);
     found.set('faketime', faketimeLibrary() !== undefined);
-    // In a container, even root may not be allowed to mount.
+    // Check that mounting really works, because in a container even root might lack the permission.
     const mayMount = existsSync(LOOP_DEVICES) && mayUnshare('--mount');
     if (isRoot && !mayMount) found.set('mount', false);
     if (isRoot && !mayUnshare('--net')) found.set('ip', false);

@@ -1,7 +1,7 @@
 /**
- * The behavior of a group consumer, using only the kafkajs API. The same cases run against our
- * client over WebSocket and against kafkajs over TCP. Every wait is for an event, bounded by the
- * test's timeout.
+ * Tests the behavior of a group consumer, using only the kafkajs API. The same cases run against
+ * our client over WebSocket and against kafkajs over TCP. The cases wait for events rather than for
+ * a fixed time, and rely on the test's timeout to end a wait.
  */
 import { randomUUID } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
@@ -143,7 +143,10 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
       await server.createTopic(topic, partitions);
     }
 
-    /** Sends a range of numbers as text. */
+    /**
+     * Produces one record for each number from `from` up to, but not including, `end`. The record's
+     * value is the number as text.
+     */
     async function send(from: number, end: number, partition = 0): Promise<void> {
       const values = Array.from({ length: end - from }, (_, at) => String(from + at));
       await producer.send({ topic, messages: values.map((value) => ({ value, partition })) });
@@ -273,7 +276,7 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
       expect(await received.all).toEqual(['3']);
     });
 
-    it('receives the rest of a batch again if the handler resolves only part of it', async () => {
+    it('redelivers the remaining records of a batch if the handler resolves the offsets of only the first few', async () => {
       await newTopic(1);
       await send(0, 6);
       const batches: string[][] = [];
@@ -313,7 +316,7 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
       expect(received).toEqual(['0', '1', '1', '2']);
     });
 
-    it('resumes paused partitions after the consumer crashes and restarts', async () => {
+    it('paused partitions are no longer paused after the consumer crashes and restarts', async () => {
       await newTopic(2);
       await send(0, 1, 0);
       const consumer = client.consumer({
@@ -373,7 +376,8 @@ export function consumerCases(name: string, open: () => Promise<ContractServer>)
           },
         };
         const consumer = await consume(run, false);
-        // Once the consumer has received a record, its start position is fixed.
+        // Keep sending until the consumer receives a record. That proves that it has looked up the
+        // log end offset and started reading from there.
         await eventually(async () => {
           await send(5, 6);
           expect(values).toContain('5');
@@ -434,7 +438,10 @@ function numbers(from: number, end: number): string[] {
   return Array.from({ length: end - from }, (_, at) => String(from + at));
 }
 
-/** Collects `count` values, then resolves `all`. */
+/**
+ * Collects the values of the messages passed to `collect`. The returned promise `all` resolves once
+ * `count` values have arrived.
+ */
 function collectValues(count: number) {
   const values: string[] = [];
   const partitions = new Map<number, string[]>();

@@ -74,7 +74,7 @@ export function transactionCases(rig: ContractRig): void {
       await expect.poll(() => rig.committed(consumerGroupId, topic)).toBe('3');
     });
 
-    it('cannot be started without a transactional id, started while another is open, or ended twice', async () => {
+    it('throws if it has no transactional id, if another transaction is still open, or if it is ended twice', async () => {
       const misuse = { name: 'KafkaJSNonRetriableError' };
       await expect((await rig.newProducer()).transaction()).rejects.toMatchObject(misuse);
       const producer = await newProducer();
@@ -88,7 +88,7 @@ export function transactionCases(rig: ContractRig): void {
       );
     });
 
-    it('is aborted when another producer begins one with the same id', async () => {
+    it('is aborted when another producer with the same transactional id begins a transaction', async () => {
       const topic = await rig.newTopic();
       const id = `tx-${randomUUID()}`;
       const [old, successor] = [await newProducer(id), await newProducer(id)];

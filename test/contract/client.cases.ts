@@ -276,7 +276,7 @@ export function clientCases(
         const topics = [{ topic, numPartitions: 2, replicationFactor: 3 }];
         expect(await admin.createTopics({ topics })).toBe(true);
         expect(await admin.createTopics({ topics })).toBe(false);
-        // The request goes to any broker, which may learn of the change slightly later.
+        // Poll, because `listTopics` can go to a broker that has not learned of the new topic yet.
         await expect.poll(() => admin.listTopics()).toContain(topic);
         await admin.createPartitions({ topicPartitions: [{ topic, count: 4 }] });
         const { topics: described } = await admin.fetchTopicMetadata({ topics: [topic] });

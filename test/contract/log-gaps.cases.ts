@@ -92,7 +92,7 @@ export function gapCases(name: string, fixture: LogFixture): void {
       }
     });
 
-    it('finds an entry boundary before and after any position in a compacted log', async () => {
+    it('a compacted log returns the entry boundaries before and after any position', async () => {
       const { entries } = mixture();
       const log = await filled(fixture, entries);
       for (const from of positionsOf(entries)) {
@@ -125,7 +125,7 @@ export function gapCases(name: string, fixture: LogFixture): void {
       }
     });
 
-    it('does not report truncated offsets as persisted when the log is truncated in the middle of an unsynced compaction gap', async () => {
+    it('does not report truncated offsets as persisted after a truncation inside an offset gap that is not yet synced', async () => {
       const log = await fixture.open();
       const recorder = new LogRecorder(log);
       const maker = new EntryMaker();
@@ -141,7 +141,7 @@ export function gapCases(name: string, fixture: LogFixture): void {
       expect(await log.readEntries(position(0, 0), log.lastPosition)).toEqual([start, rest]);
     });
 
-    it('finds records by timestamp, and the end offsets of epochs, across compaction gaps', async () => {
+    it('timestamp lookups and epoch end offset lookups are correct when compaction has left offset gaps', async () => {
       const maker = new EntryMaker();
       const entries = [maker.gap(5), maker.batch({ timestampMs: 50 }), maker.gap(BIG)];
       maker.backTo(maker.position);

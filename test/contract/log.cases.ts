@@ -1,6 +1,7 @@
 /**
- * The behavior that every Log implementation must have. Each test entry encodes its own position,
- * and what a log returns is compared with what was appended.
+ * Tests that every Log implementation must pass. They append entries and compare what the log
+ * returns with those entries. Each entry contains its own position, so a read of the wrong entry is
+ * detected.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, it } from 'vitest';
@@ -18,7 +19,10 @@ import { configurationOf, EntryMaker } from '../support/log-entries.ts';
 import { LogRecorder } from '../support/log-recorder.ts';
 
 export interface LogFixture {
-  /** An empty log with the bootstrap configuration {1,2,3}, in small segments. */
+  /**
+   * Opens an empty log that uses small segments. Its initial Raft configuration has the voters 1, 2
+   * and 3.
+   */
   open(): Promise<Log>;
   /** Reopens the log after a clean shutdown. Undefined if the log is not persistent. */
   readonly reopen?: (log: Log) => Promise<Log>;
@@ -221,9 +225,9 @@ export function logCases(name: string, fixture: LogFixture): void {
         for (let turn = 0; turn < turns; turn += 1) await Promise.resolve();
         const before = recorder.persistedCalls.length;
         log.truncate(kept);
-        // Append a batch that extends past all of the truncated entries. If the log wrongly
-        // reported a truncated entry as durable, that position would be inside this batch, and the
-        // checks below would fail.
+        // Append one large batch that covers all of the truncated offsets. The log should report
+        // only `kept` and the end of this batch as durable, so the checks below catch any report of
+        // a truncated entry.
         log.append([maker.backTo(kept).batch({ records: 20 })]);
         await recorder.synced();
         const calls = recorder.persistedCalls.slice(before);
@@ -298,7 +302,8 @@ export function logCases(name: string, fixture: LogFixture): void {
     it('a timestamp lookup returns the first record at or after that timestamp', async () => {
       const { log, recorder } = await start(fixture);
       const maker = new EntryMaker();
-      // The timestamps are not monotonic: offset 4 has a late one, followed by earlier ones.
+      // The timestamps are deliberately out of order. For example, the batch with timestamp 900
+      // comes before the batches with 300 and 400.
       const times = [100, 200, 900, 300, 400, 1500, 600];
       for (const timestampMs of times) {
         log.append([maker.batch({ records: 2, timestampMs, valueBytes: 200 })]);

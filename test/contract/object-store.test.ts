@@ -24,7 +24,7 @@ describe.each([
   ['a directory', () => new DirectoryStore(join(directory, 'bucket'))],
 ])('an object store that keeps its objects in %s', (_, open) => {
   test.each(Object.entries(OBJECT_STORE_CASES))(
-    'satisfies the object store contract: %s',
+    'passes the shared test case: %s',
     (_name, run) => run(open, 25),
   );
 });

@@ -39,7 +39,10 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.[Symbol.asyncDispose]());
 
-/** Returns the audit event and its details, without the fields that all events share. */
+/**
+ * Waits for `change` and returns the audit events that it logged, one per line. The fields that all
+ * events share are left out.
+ */
 async function told(change: Promise<unknown>): Promise<string> {
   lines.length = 0;
   await change;

@@ -26,7 +26,8 @@ let cluster: TestCluster;
 let client: FlotillaConnection;
 
 beforeAll(async () => {
-  // Members that join at the same time then end up in the same generation.
+  // Delay the first rebalance, so that members that join at the same time end up in the same
+  // generation.
   const config = { 'group.initial.rebalance.delay.ms': 100 };
   cluster = await startCluster({ topics: { orders: 1 }, config });
   client = await cluster.client();
@@ -95,7 +96,7 @@ async function refusal(work: Promise<unknown>): Promise<BrokerError> {
 const SUBSCRIBE = { topic: 'orders', partition: 0, earliest: {} } as const;
 
 describe('a subscription', () => {
-  it('that does not exist cannot be given flow-control credit or closed', async () => {
+  it('id that does not exist is rejected with INVALID_REQUEST in addCredit and unsubscribe requests', async () => {
     const raw = await RawClient.open();
     const credit = await raw.errorOf(2, { addCredit: { subscription: 77, bytes: 1, records: 1 } });
     expect(credit).toMatchObject({ errorName: 'INVALID_REQUEST', retriable: false });
@@ -179,7 +180,7 @@ describe('a group', () => {
     expect(await closed).toBe(1009);
   });
 
-  it('is rejected with INVALID_GROUP_ID if its id has 250 characters, and with MESSAGE_TOO_LARGE if its id has 2 MiB', async () => {
+  it('id is rejected with INVALID_GROUP_ID if it is 250 characters long, and with MESSAGE_TOO_LARGE if it is 2 MiB', async () => {
     const raw = await RawClient.open();
     const large = await raw.errorOf(2, { findCoordinator: { groupId: 'g'.repeat(2 * MIB) } });
     expect(large).toMatchObject({ errorName: 'MESSAGE_TOO_LARGE', retriable: false });

@@ -24,7 +24,8 @@ function fullPipe(): number {
   try {
     for (;;) writeSync(pipe, Buffer.alloc(4096, '.'));
   } catch {
-    // The pipe is full now. The broker gets a blocking descriptor.
+    // The write failed, so the pipe is full. Reopen it in blocking mode, for use as the broker's
+    // standard output.
     const blocking = openSync(path, constants.O_RDWR);
     closeSync(pipe);
     return blocking;

@@ -64,7 +64,10 @@ describe.skipIf(chromiumPath === undefined)('a web page whose token expires', ()
     return page;
   }
 
-  /** Produces one record at a time until `seenEnough` says to stop, and returns all of them. */
+  /**
+   * Produces one record at a time until the `seenEnough` promise settles. Returns the values that
+   * were produced.
+   */
   async function produce(topic: string, seenEnough: Promise<unknown>): Promise<string[]> {
     const producer = new Kafka({ brokers: [cluster.url] }).producer();
     await producer.connect();

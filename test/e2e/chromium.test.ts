@@ -143,7 +143,7 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
     expect(texts).toEqual(['one', 'two']);
   });
 
-  it('the minimal (core) client bundle sends group requests, loading their codec on demand', async () => {
+  it('the minimal client bundle can describe a consumer group', async () => {
     const groupId = await page.evaluate(async (url) => {
       const connection = await (globalThis as unknown as { core: typeof Core }).core.connect(url);
       const { groups } = await connection.group<'describe'>({

@@ -1,6 +1,7 @@
-// Goal: invalid writes to and deletions from a compacted topic get a helpful error over every
-// protocol. Method: sends requests to two brokers over the Kafka protocol and WebSocket, and runs
-// the CLI.
+// Goal: a compacted topic rejects records without a key and requests to delete records, and the
+// errors explain why.
+// Method: the tests send requests to two brokers over the Kafka protocol, over WebSocket and
+// through the CLI.
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { errorNameOf } from '../../src/model/errors.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
@@ -34,8 +35,8 @@ test.each([1, 2])(
   "broker %i rejects a Kafka client's batch for a compacted topic, and the error lists the records that have no key",
   async (broker) => {
     await using client = await KafkaClient.connect(cluster.kafkaAddresses[broker - 1]!);
-    // This works on both brokers, because a follower forwards an older Produce version such as v9
-    // to the leader.
+    // The test can produce to either broker, whichever one is the leader. For older Produce
+    // versions such as v9, a follower forwards the request to the leader.
     const write = async (records: Uint8Array) => {
       const partitionData = [{ index: 0, records }];
       const topicData = [{ name: TOPIC, partitionData }];

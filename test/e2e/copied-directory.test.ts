@@ -67,7 +67,8 @@ class Copy {
     );
     const [data, config, logPath] = paths as [string, string, string];
     removeSync(data);
-    // Remove the lock. It would mean nothing on another machine, but here it names a live process.
+    // Do not copy the lock directory. It names the original broker's process, which can still be
+    // running on this machine.
     copySync(dataPath, data, { filter: (path) => !path.startsWith(`${dataPath}/lock`) });
     const ports = await freePorts(3);
     let text = readFileSync(configPath, 'utf8').replace(dataPath, data);
@@ -121,9 +122,9 @@ test('a frozen broker can be replaced by a process with a copy of its data direc
   cluster.signal(3, 'SIGSTOP');
   const successor = await Copy.start(cluster, 3);
   await cluster.until('it takes the place of the first', () => successor.isReady());
-  // Wait until brokers 1 and 2 have both seen the replacement process. A broker that has seen only
-  // the original process would reject the replacement, and then both processes of broker 3 would
-  // exit.
+  // Before resuming the original process, wait until brokers 1 and 2 have both seen its
+  // replacement. Otherwise, one of them could accept the original and reject the replacement, while
+  // the other does the opposite. Both processes would then exit.
   await cluster.until('both others know it', () => {
     const files = [1, 2].map((id) => readFileSync(join(cluster.place(id).dataPath, 'starts')));
     return Promise.resolve(files.every((file) => file.includes('seen 3 2 ')));
@@ -132,8 +133,9 @@ test('a frozen broker can be replaced by a process with a copy of its data direc
   const ended = cluster.endOf(3);
   cluster.signal(3, 'SIGCONT');
   expect(await ended).toBe('exit code 1');
-  // The original process can exit with either of two errors, depending on which peer connects to it
-  // first. Its replacement is already running, and its own data directory has become outdated.
+  // The original process can exit for either of two reasons: its replacement is already running, or
+  // its own data directory is outdated. The reason that it reports depends on which peer connects
+  // to it first.
   expect(cluster.logOf(3)).toMatch(
     /Error: Broker 3 (is already running at|has an older copy of its data directory)/,
   );

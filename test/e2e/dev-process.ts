@@ -64,7 +64,10 @@ export class DevProcess {
   }
 }
 
-/** Returns a value for `--http-port` with which all ports of the cluster are free, and claims them. */
+/**
+ * Returns a free port for `--http-port`. The cluster derives its other ports from that one, so this
+ * function checks and reserves those ports too.
+ */
 export async function freeDevPort(): Promise<number> {
   for (;;) {
     const [first = 0] = await freePorts(1);

@@ -1,4 +1,7 @@
-/** Checks what producers were told and what consumers saw against the final contents of the log. */
+/**
+ * Checks that the final contents of the log match the responses that the producers received and the
+ * records that the consumers read.
+ */
 import type { FlotillaConnection } from '../../src/client/connection/connect-from-nodejs.ts';
 import { showTopicPartition, type TopicPartition } from '../../src/model/topic-partition.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';

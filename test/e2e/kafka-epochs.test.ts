@@ -1,6 +1,7 @@
-// Goal: a returning consumer can validate its position even if the records that it read were
-// deleted or the leader changed. Method: a restarted broker, which leads in a new epoch, and a raw
-// Kafka protocol client.
+// Goal: a consumer that reconnects can validate its position, even if the leader epoch has changed
+// or the records that it read have been deleted.
+// Method: restart the broker to start a new leader epoch, and then send raw Kafka protocol
+// requests.
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { KafkaClient } from '../support/kafka-client.ts';
@@ -34,7 +35,7 @@ async function fetch(client: KafkaClient, fetchOffset: number, lastFetchedEpoch:
   return (await client.ask('Fetch', 12, body)).responses[0]!.partitions[0]!;
 }
 
-it("Fetch reports no log divergence if the client's last epoch has no records yet, or if its records were deleted", async () => {
+it('Fetch reports no divergence if lastFetchedEpoch is an epoch that has no records yet, or an epoch whose records were deleted', async () => {
   let first: number;
   {
     await using client = await KafkaClient.connect(cluster.kafkaAddresses[0]!);

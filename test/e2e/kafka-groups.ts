@@ -71,7 +71,10 @@ function deliveryCases(client: () => KafkaClient): Cases {
     groupId,
     topics: [{ topicName: TOPIC, partitions: [{ partitionIndex: 0, startOffset: 0 }] }],
   });
-  /** The request that opens a session, and acquires the first record. */
+  /**
+   * Joins the group, and returns a ShareFetch request that opens a share session and acquires the
+   * first record.
+   */
   const firstFetch = async (groupId: string) => {
     const { responses } = await client().ask('AlterShareGroupOffsets', 0, fromStart(groupId));
     await client().ask('ShareGroupHeartbeat', 1, { ...JOIN, groupId });

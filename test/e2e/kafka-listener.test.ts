@@ -137,7 +137,7 @@ describe('a broker that is not the leader', () => {
     expect(ends.topics[0]!.partitions[0]!.errorCode).toBe(NOT_LEADER);
   });
 
-  it('rejects group requests unless FindCoordinator names it as the coordinator', async () => {
+  it("rejects group requests with NOT_COORDINATOR if it is not the group's coordinator", async () => {
     const found = await clients.get(1)!.ask('FindCoordinator', 2, { key: 'g', keyType: 0 });
     expect(found.errorCode).toBe(0);
     for (const [id, client] of clients) {
@@ -146,7 +146,8 @@ describe('a broker that is not the leader', () => {
         generationId: 1,
         memberId: 'nobody',
       });
-      // UNKNOWN_MEMBER_ID shows that this broker is the coordinator.
+      // Only the coordinator looks up the member id, so only the coordinator returns
+      // UNKNOWN_MEMBER_ID (25).
       expect([id, errorCode]).toEqual([id, id === found.nodeId ? 25 : NOT_COORDINATOR]);
     }
     const shares = await clients.get(1)!.ask('FindCoordinator', 2, { key: 'g', keyType: 2 });
@@ -183,7 +184,7 @@ describe('a broker that is not the leader', () => {
 });
 
 describe('requests for all offsets of a group', () => {
-  it('return topic names, or topic ids from OffsetFetch version 10 on', async () => {
+  it('identify topics by name before OffsetFetch version 10, and by id in version 10', async () => {
     const groupId = 'all-topics';
     const { topics } = await clients.get(1)!.ask('Metadata', 12, { topics: [{ name: TOPIC }] });
     const { nodeId } = await clients.get(1)!.ask('FindCoordinator', 2, { key: groupId });
@@ -416,8 +417,9 @@ describe('a broker that stops', () => {
       expect.objectContaining({ type: 'fulfilled' }),
     );
     const stopped = cluster.stop(id);
-    // The fetch gets a response if a leadership transfer completes it first. Otherwise the broker
-    // closes the connection without responding, because a client can safely retry a fetch.
+    // The test accepts two outcomes. If the stopping broker transfers its leadership first, the
+    // fetch gets a response. Otherwise the broker closes the connection without responding, which
+    // is safe because the client can retry a fetch.
     await waiting.catch((error: unknown) => expect(String(error)).toMatch(/closed/));
     await stopped;
     await cluster.restart(id);

@@ -55,7 +55,8 @@ async function read(topic: string, groupId: string, count: number): Promise<stri
     sessionTimeout: 10_000,
     heartbeatInterval: 500,
   });
-  // If a rebalance is in progress when the consumer closes, it reports that it could not rejoin.
+  // Ignore errors while the consumer is closing. If it closes during a rebalance, it emits an error
+  // saying that it could not rejoin the group.
   let isClosing = false;
   consumer.on('error', (error: Error) => {
     if (!isClosing) stream.destroy(error);

@@ -228,7 +228,7 @@ describe('topic configs that control writes', () => {
     ['message.timestamp.before.max.ms', -1, null],
     ['message.timestamp.after.max.ms', 1, HOUR_MS],
   ])(
-    'reject a record whose timestamp exceeds %s, unless the topic uses LogAppendTime',
+    'reject a record whose timestamp is outside the range that %s allows, unless the topic uses LogAppendTime',
     async (name, sign, unsetMs) => {
       const at = (ms: number): Write => ({ timestampMs: gateway.nowMs + sign * ms });
       await gateway.create(name, { [name]: String(60 * SECOND_MS) });
@@ -245,7 +245,7 @@ describe('topic configs that control writes', () => {
     },
   );
 
-  it("include compression.type, which does not make the broker recompress a producer's batch", async () => {
+  it("accept compression.type=lz4, but the broker still stores a producer's gzip batch unchanged", async () => {
     const topic = 'compressed';
     await gateway.create(topic, { 'compression.type': 'lz4' });
     const sent = gateway.batch({ bytes: 1000, compression: GZIP });
@@ -259,7 +259,7 @@ describe('topic configs that control writes', () => {
     expect(refused).toMatchObject({ error: 'INVALID_CONFIG' });
   });
 
-  it('include cleanup.policy, which supports the APPEND and SUBTRACT operations', async () => {
+  it('let a client add and remove cleanup.policy values with the APPEND and SUBTRACT operations', async () => {
     const topic = 'lists';
     await gateway.create(topic);
     const change = async (name: string, configOperation: number, value: string) => {
@@ -313,7 +313,7 @@ describe('topic configs that control writes', () => {
     expect(await gateway.alter('spelt', { 'retention.sm': '1' })).toEqual(refusal);
   });
 
-  it('can be changed even if the same request also deletes configs that the broker does not know', async () => {
+  it('can be changed by a request that also resets unknown configs to their defaults', async () => {
     await gateway.create('mirrored');
     const accepted = { error: 'NONE', message: null };
     const defaults = { 'message.format.version': null, 'added.by.kafka.5': null };
@@ -356,7 +356,7 @@ describe('topic configs that control retention', () => {
     await run(gateway);
   }
 
-  /** Each record takes a little less than 1,024 bytes on the disk. */
+  /** Writes ten records, each of which takes a little less than 1,024 bytes on disk. */
   async function fill(gateway: KafkaEndpoint, topic: string): Promise<void> {
     for (let at = 0; at < 10; at += 1) await gateway.write(topic, { bytes: 900 });
   }
@@ -403,7 +403,7 @@ describe('topic configs that control retention', () => {
     });
   });
 
-  it('include segment.ms, which rolls an old active segment so that it can be deleted', async () => {
+  it('let an old active segment be rolled and then deleted if segment.ms is set', async () => {
     await withGateway(async (gateway) => {
       const kept = { 'retention.ms': String(DAY_MS) };
       await gateway.create('together', kept);
@@ -438,9 +438,9 @@ describe('topic configs that control retention', () => {
       const read = () => Promise.all(topics.map((topic) => gateway.start(topic)));
       await gateway.advance(RETENTION_CHECK_MS);
       await expect.poll(read).toEqual([...starts.values()]);
-      // Time-based retention (seven days by default) also affects only the topics whose policy
-      // contains "delete". It starts to affect the compacted topic once that topic's policy is
-      // changed to "delete".
+      // Move past the default retention time of seven days. Only the two topics whose policy
+      // contains "delete" lose their records. Then change the compacted topic's policy to "delete",
+      // after which it loses its records too.
       await gateway.advance(8 * DAY_MS);
       await expect.poll(read).toEqual([10, 10, 0, 0]);
       await gateway.alter('kept-compact', { 'cleanup.policy': 'delete' });
@@ -449,7 +449,7 @@ describe('topic configs that control retention', () => {
     });
   });
 
-  it('apply a retention.ms value that is set at topic creation, changed later, or reset to the default', async () => {
+  it('take effect when retention.ms is set at topic creation, changed later, or reset to the default', async () => {
     await withGateway(async (gateway) => {
       const topic = 'ages';
       await gateway.create(topic, { 'segment.ms': String(HOUR_MS), 'retention.ms': '-1' });
@@ -462,7 +462,7 @@ describe('topic configs that control retention', () => {
       await gateway.alter(topic, { 'retention.ms': String(8.5 * DAY_MS) });
       await gateway.advance(RETENTION_CHECK_MS);
       await expect.poll(() => gateway.start(topic)).toBe(2);
-      // The default is seven days.
+      // Reset retention.ms to its default of seven days.
       await gateway.alter(topic, { 'retention.ms': null });
       await gateway.advance(RETENTION_CHECK_MS);
       await expect.poll(() => gateway.start(topic)).toBe(4);

@@ -216,7 +216,8 @@ const CASES: Cases = {
       const { errorCode, topics } = version < 8 ? body : body.groups[0]!;
       expect(errorCode).toBe(0);
       const [first, second] = topics[0]!.partitions;
-      // The test of the last OffsetCommit version committed this offset.
+      // The OffsetCommit case above commits offset 100 + version. It ran last with version 10, so
+      // the committed offset is 110.
       expect([first!.committedOffset, first!.metadata]).toEqual([110, 'note']);
       expect([second!.committedOffset, second!.errorCode]).toEqual([-1, 0]);
     },
@@ -423,7 +424,7 @@ const CASES: Cases = {
     check: ({ errorCode, configResources }, version) => {
       const names = configResources.map((one) => `${one.resourceType} ${one.resourceName}`);
       expect(errorCode).toBe(0);
-      // Version 0 asks for client metrics, of which there are none.
+      // Version 0 lists only client metrics resources, and the broker has none.
       expect(names).toEqual(version === 0 ? [] : expect.arrayContaining(['4 1', `2 ${TOPIC}`]));
     },
   },

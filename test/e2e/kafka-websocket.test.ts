@@ -181,7 +181,7 @@ describe('kafkajs connected through a single WebSocket URL', () => {
     ['is proxied by', 1],
     ['is destined for', 2],
   ])(
-    "writes each record exactly once while a broker shuts down gracefully (case: the client's traffic %s the stopping broker)",
+    'writes each record exactly once during the graceful shutdown of a broker that its traffic %s',
     async (_, id) => {
       const topic = await newTopic();
       await leadBy(topic, 2);

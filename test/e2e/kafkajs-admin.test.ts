@@ -294,7 +294,7 @@ const SUCCESSFUL_CALLS: readonly (readonly [
     'deleteTopics',
     async (at) => {
       await at.deleteTopics({ topics: ['placed'] });
-      // The request goes to any broker, which may learn of the change slightly later.
+      // Poll, because `listTopics` can go to a broker that has not learned of the deletion yet.
       await expect.poll(() => at.listTopics()).not.toContain('placed');
     },
     undefined,

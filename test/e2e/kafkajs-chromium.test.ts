@@ -1,6 +1,8 @@
-// Goal: kafkajs as it comes from npm works in a real browser, through one WebSocket URL. Method: a page of a headless Chromium with
-// the bundle of docs/guides/kafkajs-over-websocket.md, against real brokers in this process. Skipped without Chromium (apt-get
-// install chromium).
+// Tests that unmodified kafkajs works in a real browser through a single WebSocket URL. Headless
+// Chromium loads kafkajs, bundled as described in docs/guides/kafkajs-over-websocket.md, and
+// connects to real brokers in this process.
+//
+// The tests are skipped if Chromium is not installed (`apt-get install chromium`).
 import type * as Kafkajs from 'kafkajs';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

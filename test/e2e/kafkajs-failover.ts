@@ -72,8 +72,8 @@ export class KafkajsFailover {
   }
 
   /**
-   * Waits until each partition has `records` more acknowledged records, all are consumed, and an
-   * admin request has succeeded.
+   * Waits until the producer has had an average of `records` more records per partition
+   * acknowledged, and another admin request has succeeded.
    */
   async progress(records: number): Promise<void> {
     const { acknowledged, answered } = this;

@@ -14,7 +14,7 @@ const LINES_A_TURN = 10;
 const SETTINGS = [
   'enable.idempotence=true',
   'max.in.flight.requests.per.connection=5',
-  // Many batches, so that there are some in flight whenever the leader dies.
+  // Send many small batches, so that some are in flight whenever the leader is killed.
   'linger.ms=2',
   'batch.num.messages=20',
 ];

@@ -17,7 +17,7 @@ const PARTITIONS = 4;
 const WAIT_MS = 120_000;
 
 it(
-  'a cluster of three machines works with two brokers per machine',
+  'a cluster of three machines can be expanded from one broker to two brokers per machine',
   { timeout: 400_000 },
   async () => {
     using authority = new TestAuthority();
@@ -46,8 +46,8 @@ it(
         return counts.join() === expected.join() && moves.length === 0;
       });
 
-    // Restart machine 1 with two brokers and a rack, while the brokers on the other machines have no
-    // rack yet. Then do the same for machines 2 and 3 at the same time.
+    // First restart only machine 1, so that it runs two brokers with `broker.rack` set while the
+    // other machines still have no rack. Then restart machines 2 and 3 together in the same way.
     await cluster.stopBroker(1);
     startMachine(1);
     await replicaCounts([2, 4, 4, 2]);
@@ -133,7 +133,10 @@ it(
   },
 );
 
-/** Removes a broker of the first machine and waits until it has exited. Returns the output of the command. */
+/**
+ * Removes a broker that was started with `--brokers`, and waits until its supervisor process
+ * reports that it has exited. Returns the output of `broker remove`.
+ */
 async function removeLocalBroker(cluster: ClusterProcesses, id: number): Promise<string> {
   const args = ['broker', 'remove', String(id), '--broker', cluster.urls.join()];
   // The command times out after a few seconds without a controller, and it is safe to repeat.

@@ -1,5 +1,7 @@
-// Goal: a real broker's /metrics reveal problems, and its partition metrics can be joined by label.
-// Method: scrapes broker processes. One is stopped, and one has a log that it cannot open.
+// Goal: a broker's /metrics endpoint reveals problems, and a query can join its partition metrics
+// on the `topic` and `partition_index` labels.
+// Method: the tests scrape real broker processes. They cause problems by stopping a broker, and by
+// giving a broker a log that it cannot open.
 import { mkdirSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';

@@ -66,7 +66,7 @@ async function answerOf(path: string, { topic, group }: Names): Promise<[number,
 }
 
 describe('an HTTP client without permissions', () => {
-  it('is covered by a test case for every HTTP route', () => {
+  it('is tested against every HTTP route', () => {
     expect(Object.keys(OUTCOMES).toSorted()).toEqual(PATHS.toSorted());
   });
 

@@ -407,7 +407,7 @@ function codesIn(answer: unknown): number[] {
 }
 
 describe('a Kafka client without permissions', () => {
-  it('is tested against every Kafka API that the broker supports', () => {
+  it('has a test case in this file for every Kafka API that the broker supports', () => {
     expect(Object.keys(TRIES).toSorted()).toEqual(SERVED.toSorted());
   });
 

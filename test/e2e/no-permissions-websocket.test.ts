@@ -265,7 +265,11 @@ function viewOf(client: FlotillaConnection, path: string): Promise<unknown> {
   });
 }
 
-/** The expected error for each frame. `open` means that no permission is needed. */
+/**
+ * For each kind of WebSocket request, the calls that send it (`asks`) and the error that a client
+ * without permissions must get (`outcome`). The outcome 'open' means that the request needs no
+ * permission.
+ */
 const FRAMES: Readonly<
   Record<RequestKind, { readonly asks: readonly Ask[]; readonly outcome: string }>
 > = {
@@ -389,7 +393,10 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.[Symbol.asyncDispose]());
 
-/** Some denials are returned inside the response instead of being thrown. */
+/**
+ * Sends a request, and returns either the response or the thrown error as text. Both are needed,
+ * because some authorization errors are returned inside the response.
+ */
 async function answerOf(ask: Ask, names: Names): Promise<string> {
   try {
     return JSON.stringify(await ask(client, names)) ?? '';
@@ -402,7 +409,7 @@ async function answerOf(ask: Ask, names: Names): Promise<string> {
 const EMPTY_LIST = '{"kind":"list","groups":[]}';
 
 describe('a WebSocket client without permissions', () => {
-  it('has a test case in this file for every request type that the protocol defines', () => {
+  it('is tested with every request type that the protocol defines', () => {
     expect(Object.keys(FRAMES).toSorted()).toEqual(REQUEST_KINDS.toSorted());
   });
 
@@ -418,8 +425,9 @@ describe('a WebSocket client without permissions', () => {
     },
   );
 
-  // The listener caps a fetch's wait at 60 s, so a late rejection would not make a test time out.
-  // Instead, check that the request never reaches the broker, where the waiting happens.
+  // This test uses spies to check that a denied fetch never reaches the broker, where it would wait
+  // for records. It cannot rely on the test timeout to detect that wait, because the listener caps
+  // the wait at 60 s, which is shorter than the test timeout.
   it('has its fetches and share fetches rejected before they start to wait for records', async () => {
     await using ownCluster = await startStrictCluster();
     const { broker } = (ownCluster.brokers[0] as BrokerSlot).node!;

@@ -53,8 +53,9 @@ export class NumberedProducer {
   }
 
   /**
-   * Waits for the first receipt of a later epoch. A receipt from the old leader may still be in
-   * flight.
+   * Waits for the first acknowledgment from a leader whose epoch is higher than `leaderEpoch`.
+   * Waiting for just any acknowledgment would not be enough, because one from the old leader might
+   * still be in flight.
    */
   async receiptAfterEpoch(leaderEpoch: number): Promise<Receipt> {
     return await this.cluster.until(`a receipt after epoch ${leaderEpoch}`, () =>

@@ -106,7 +106,7 @@ const reached = (checks: readonly Check[], name: string) =>
 
 test('doctor finds every broker, and reports the one that is down', async () => {
   const all = cluster.nodeIds.map((id) => [id, true]);
-  // On a busy machine, a response may occasionally arrive too late.
+  // Retry the checks, because on a busy machine a broker's response might arrive too late.
   await cluster.until('every address answers', async () => {
     const checks = await examine();
     const found = ['websocket', 'kafka-port'].map((name) => reached(checks, name));

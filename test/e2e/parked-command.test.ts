@@ -1,5 +1,6 @@
-// Goal: `flotilla parked` lists the records that a consumer gave up on, and puts back or deletes
-// only the requested ones. Method: runs the built CLI and a consumer against a test cluster.
+// Goal: `flotilla parked` lists a consumer's dead-letter records, and retries or deletes only the
+// ones that the user selects.
+// Method: runs the built CLI and a consumer against a test cluster.
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { flotilla } from '../support/run-command.ts';

@@ -135,7 +135,7 @@ describe('the HTTP and WebSocket port', () => {
     expect(await closeCode(socket)).toBe(code);
   });
 
-  test('a frame that announces an excessive size is rejected before it arrives', async () => {
+  test('a WebSocket frame whose header declares an excessive size is rejected before its payload arrives', async () => {
     const socket = await openSocket(url);
     // Binary, masked, with a length of 2^62.
     streamOf(socket).write(Buffer.from('82ff400000000000000000000000', 'hex'));

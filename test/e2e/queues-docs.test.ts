@@ -34,7 +34,7 @@ function start(name: string, lines: string[]): Program {
   return program;
 }
 
-it('the example worker sends one email immediately and one later, dead-letters the third, and stops on Ctrl-C', async () => {
+it('the email worker example in the docs sends one email, succeeds with another on retry, and dead-letters an invalid address', async () => {
   const lines: string[] = [];
   await using mails = start('mails.mjs', lines);
   const sent = ['sent to ann@example.org on attempt 1', 'sent to full@example.org on attempt 2'];

@@ -18,9 +18,15 @@ const SHELLS = {
   zsh: ['-f', '-i', '-e', '+m', '+Z', '-o', 'pipefail'],
 };
 type Shell = keyof typeof SHELLS;
-/** These commands print the same in every run. Others print timings, process IDs or leaders. */
+/**
+ * Matches the commands whose output is the same in every run. The output of other commands includes
+ * timings, process IDs or partition leaders.
+ */
 const REPRODUCIBLE = /^(?:(?:node|npx flotilla (?:consume|topic create)) .*\n)+$/;
-/** The pages also show these lines, which `consume` writes to stderr. */
+/**
+ * Matches the status lines that `consume` writes to stderr. The example output in the docs includes
+ * them, so the test removes them before comparing that output with stdout.
+ */
 const STATUS_LINES = /^(?:Joined group |\d+ records?, ).*\n/gm;
 
 const blocks = ['README.md', 'docs/quick-start.md'].flatMap((page) =>

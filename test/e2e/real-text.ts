@@ -5,7 +5,10 @@ import { join } from 'node:path';
 import { ROOT } from '../support/built-command.ts';
 
 const KINDS = /\.(md|js|ts|json)$/;
-/** Slightly less than fits into a batch of max.message.bytes. */
+/**
+ * Files with a longer line are skipped. Each line becomes a record, so the limit is slightly below
+ * max.message.bytes.
+ */
 const LINE_BYTES_MAX = 1_000_000;
 const NEWLINE = 10;
 

@@ -1,5 +1,7 @@
 // Goal: flotilla/resumable-stream behaves like the npm package that it replaces, and delivers each
-// character exactly once despite failures. Method: several contexts share one cluster.
+// character exactly once despite failures.
+// Method: create several instances with `createResumableStreamContext`, all connected to the same
+// cluster.
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import {
   createResumableStreamContext,
@@ -72,7 +74,10 @@ async function untilStored(streamId: string, text: string): Promise<void> {
   await expect.poll(async () => (await realFetch(url)).text()).toContain(text);
 }
 
-/** Starts a writer, and blocks its requests once `text` is stored, as if its process had frozen. */
+/**
+ * Simulates a stream writer whose process freezes. The writer stores `text`, and its later requests
+ * are blocked until the test calls the returned `thaw` function.
+ */
 async function frozenWriter(streamId: string, text: string) {
   let thaw!: () => void;
   let gate = Promise.resolve();
@@ -211,7 +216,7 @@ it('when the writer of a stream hangs, exactly one reader becomes the new writer
   expect(continueStream.mock.calls).toEqual([['takeover', 'one ']]);
 });
 
-it("a client that resumes a stalled writer's stream completes it without duplicates, even if its requests are delivered twice", async () => {
+it('a client that takes over from a stalled writer appends no duplicate text, even if every POST request is delivered twice', async () => {
   await frozenWriter('duplicate', 'one ');
   // Send every POST twice, and return only the second response. This simulates a broker that
   // retries a forwarded write after a failover.
@@ -251,7 +256,7 @@ it('the stream client rejects invalid options, stream IDs and chunks', async () 
   expect(await textOf(await context.resumableStream('bytes', bytes))).toBe('[SOURCE_FAILED]');
 });
 
-it('the stream client sends the token from FLOTILLA_TOKEN, and gives up when no broker is available', async () => {
+it('the stream client sends FLOTILLA_TOKEN as a bearer token, and fails with UNAVAILABLE if it gets only 503 responses', async () => {
   vi.stubEnv('FLOTILLA_TOKEN', 'secret');
   const unavailable = vi.fn<typeof fetch>(async () => new Response('', { status: 503 }));
   vi.stubGlobal('fetch', unavailable);

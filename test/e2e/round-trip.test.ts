@@ -116,7 +116,7 @@ describe('the produce and consume commands', () => {
     expect((await consumeAll(cluster, 'windows')).stdout.toString()).toBe('eins\nzwölf 🚢\n');
   });
 
-  test('support consume options that select the records and the output format', async () => {
+  test('let the user choose which records to consume and how to print them', async () => {
     await cluster.createTopic('formats', 3);
     const env = brokersOf(cluster);
     const input = 'one\ntwo\nthree\n';

@@ -1,5 +1,6 @@
-// Goal: share consumers handle what the simulated gateways do not model: graceful broker stops and
-// permissions. Method: real in-process brokers.
+// Goal: share consumers cope with graceful broker stops and with permission checks. The simulator's
+// gateways model neither of them.
+// Method: real in-process brokers.
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { createAcls } from '../../src/broker/admin-operation-registry.ts';
 import { deferred } from '../../src/client/deferred.ts';
@@ -28,9 +29,11 @@ function countTimers(delayMs: number): { started: number; fired: number } {
 }
 
 it('a share consumer finishes its jobs while the broker shuts down, and the broker waits only until they are done', async () => {
-  // The drain timeout is long enough for the jobs to finish. The broker should stop as soon as they
-  // are done, without waiting for this timeout. The setting's maximum of 60 s is shorter than the
-  // test timeout, so check that the drain timer never fires. No other timer has this exact delay.
+  // The broker should stop as soon as the jobs are done, without waiting for the drain timeout. So
+  // the test checks that the drain timer never fires, and uses an unusual delay to identify that
+  // timer.
+  //
+  // A longer timeout cannot make the test time out instead, because the setting's maximum is 60 s.
   const drainMs = 59_999;
   const drainTimers = countTimers(drainMs);
   const config = { 'websocket.drain.ms': drainMs };

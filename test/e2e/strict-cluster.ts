@@ -1,6 +1,6 @@
 /**
- * A broker whose clients have no permissions, with a topic and a group that they must not be able
- * to discover.
+ * Starts a test broker on which clients have no permissions. The broker has one topic and one
+ * group, so that tests can check that clients cannot discover them.
  */
 import type { BrokerApi } from '../../src/api/broker-api.ts';
 import type { Uuid } from '../../src/model/branded-id-and-offset-types.ts';
@@ -12,7 +12,7 @@ export interface Names {
   readonly group: string;
 }
 
-/** Resources that exist. */
+/** The names of a topic and a group that exist, but that clients have no permission to see. */
 export const HIDDEN: Names = { topic: 'hidden-topic', group: 'hidden-group' };
 /** Resources that do not exist. */
 export const NOWHERE: Names = { topic: 'absent-topic', group: 'absent-group' };

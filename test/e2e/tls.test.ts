@@ -1,6 +1,7 @@
-// Goal: clients on every protocol, and brokers among themselves, connect over TLS and are
-// identified by their certificates. Method: broker processes with mutual TLS, one user with all
-// permissions and one with none.
+// Goal: TLS works for every client protocol and between brokers, and clients and brokers are
+// identified by their certificates.
+// Method: runs broker processes with mutual TLS. One user has all permissions, and another has
+// none.
 import { X509Certificate } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { request } from 'node:https';

@@ -1,7 +1,9 @@
 /**
- * Reads one partition from each broker in rotation while the test injects failures, and remembers
- * everything it saw. A value must never change at its offset, so the reader occasionally rereads
- * earlier offsets, and at the end everything is checked against the log.
+ * A consumer that reads one partition while the test injects failures. It connects to each broker
+ * in turn, and remembers the value at every offset.
+ *
+ * The value at an offset must never change. To check that, the reader occasionally rereads earlier
+ * offsets. At the end of the test, the remembered values are compared with the log.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FlotillaConnection } from '../../src/client/connection/connect-from-nodejs.ts';

@@ -1,6 +1,7 @@
 /**
- * Copies of decoders with one planted bug each, covering every kind of finding. If the fuzzer
- * misses one, its clean results for the real decoders mean nothing.
+ * Deliberately buggy copies of decoders, which test the fuzzer itself. Together they cover every
+ * kind of bug that the fuzzer looks for. If the fuzzer misses one of these bugs, it could miss the
+ * same bug in a real decoder.
  */
 import { ByteReader, MalformedBytes } from '../../src/base/byte-reader.ts';
 import { ByteWriter } from '../../src/base/byte-writer.ts';
@@ -28,7 +29,10 @@ function metadataSeeds() {
     .map(({ bytes }) => seedOf(bytes.subarray(METADATA_HEADER_BYTES)));
 }
 
-/** Trusts the declared length of a list. */
+/**
+ * A reader with a deliberate bug: it allocates a list of the declared length without checking that
+ * the input is long enough.
+ */
 class TrustingReader extends WireReader {
   allocated: unknown[] = [];
 
@@ -136,7 +140,7 @@ const losesSign: Target = {
   },
 };
 
-/** Two varint readers that disagree, because this one handles only 31 bits. */
+/** Simulates two varint decoders that disagree, because one of them truncates values to 31 bits. */
 const disagrees: Target = {
   name: 'canary-differential',
   what: 'two varint decoders, one of which truncates the value to 31 bits',

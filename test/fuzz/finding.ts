@@ -1,4 +1,7 @@
-/** The failures that no input may cause. Any other error from a decoder is a valid rejection. */
+/**
+ * The kinds of bug that the fuzzer reports. A decoder that rejects bad input with an expected error
+ * does not count as a bug.
+ */
 export type FindingKind =
   /** An error that the decoder is not allowed to throw. */
   | 'exception'

@@ -38,7 +38,10 @@ export interface FuzzResult {
 
 /** The maximum time that a target is allowed to spend on one input. */
 export const INPUT_MS_MAX = 50;
-/** After each round, memory use is checked and the event loop gets a turn. */
+/**
+ * The fuzzer runs inputs in rounds of this size. After each round, it checks memory use and yields
+ * to the event loop.
+ */
 const INPUTS_PER_ROUND = 512;
 /**
  * If memory use grows by more than this during one round, the fuzzer looks for the input that
@@ -182,7 +185,9 @@ class Run {
     this.add('exception', text, input, number);
   }
 
-  /** Keeps one finding of each kind. */
+  /**
+   * Records a finding, unless one with the same kind and a similar message was already recorded.
+   */
   private add(kind: FindingKind, message: string, input: Uint8Array, number: number): void {
     const sort = `${kind} ${withoutNumbers(message).slice(0, 60)}`;
     if (this.messages.has(sort)) return;

@@ -39,8 +39,8 @@ const WIRE_BYTES = 2;
 const FIXED_BYTES: Readonly<Record<number, number>> = { 1: 8, 5: 4 };
 
 /**
- * Marks the tags and lengths of the protobuf message from `start` to `end`, recursively. A tag's
- * mark covers its whole field.
+ * Returns the positions of the tags, lengths and varint values in a protobuf message, including
+ * those in nested messages. The mark for a tag also records where the tag's field ends.
  */
 export function protobufMarks(bytes: Uint8Array, start = 0, end = bytes.length): Mark[] {
   const marks: Mark[] = [];

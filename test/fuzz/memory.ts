@@ -21,7 +21,7 @@ export async function largestOf(
   for (const [index, input] of inputs.entries()) {
     collect();
     const before = heldBytes();
-    // Any error has already been recorded.
+    // Ignore errors, because the fuzzer has already run this input once and recorded any failure.
     await run(input).catch(() => undefined);
     const bytes = heldBytes() - before;
     if (bytes > largest.bytes) largest = { index, bytes };

@@ -121,7 +121,7 @@ const insertFromOther: Mutation = (draft, { random, other }) => {
   draft.insert(random.below(draft.length + 1), other.bytes.subarray(from, end));
 };
 
-/** Changes a length, count or id. */
+/** Changes one of the input's marked fields, each of which is a length, a count or a type tag. */
 const changeMarked: Mutation = (draft, { random, seed }) => {
   if (seed.marks.length === 0) return writeInteger(draft, { random, seed, other: seed });
   const { at, width } = random.pick(seed.marks);
@@ -173,7 +173,10 @@ export function mutate(draft: Draft, material: Material): void {
   } while (material.random.isOneIn(2));
 }
 
-/** Picks a whole field if one is known, and otherwise a random range. */
+/**
+ * Picks the byte range to mutate. If the seed input records its field boundaries, the range is
+ * usually one of those fields. Otherwise the range is random.
+ */
 function regionOf(draft: Draft, { random, seed }: Material): [start: number, end: number] {
   const mark: Mark | undefined = seed.marks.length > 0 ? random.pick(seed.marks) : undefined;
   if (mark?.end !== undefined && mark.end <= draft.length) return [mark.at, mark.end];

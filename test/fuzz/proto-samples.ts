@@ -22,7 +22,7 @@ export function protoTypes(file: string, namespace: string): readonly protobuf.T
   return nestedArray.filter((type) => type instanceof protobuf.Type);
 }
 
-/** Every string field is set to `text`. */
+/** Returns sample messages of the given type, with `text` as the value of their string fields. */
 export function samplesOf(type: protobuf.Type, text = 'Stable', depth = 0): Message[] {
   const choices = type.oneofsArray.filter(({ fieldsArray }) => fieldsArray.length > 1);
   const chosen = new Set(choices.flatMap(({ fieldsArray }) => fieldsArray));

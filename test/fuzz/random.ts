@@ -1,6 +1,6 @@
 /**
- * The random generator of one target. The same seed and name give the same inputs, regardless of
- * other targets.
+ * The random number generator of one fuzz target. Its output depends only on the seed and the
+ * target's name, so running other targets does not change it.
  */
 import { SeededRandom } from '../../src/base/seeded-random.ts';
 

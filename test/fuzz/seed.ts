@@ -4,9 +4,11 @@
  */
 export interface Mark {
   readonly at: number;
-  /** The size of a big-endian integer in bytes, or 0 for a varint. */
+  /**
+   * The size in bytes of the big-endian integer at this position, or 0 if the integer is a varint.
+   */
   readonly width: 0 | 1 | 2 | 4 | 8;
-  /** Where the field that begins here ends, if that is known. */
+  /** The end position of the whole field that starts at `at`, if it is known. */
   readonly end?: number;
 }
 

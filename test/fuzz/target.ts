@@ -19,7 +19,7 @@ type ErrorClass = abstract new (...args: any[]) => Error;
 
 export interface Target {
   readonly name: string;
-  /** Names the decoders, for the results table. */
+  /** A description of the code that this target fuzzes. It is shown in the results table. */
   readonly what: string;
   /** The errors with which this target rejects bad input. Any other error is a finding. */
   readonly refusals: readonly ErrorClass[];

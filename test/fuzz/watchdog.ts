@@ -1,7 +1,7 @@
 /**
- * Detects a decoder that hangs, which cannot be done from its own thread. A second thread watches
- * the number of the current input. If it stops changing for too long, that thread saves the input
- * and exits the process.
+ * Detects a decoder that hangs during fuzzing. The hung thread cannot report this itself, so a
+ * second thread watches the count of fuzzed inputs. If the count stops rising for too long, the
+ * second thread saves the current input and kills the process.
  */
 import { Worker } from 'node:worker_threads';
 
@@ -15,8 +15,13 @@ const NAME_BYTES_MAX = 64;
 const INPUT_BYTES_MAX = 64 * 1024;
 
 /**
- * Indexes into the shared array: the input count, the current input's number and length, the run's
- * seed, and the length of the target's name.
+ * The positions of five values in the array that both threads share:
+ *
+ *   INPUTS  how many inputs have been started
+ *   NUMBER  the sequence number of the current input
+ *   LENGTH  the length of the current input
+ *   SEED    the seed of the run
+ *   NAME    the length of the fuzz target's name
  */
 const [INPUTS, NUMBER, LENGTH, SEED, NAME] = [0, 1, 2, 3, 4] as const;
 const NUMBERS_BYTES = 64;

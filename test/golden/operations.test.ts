@@ -1,7 +1,9 @@
-// Goal: brokers and clients of different versions understand each other's admin operations. Method:
-// every operation, with many fields set and with few. The request bytes, the response bytes and the
-// client's decoded result are compared with test/golden/operations/*.txt. UPDATE_GOLDEN=1 rewrites
-// the files; commit only changes that old brokers can read.
+// Goal: admin operations stay compatible between brokers and clients of different versions.
+// Method: runs every operation, both with many fields set and with few. Compares the request bytes,
+// the response bytes and the client's decoded result with test/golden/operations/*.txt.
+//
+// UPDATE_GOLDEN=1 rewrites those files. Commit a change only if old brokers can still read the new
+// bytes.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { BrokerApi } from '../../src/api/broker-api.ts';

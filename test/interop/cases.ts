@@ -108,7 +108,8 @@ async function administersTopics(client: InteropClient, cluster: ClusterProcesse
   const topic = `made-${client.name}`;
   await client.call('createTopic', { topic, partitions: 3, replicas: 3, configs: {} });
   await cluster.waitLed(topic);
-  // The client may ask a broker whose metadata is a moment behind.
+  // Retry, because the client might ask a broker that does not have the new topic in its metadata
+  // yet.
   await cluster.until('the topic is listed', async () =>
     (await client.call('listTopics', {})).includes(topic),
   );

@@ -118,8 +118,8 @@ export interface Operations {
   /** Returns the offset of the first record at or after `timestamp`, or -1 if there is none. */
   offsetForTime: [{ topic: string; timestamp: number }, number];
   /**
-   * Starts a consumer, seeks to `offset`, and returns the value of the record there. A client that
-   * supports it reads another record before the seek.
+   * Starts a consumer and returns the value of the record at `offset`. Some clients start directly
+   * at that offset. Others first read a different record and then seek.
    */
   readFrom: [{ topic: string; offset: number }, string];
   /**

@@ -65,8 +65,8 @@ class Platformatic {
             topic,
             key: key as Buffer,
             value: value as Buffer,
-            // A Map compares Buffer keys by identity, so this keeps headers that have the same
-            // name.
+            // Each header name gets its own Buffer, so the Map keeps all headers even if two of
+            // them have the same name.
             headers: new Map(headers.map(([name, header]) => [Buffer.from(name), header!])),
             timestamp: BigInt(timestampMs),
           }));

@@ -34,7 +34,7 @@ export async function runTransactionCases(
   for (const [name, run] of Object.entries(cases)) await results.try(`${client.name} ${name}`, run);
 }
 
-/** A producer of a client, which writes to one topic. */
+/** Returns a transactional producer that writes to `topic` using the given client library. */
 function producerOf(client: InteropClient, topic: string, name = 'first') {
   const producer = `${topic}-${name}`;
   const named = { producer, transactionalId: topic, topic };

@@ -44,7 +44,7 @@ class Stage {
     return program;
   }
 
-  /** One record to each partition. */
+  /** Produces one record to each partition. */
   async write(): Promise<void> {
     for (const partition of PARTITIONS) {
       const value = `job-${this.written.length}`;

@@ -11,8 +11,8 @@ export const APPS_CLASS_PATH = classPathOf('apps');
 const POM = new URL('pom.xml', import.meta.url).pathname;
 
 /**
- * The directory of the Python virtual environment. A virtual environment cannot be moved after it
- * has been created.
+ * The directory of the Python virtual environment. It is a fixed path, because a virtual
+ * environment stops working if it is moved.
  */
 const ENVIRONMENT = join(homedir(), '.cache/flotilla-kafka-apps');
 export const APPS_PYTHON = join(ENVIRONMENT, 'bin/python');

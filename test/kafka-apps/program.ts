@@ -53,7 +53,9 @@ export class Program implements AsyncDisposable {
     return readFileSync(this.logPath, 'utf8').slice(-LOG_SHOWN_CHARACTERS);
   }
 
-  /** Resolves with the next line of its output. */
+  /**
+   * Writes `line` to the program's stdin, and resolves with the next line that the program prints.
+   */
   async ask(line: string): Promise<string> {
     const answer = new Promise<string>((resolve) => this.lines.once('line', resolve));
     this.child.stdin!.write(`${line}\n`);
@@ -74,7 +76,7 @@ export class Program implements AsyncDisposable {
     await this.ended;
   }
 
-  /** As Ctrl-C does. */
+  /** Sends SIGINT, as Ctrl-C does, and waits for the program to exit. */
   async interrupt(): Promise<void> {
     this.child.kill('SIGINT');
     await this.ended;

@@ -1,7 +1,7 @@
 /**
- * The intentional differences between Flotilla and Kafka. Each entry quotes the sentence of the
- * manual that documents the difference. The comparison reports an entry if the difference does not
- * occur, or if the sentence is missing from the manual.
+ * The intentional differences between Flotilla and Kafka. Each entry quotes the sentence in the
+ * manual that documents the difference. An entry is reported as outdated if the two brokers no
+ * longer differ in that way, or if the manual no longer contains the sentence.
  */
 import type { Answer } from './comparable.ts';
 

@@ -56,7 +56,10 @@ async function run(directory: string): Promise<number> {
   return results.hasFailed ? 1 : 0;
 }
 
-/** MirrorMaker only logs most of its failures, and keeps running. */
+/**
+ * Prints the warnings and errors from MirrorMaker's log. Most failures are visible only there,
+ * because MirrorMaker logs them and keeps running.
+ */
 function showWarnings(path: string): void {
   if (!existsSync(path)) return;
   const lines = readFileSync(path, 'utf8').match(/(?<= (?:WARN|ERROR) ).*|^\S+Exception.*/gm);

@@ -26,7 +26,7 @@ export function startMirrorMaker(
   const [forward, back] = codeBlocks(readFileSync(GUIDE, 'utf8'))
     .filter(({ language }) => language === 'properties')
     .map(({ code }) => code);
-  // A later line overrides an earlier one.
+  // The order matters, because the last line that sets a property overrides the earlier ones.
   const lines = [
     forward,
     ...(target === 'kafka' ? [back, ...SINGLE_REPLICA] : []),

@@ -215,7 +215,10 @@ class Release {
     return 'the wiped brokers stay empty, nothing is acknowledged, and the third stays ready';
   }
 
-  /** The brokers are killed first, as they would be by a failed disk. */
+  /**
+   * Simulates disk failures: kills the given brokers, deletes their volumes, and waits until their
+   * pods have new volumes.
+   */
   private async loseVolumes(ordinals: readonly number[]): Promise<void> {
     const old = ordinals.map((ordinal) => this.pod(ordinal));
     await run('podman', 'kill', ...old.map(({ uid }) => uid));

@@ -66,7 +66,8 @@ async function outside(): Promise<number> {
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => undefined);
   const namespaces = ['--net', '--mount', '--pid', '--fork', '--mount-proc', '--kill-child'];
   const self = [process.execPath, ...process.execArgv, ...process.argv.slice(1), '--inside', work];
-  // The shell is process 1, because Node does not reap the orphans that podman leaves.
+  // Run a shell as PID 1 of the new namespace. PID 1 has to reap the orphaned processes that podman
+  // leaves behind, and Node does not do that.
   const init = ['sh', '-c', '"$@"; exit $?', 'sh'];
   const { status } = spawnSync('unshare', [...namespaces, ...init, ...self], { stdio: 'inherit' });
   rmSync(work, { recursive: true, force: true });

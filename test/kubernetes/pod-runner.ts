@@ -1,7 +1,7 @@
 /**
- * Does the work of the scheduler and the kubelet for the pods of the chart: runs each in a podman
- * container with a new IP address, probes it, and reports its status. A real kubelet would change
- * kernel settings of the whole machine.
+ * Replaces the Kubernetes scheduler and the kubelet in the tests of the Helm chart. It runs each
+ * pod in a podman container with a new IP address, probes the pod, and reports its status. The
+ * tests avoid a real kubelet, because it would change kernel settings for the whole machine.
  */
 import { spawn } from 'node:child_process';
 import { chmodSync, chownSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
@@ -100,7 +100,10 @@ export class PodRunner {
     this.isStopped = true;
   }
 
-  /** Resolves with the status code and the body, or with the error. */
+  /**
+   * Sends an HTTPS GET request to the pod. Returns the status code and the body as one string, or
+   * the error text if the request fails.
+   */
   probe({ ip, host }: RunningPod, path: string, auth?: string): Promise<string> {
     const options = { host: ip, port: 8080, path, auth, ca: this.ca, servername: host };
     return new Promise<string>((resolve, reject) => {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { run } from './programs.ts';
 
 export interface Sandbox {
-  /** Kept between runs. */
+  /** The directory for downloads and container images. It is kept between runs. */
   readonly cache: string;
   /** Deleted after the run. */
   readonly work: string;

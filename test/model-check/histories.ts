@@ -1,7 +1,9 @@
 /**
- * The history variables needed to check cross-server properties in every state: the leader of each
- * term, and what was considered committed and when. The properties are those in Figure 3 of the
- * paper, plus that committed entries are durable on a majority.
+ * Records the history that the model checker needs for its safety checks: the leader of each term,
+ * and which entries were considered committed in which term.
+ *
+ * Every state is checked against the properties in Figure 3 of the Raft paper. In addition, every
+ * committed entry must be durable on a majority.
  */
 import { InvariantViolation } from '../../src/base/invariant.ts';
 import type { LogEntry } from '../../src/model/log-entry.ts';
@@ -76,7 +78,10 @@ export class Histories {
     ));
   }
 
-  /** Throws if the event violates Election Safety or State Machine Safety. */
+  /**
+   * Applies `event` to the history whose id is `number`, and returns the id of the resulting
+   * history. Throws if the event violates Election Safety or State Machine Safety.
+   */
   after(number: number, event: number | undefined): number {
     if (event === undefined) return number;
     const { after } = this.histories.values[number]!;

@@ -1,6 +1,9 @@
 const RECORDS_PER_CHUNK = 1 << 18;
 
-/** A list of records of `width` numbers each, stored in chunks so that growing copies nothing. */
+/**
+ * A growable list of integer tuples, each of length `width`. The list is stored in fixed-size
+ * chunks, so existing data never has to be copied when it grows.
+ */
 export class Records {
   count = 0;
   private readonly width: number;

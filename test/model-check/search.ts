@@ -29,7 +29,10 @@ export interface SearchOptions {
   readonly secondsMax?: number;
   /** The Raft implementation to check. Defaults to the production one. */
   readonly core?: typeof Raft;
-  /** Disables all reductions except symmetry, to verify that they lose no states. */
+  /**
+   * If true, symmetry is the only reduction that the search uses. Comparing the result with a
+   * normal search verifies that the other reductions lose no states.
+   */
   readonly isPlain?: boolean;
 }
 
@@ -51,8 +54,8 @@ export interface SearchResult {
   /** The number of distinct single-server states. */
   readonly serverStates: number;
   /**
-   * The search drops obsolete responses, on the assumption that they have no effect. This is the
-   * number of test deliveries that were made to verify that assumption.
+   * The number of obsolete responses that were delivered only to verify that they have no effect.
+   * The search relies on this when it drops obsolete responses.
    */
   readonly voidTried: number;
   /** The violation, with the steps that lead to it. */
@@ -173,7 +176,10 @@ class Search {
     return next;
   }
 
-  /** Returns whether any packet was new. */
+  /**
+   * Adds each packet to its receiver's inbox. Returns true if at least one packet was not already
+   * there.
+   */
   private deliver(packets: readonly number[], sites: number[]): boolean {
     let isNew = false;
     for (const packet of packets) {
@@ -198,9 +204,9 @@ class Search {
     this.pending.push(record);
     const isShortest = this.options.order === 'breadth-first';
     for (const other of below) {
-      // The new state subsumes `other`, so `other` can be skipped. The exception is a breadth-first
-      // search that reached `other` in fewer steps, because `other` might lead to a shorter
-      // counterexample.
+      // The new state can take every step that the state `other` can, so there is no need to
+      // explore `other`. However, a breadth-first search must find the shortest counterexample, so
+      // it skips `other` only if both states are at the same depth.
       if (!isShortest || this.depthOf(other) === way[0]) this.idle.add(other);
     }
   }

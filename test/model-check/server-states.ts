@@ -1,4 +1,8 @@
-/** Interns single-server states and messages, and memoizes each server transition. */
+/**
+ * Assigns a number to each distinct message and to each distinct state of a single server. It also
+ * caches the result of each action in each state, so that the model checker does not have to run
+ * the action again.
+ */
 import { InvariantViolation } from '../../src/base/invariant.ts';
 import type { Message } from '../../src/raft/messages.ts';
 import type { Raft } from '../../src/raft/raft-node.ts';
@@ -11,7 +15,10 @@ import { named, textOfConstant, textOfServer, type Renaming } from './server-tex
 export interface Local {
   readonly server: ModelServer;
   readonly text: string;
-  /** Identifies the in-memory log: equal logs have equal numbers. */
+  /**
+   * An id for the content of the server's in-memory log. Servers with identical logs have the same
+   * id.
+   */
   readonly log: number;
   readonly actions: readonly Action[];
   readonly moves: Map<number, Move>;
@@ -181,9 +188,9 @@ function isVoid({ raft, disk }: ModelServer, message: Message): boolean {
   if (!isOfVote && message.kind !== 'append-entries-response') return false;
   const durableTerm = disk.hardState.currentTerm;
   if (message.term !== durableTerm) return message.term < durableTerm;
-  // A granted pre-vote carries the term that the candidate wants to start. Here the server has
-  // already reached that term, so the response is obsolete. A rejected pre-vote can carry the
-  // server's current term, so it still matters.
+  // This is a pre-vote response with the server's current term. If it is a grant, it is obsolete,
+  // because it permits the server to start a term that it has already reached. If it is a
+  // rejection, it can be the response to a pre-vote for the next term, so it still matters.
   if (isOfVote && message.isPreVote) return message.voteGranted;
   const isCandidate = raft.role === 'candidate' || raft.role === 'leader';
   return !(isCandidate && raft.currentTerm === durableTerm);
@@ -191,7 +198,7 @@ function isVoid({ raft, disk }: ModelServer, message: Message): boolean {
 
 const IDS = 8;
 
-/** A message between two servers, as one number. */
+/** Packs the ids of a message, its sender and its receiver into one number. */
 export function packetOf(message: number, from: number, to: number): number {
   return (message * IDS + from) * IDS + to;
 }
@@ -205,8 +212,8 @@ export function receiverOf(packet: number): number {
 }
 
 /**
- * Renames the packet's sender, and returns one number that encodes only the message and that
- * sender. The receiver is left out.
+ * Encodes a packet's message and sender as one number, without the receiver. The sender's server id
+ * is first mapped through the permutation `ids`.
  */
 export function renamedFrom(packet: number, { ids }: Renaming): number {
   return Math.floor(packet / (IDS * IDS)) * IDS + ids[senderOf(packet)]!;

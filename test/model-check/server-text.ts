@@ -69,7 +69,10 @@ export function named(text: string, rename: (id: number) => number): string {
 
 const texts = new WeakMap<object, string>();
 
-/** Serializes a message or log entry, which is immutable and names no server. */
+/**
+ * Serializes a message or log entry, and caches the text. Caching is safe because these values are
+ * immutable and contain no server ids that need renaming.
+ */
 export function textOfConstant(value: object): string {
   let text = texts.get(value);
   if (text === undefined) {

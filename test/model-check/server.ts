@@ -263,8 +263,8 @@ class Act {
 }
 
 /**
- * Checks that a server acknowledges nothing before it is durable. That check does not depend on
- * earlier steps, so all servers and states can share one instance.
+ * A checker that verifies that servers send acknowledgments only for durable state. The check does
+ * not depend on earlier steps, so one instance is shared by all servers and states.
  */
 const PROMISES = new RaftProperties(new Map(), true);
 
@@ -294,7 +294,9 @@ function forgetTime(raft: Raft): void {
   state.ticksSinceDiskProgress = 0;
   if (state.role.ticksSinceContact !== undefined) state.role.ticksSinceContact = Infinity;
   if (state.role.ticksAsLeader !== undefined) state.role.ticksAsLeader = 0;
-  // Any learner may be promoted. Requiring it to keep up affects commit latency, not safety.
+  // Treat every follower as caught up, so that the leader can promote any learner to voter. A real
+  // leader waits for the learner to catch up, but only to keep commit latency low. Safety does not
+  // depend on it.
   for (const peer of state.role.peers?.values() ?? []) {
     peer.ticksSinceContact = 0;
     peer.ticksSinceCaughtUp = 0;

@@ -24,8 +24,8 @@ interface Site {
   readonly inbox: readonly number[];
   steps: Steps | undefined;
   /**
-   * Caches the results of `send`. The key is a packet's id, and the value is the id of the site
-   * that results from adding that packet to this inbox.
+   * Caches the results of `send`, which adds a message to this inbox and thereby produces another
+   * site. Maps the message's number to the number of the resulting site.
    */
   readonly sent: Map<number, number>;
   readonly codes: (number | undefined)[];
@@ -33,7 +33,10 @@ interface Site {
 
 /** The externally visible result of one server action. */
 export interface Step {
-  /** The action's key in `ServerStates`. */
+  /**
+   * Identifies the action. A value of 0 or more is a message that the server receives. A negative
+   * value is a local action, such as a timeout (see `ServerStates.move`).
+   */
   readonly key: number;
   readonly spending: Spending | undefined;
   readonly next: number;
@@ -57,7 +60,10 @@ interface RenamedSite {
 }
 
 interface Steps {
-  /** The actions that the search has to explore, such as those that change the server's state. */
+  /**
+   * The actions that the search explores as separate steps. Normally, this excludes actions that
+   * only send one of the `replies`.
+   */
   readonly choices: readonly Step[];
   /** The responses that the server can send without changing its own state. */
   readonly replies: readonly number[];
@@ -70,9 +76,9 @@ export class Sites {
   private readonly bits = new Numbering<undefined>();
 
   /**
-   * If true, the search explores every response as a separate step. Normally, a response that does
-   * not change its sender's state is sent immediately, which reduces the number of states
-   * (search.ts).
+   * If true, turns off an optimization in search.ts. With that optimization, a server responds to a
+   * message immediately if doing so does not change its state. Without it, every response is a
+   * separate step, so the search explores more states.
    */
   private readonly isPlain: boolean;
 

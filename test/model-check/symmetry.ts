@@ -16,9 +16,9 @@ interface Reordering {
 
 export interface Renamings {
   /**
-   * Returns a renaming that gives the server at `index` the id 1, and every other server the id 2.
-   * The server's state can then be compared with other servers' states regardless of their real
-   * ids.
+   * Returns a renaming that hides the real server ids, so that the states of different servers can
+   * be compared. The server at `index` gets id 1, which stands for "this server". All other servers
+   * share id 2, which stands for "some other server".
    */
   othersOf(index: number): Renaming;
   /**

@@ -1,7 +1,7 @@
 /**
- * The states that the model checker has visited. A state is left out if another state covers it.
- * State A covers state B if every message in B's inboxes is also in the same inbox in A, and the
- * two states are otherwise identical. States are compared exactly, not by hash.
+ * The states that the model checker has visited. A new state is skipped if a visited state covers
+ * it. State A covers state B if they are identical, except that A may have additional messages in
+ * the servers' inboxes. States are compared exactly, not by hash.
  */
 import type { CanonicalForm } from './canonical.ts';
 import type { Sites } from './sites.ts';
@@ -13,7 +13,10 @@ interface Seen {
 
 export class Covered {
   private readonly sites: Sites;
-  /** If true, only equal states subsume each other. */
+  /**
+   * If true, a state is skipped only if an identical state has been visited. If false, it is also
+   * skipped if a visited state differs from it only by having more messages in the inboxes.
+   */
   private readonly isPlain: boolean;
   private readonly seen = new Map<string, Seen[]>();
   /**
@@ -28,9 +31,9 @@ export class Covered {
   }
 
   /**
-   * Adds a state, whose index in the search is `record`. If an earlier state subsumes the new one,
-   * adds nothing and returns undefined. Otherwise returns the indexes of the earlier states that
-   * the new one subsumes.
+   * Adds a state, and returns the indexes of the earlier states that it covers. If an earlier state
+   * already covers the new state, adds nothing and returns undefined. `record` is the new state's
+   * index in the search.
    */
   add(form: CanonicalForm, budget: number, record: number): readonly number[] | undefined {
     const { locals, history, sites } = form;

@@ -1,4 +1,7 @@
-/** A copy of the sources and tests in a temporary directory, in which one bug at a time is planted. */
+/**
+ * Copies the sources and tests to a temporary directory for mutation testing. One deliberate bug at
+ * a time is applied to the copy.
+ */
 import { copySync, removeSync } from 'fs-extra/esm';
 import {
   mkdirSync,

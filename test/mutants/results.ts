@@ -35,8 +35,8 @@ export function finderText(finder: Finder): string {
 }
 
 /**
- * Each mutant names the test suites ("finders") that are expected to catch it. Returns the pairs of
- * mutant and suite for which the stored results show no catch.
+ * Lists every case in which a test suite is expected to detect a mutant, but the stored results
+ * show that the suite missed the mutant or was never run against it.
  */
 export function notFound(mutants: Mutants): string[] {
   const written = writtenLines();

@@ -1,12 +1,13 @@
 /**
- * Mutants (deliberately injected bugs) that the simulator's fault scenarios must detect. The
- * scenarios are in src/sim/randomized-runs/scenarios.
+ * Mutants (deliberately injected bugs) that the simulation scenarios in
+ * src/sim/randomized-runs/scenarios must detect.
  */
 import type { Finder, Mutants } from './mutant.ts';
 
 /**
- * Searches 52 simulator seeds for the bug, starting at `firstSeed`. The simulator switches
- * scenarios every four seeds, so 16 of these seeds run the same scenario as `firstSeed`.
+ * Looks for the bug by running the simulator with 52 consecutive seeds, starting at `firstSeed`.
+ * The seeds cycle through the four scenarios, with four seeds in a row for each. So 52 seeds give
+ * 16 runs of the scenario that `firstSeed` selects.
  */
 const scenarioFrom = (firstSeed: number): Finder => ({ kind: 'swarm', firstSeed, seedsMax: 52 });
 

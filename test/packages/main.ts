@@ -1,6 +1,9 @@
 /**
- * Packs both packages, installs them in empty projects, and uses them with real tools:
- * `npm run suite -- packages [NAME...]`. It downloads those tools from the npm registry.
+ * Tests the npm packages `flotilla` and `flotilla-client`. It packs them, installs them in empty
+ * projects, and uses them with tools such as Jest and Vite, which it downloads from the npm
+ * registry.
+ *
+ * Usage: `npm run suite -- packages [NAME...]`.
  */
 import { removeSync } from 'fs-extra/esm';
 import { execFileSync } from 'node:child_process';
@@ -75,7 +78,7 @@ function runtime(tool: string, program: string, ...args: string[]): Check {
 async function checkFull(project: Project): Promise<void> {
   checkSize(join(project.directory, 'node_modules/flotilla'), FULL_BYTES_MAX);
   assert.equal(await project.run('flotilla', '--version'), `${version}\n`);
-  // Listing the commands loads all of them, which fails if a package is neither bundled nor installed.
+  // `--help` loads every command, so it fails if any command has a missing dependency.
   assert.match(await project.run('flotilla', '--help'), /\bbench\b/);
 }
 

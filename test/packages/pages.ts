@@ -55,7 +55,10 @@ export async function checkNextPage({ directory, env }: Project): Promise<void> 
   }
 }
 
-/** Each page produces a record and shows it after reading it back. */
+/**
+ * Opens the sample page in Chromium, and waits until the page displays the record that it has
+ * produced and read back.
+ */
 async function checkPage(port: number): Promise<void> {
   if (chromiumPath === undefined) throw new Error('Install Chromium, or set CHROMIUM_PATH.');
   const origin = `http://${HOST}:${port}`;

@@ -19,10 +19,14 @@ export class Project {
   readonly directory: string;
   readonly env: NodeJS.ProcessEnv;
 
-  /** `template` names a folder in `projects`, whose files are copied if it exists. */
+  /**
+   * Creates the project. If the folder `projects/<template>` exists, its files are copied into the
+   * project.
+   */
   constructor(directory: string, template: string) {
     this.directory = directory;
-    // npm's variables describe the project that started the suite, not this one.
+    // Drop the environment variables that npm set for the parent project, which runs this suite.
+    // They do not apply to the temporary project.
     const inherited = Object.entries(process.env).filter(
       ([name]) => !/^npm_(?:package_|lifecycle_|command$|config_local_prefix$)/.test(name),
     );

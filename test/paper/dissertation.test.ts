@@ -1,6 +1,8 @@
-// Goal: the optional features from the dissertation that Flotilla implements: 3.10 leadership
-// transfer, 4.2.3 stickiness, 6.2 CheckQuorum, 9.6 PreVote. Method: one server with scripted peers,
-// or several servers where they must converge.
+// Goal: test the optional features of the Raft dissertation that Flotilla implements. These are
+// leadership transfer (section 3.10), leader stickiness (4.2.3), CheckQuorum (6.2) and PreVote
+// (9.6).
+// Method: most tests run one server with scripted peers. Tests that need servers to reach agreement
+// run several.
 import { describe, expect, it } from 'vitest';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import {
@@ -52,7 +54,7 @@ describe('leadership transfer (Raft dissertation, section 3.10)', () => {
     ]);
   });
 
-  it('a vote request that is flagged as a leadership transfer is granted even by the leader and by followers that have a live leader', () => {
+  it('the leader and its followers grant a vote request that has the leadership transfer flag, even though the leader is alive', () => {
     const flag = { isLeadershipTransfer: true };
     const follower = new LoneServer({ term: 1 });
     follower.receive(2, appendEntries({ term: 1 }));
@@ -172,7 +174,7 @@ describe('leader stickiness (Raft dissertation, section 4.2.3): servers ignore v
     expect(server.raft).toMatchObject({ role: 'leader', currentTerm: 1 });
   });
 
-  it('a follower grants a pre-vote to its own leader, which must have restarted if it is campaigning', () => {
+  it('a follower grants a pre-vote if the request comes from its current leader', () => {
     const server = new LoneServer({ term: 1 });
     server.receive(2, appendEntries({ term: 1 }));
     expect(server.receive(2, requestVote(2, '(0,0)^0', { isPreVote: true }))).toEqual([
@@ -192,7 +194,7 @@ describe('leader stickiness (Raft dissertation, section 4.2.3): servers ignore v
     expect(server.tick(15)).toContain('3: PreVote term 2 log (0,0)^0');
   });
 
-  it('a follower does not start an early election after a disconnect if it then hears from the leader again', () => {
+  it('a follower cancels its early election if the disconnected leader contacts it again', () => {
     const server = new LoneServer({ term: 1 });
     server.receive(2, appendEntries({ term: 1 }));
     server.world.step(1, { kind: 'peer-disconnected', peer: nodeId(2) });

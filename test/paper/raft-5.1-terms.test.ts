@@ -57,7 +57,7 @@ describe('terms (Raft paper, section 5.1)', () => {
     expect(server.raft).toMatchObject({ role: 'follower', currentTerm: 9, leader: undefined });
   });
 
-  it('a candidate reverts to follower when a rejected vote has a higher term', () => {
+  it('a candidate reverts to follower when it receives a vote rejection with a higher term', () => {
     const server = candidate();
     server.receive(3, vote(9, false));
     expect(server.raft).toMatchObject({ role: 'follower', currentTerm: 9 });
@@ -96,7 +96,7 @@ describe('terms (Raft paper, section 5.1)', () => {
     ]);
   });
 
-  it('a term is an int32: no server campaigns beyond the maximum, and messages with a greater term are ignored', () => {
+  it("a server's term never exceeds the int32 maximum, even after an election timeout or a message with a higher term", () => {
     const server = new LoneServer({ term: 0x7fff_ffff });
     server.tick(100);
     expect(server.raft).toMatchObject({ role: 'follower', currentTerm: 0x7fff_ffff });

@@ -73,7 +73,7 @@ describe('leader election (Raft paper, section 5.2)', () => {
     { refused: [2, 3], role: 'follower' },
     { refused: [2], role: 'candidate' },
   ])(
-    'a candidate becomes a follower once it can no longer win (of 3 servers, $refused rejected the vote; resulting role: $role)',
+    'after the servers $refused reject its vote request, a candidate in a group of three servers is a $role',
     ({ refused, role }) => {
       const server = candidate();
       for (const id of refused) server.receive(id, vote(1, false));

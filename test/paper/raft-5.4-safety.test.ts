@@ -35,7 +35,7 @@ describe('election restriction (Raft paper, section 5.4.1)', () => {
     },
   );
 
-  it('a voter rejects a candidate that has the same end offset and last term but lacks a Raft control entry (this differs from the Raft paper)', () => {
+  it('a voter rejects a candidate whose log lacks a final control entry, even though their end offsets and last terms match', () => {
     const server = new LoneServer({ term: 2, log: '1 s2 c2:1,2,3' });
     expect(server.receive(2, requestVote(3, '(1,1)^2'))).toEqual([
       '2: RequestVote refused, term 3',

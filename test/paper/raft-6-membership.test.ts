@@ -16,7 +16,10 @@ function leaderWith(log: string, ...friends: number[]): LoneServer {
   return server;
 }
 
-/** Servers 1 to 5, led by server 1. Every member is caught up. */
+/**
+ * Creates five servers, of which `members` form the Raft group. Elects server 1 as the leader and
+ * lets the other members catch up.
+ */
 function ledBy1(members: string): RaftWorld {
   const world = new RaftWorld({ servers: 5, configuration: configurationFrom(members) });
   world.elect(1);
@@ -158,7 +161,7 @@ describe('joint consensus (Raft paper, section 6)', () => {
     },
   );
 
-  it('CheckQuorum makes a leader step down if it hears from a majority of only the old voters', () => {
+  it('CheckQuorum makes the leader step down if a majority of the old voters responds but a majority of the new voters does not', () => {
     const server = leaderWith('s1 c1:1,2,3>3,4,5', 2, 3, 4);
     server.tick(59);
     for (const id of [2, 3]) server.receive(id, success(2, '(0,0)'));
@@ -264,7 +267,7 @@ describe('adding servers (Raft paper, section 6)', () => {
     expect(world.raft(1).membershipBlocker(next)).toBeUndefined();
   });
 
-  it('a learner grants votes and follows any leader, in case it has been promoted without knowing it (unlike in the Raft paper)', () => {
+  it('a learner grants votes and accepts entries from a leader that is not in its configuration (unlike in the Raft paper)', () => {
     const learner = new LoneServer({ term: 1 }, configurationFrom('2,3+1'));
     expect(learner.receive(5, requestVote(2, '(0,0)^0'))).toEqual([
       '5: RequestVote granted, term 2',

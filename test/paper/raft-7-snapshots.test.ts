@@ -64,7 +64,7 @@ describe('log compaction (Raft paper, section 7): the leader', () => {
     ]);
   });
 
-  it('resends the snapshot every election timeout, and continues with entries when matchIndex reaches the snapshot position', () => {
+  it('resends the snapshot after an election timeout, and switches to AppendEntries once the follower has the snapshot', () => {
     const server = leaderWithBase();
     server.receive(3, rejected(3, '(10,0)^2', '(0,0)^0'));
     const sent = (): number => server.effects('send-snapshot').length;
@@ -87,7 +87,7 @@ describe('log compaction (Raft paper, section 7): the leader', () => {
     expect(server.heartbeat()).toContain('3: AppendEntries term 3 prev (5,0)^2 [] commit (5,0)');
   });
 
-  it('"servers take snapshots independently": a follower needs a snapshot once the leader discards entries beyond that follower\'s matchIndex', () => {
+  it('"servers take snapshots independently": needs to send a snapshot only to a follower that is missing entries it has discarded', () => {
     const server = new LoneServer({ term: 2 });
     server.elect(2, 3);
     server.receive(2, success(3, '(0,1)'));
@@ -166,7 +166,7 @@ describe('log compaction (Raft paper, section 7): the follower', () => {
     ]);
   });
 
-  it('"if existing log entry has same index and term as snapshot\'s last included entry, retain log entries following it and reply"', () => {
+  it("keeps the later entries of its log if a snapshot's last included entry matches an existing entry (Figure 13)", () => {
     const server = new LoneServer({ term: 4, log: '1 2 2' });
     expect(server.receive(2, installSnapshot(4, '(2,0)^2', EVERYBODY))).toEqual([
       '2: success, term 4 match (2,0)',

@@ -33,7 +33,7 @@ describe('read-only requests with ReadIndex (Raft paper section 8, dissertation 
     ]);
   });
 
-  it('"a leader must check whether it has been deposed before processing a read-only request": by a round of heartbeats', () => {
+  it('"a leader must check whether it has been deposed before processing a read-only request", so a read waits until a majority responds to new heartbeats', () => {
     const server = leader();
     server.receive(2, success(1, '(0,1)'));
     read(server, 1);

@@ -25,7 +25,7 @@ Files: those of test/ that use fast-check, or the ones that are named.`,
 
 const SEED_MAX = 2 ** 31;
 
-/** One round over all files. */
+/** Runs the test files once with the given seed, and returns Vitest's JSON report. */
 async function runAll(files: readonly string[], seed: number, output: string): Promise<JsonReport> {
   const vitest = ['node_modules/vitest/vitest.mjs', 'run'];
   const config = ['--config', 'config/tooling/vitest.config.ts'];

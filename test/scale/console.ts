@@ -7,7 +7,7 @@ import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { oneRecord } from '../e2e/one-record.ts';
 import { showMegabytes } from './figures.ts';
 
-/** What the pages of the console watch. */
+/** The API paths that the console's pages subscribe to for live updates. */
 const PATHS = [
   '/v1/cluster',
   '/v1/brokers',

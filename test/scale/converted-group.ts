@@ -13,7 +13,7 @@ const GROUP = 'converted';
 export class ConvertedGroup implements AsyncDisposable {
   private readonly cluster: ClusterProcesses;
   private readonly topic: string;
-  /** The oldest first. */
+  /** The group's members, oldest first. */
   private readonly members: Consumer[] = [];
   /** The offsets that were read, by partition. */
   private readonly seen = new Map<number, Set<number>>();

@@ -9,10 +9,7 @@ export function percentile(values: readonly number[], share: number): number {
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))]!;
 }
 
-/**
- * Summarizes durations, for example as `median 212 ms, max 640 ms of 20`, where 20 is the number of
- * samples.
- */
+/** Summarizes durations, for example as `median 212 ms, max 640 ms over 20 samples`. */
 export function showTimes(timesMs: readonly number[]): string {
   const whole = [median(timesMs), Math.max(...timesMs)].map(Math.round);
   return `median ${whole[0]} ms, max ${whole[1]} ms over ${timesMs.length} samples`;

@@ -94,8 +94,9 @@ async function measure(
 }
 
 /**
- * kafkajs keeps using the address of an unresponsive coordinator. If the outage outlasts its
- * retries, the consumer restarts.
+ * Kills the coordinator's broker for `AWAY_MS`, and returns a description of how the consumers
+ * reacted. kafkajs keeps retrying the dead coordinator's address. If a consumer runs out of
+ * retries, it crashes and restarts.
  */
 async function tellAway(cluster: ClusterProcesses, group: KafkajsGroup): Promise<string> {
   const nodeId = await coordinator(cluster);

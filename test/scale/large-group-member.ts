@@ -1,7 +1,7 @@
 /**
- * One member of a large group, with its own connection. It sends the requests of the Java consumer
- * except for fetches, so one process can run a thousand of them. Errors that are fatal to the Java
- * consumer are fatal here too.
+ * One member of a large consumer group, with its own connection. It imitates the Java consumer's
+ * group requests, and treats the same errors as fatal. It never fetches records, so one process can
+ * run a thousand members.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import {

@@ -1,7 +1,9 @@
 /**
- * Restarts the 50 members of a group one after another, under both group protocols with default
- * settings. Each of 100 partitions gets five records per second, so a member that receives nothing
- * for much longer than 200 ms is stalled.
+ * Measures how long consumers stall during a rolling restart of a group with 50 members. It runs
+ * once for each group protocol, with default settings.
+ *
+ * Each of the 100 partitions gets a record every 200 ms, so a much longer gap between two records
+ * shows a stall.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Consumer, type ConsumerConfig, Kafka } from '../../src/client/index.ts';

@@ -16,8 +16,8 @@ const SILENT = 150;
 const SLOW = 50;
 const SLOW_BYTES_PER_SECOND = 1e6;
 /**
- * This is longer than the broker's timeout for stalled connections (30 seconds), so the broker
- * disconnects the consumers that do not read during the measurement.
+ * How long the measurement runs. It exceeds the broker's 30-second timeout for stalled connections,
+ * so the consumers that never read are disconnected before it ends.
  */
 const MEASURED_MS = 45_000;
 const ALONE_MS = 5000;

@@ -63,8 +63,8 @@ export async function showUnauthenticated(tell: (line: string) => void): Promise
 }
 
 /**
- * Opens a connection that never logs in. If `at` is even, the connection sends a hello request that
- * announces a login. Otherwise it sends nothing.
+ * Opens a connection that never logs in. If the index `at` is even, the client sends a hello
+ * request that says that it will authenticate. If `at` is odd, the client sends nothing.
  */
 async function openUnauthenticated(url: string, at: number): Promise<WebSocket> {
   const socket = await openSocket(url);

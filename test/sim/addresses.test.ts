@@ -35,7 +35,7 @@ async function cutAll({ simulation, cluster }: World, ms: number): Promise<void>
 }
 
 describe('a wrong advertised peer port', () => {
-  test('does not stop brokers from reconnecting if they were formatted with the correct peer addresses', async () => {
+  test("does not prevent reconnection if the brokers' data directories were formatted with the correct peer addresses", async () => {
     const settings = { 'advertised.peer.port': 9999 };
     await inWorld({ brokers: 3, settings }, async (world) => {
       await pause(world.simulation, 1000);
@@ -72,8 +72,8 @@ describe('brokers whose addresses change at the same time', () => {
       await cluster.startBroker(3);
       while (cluster.nodes.some((node) => node.readiness().length > 0))
         await pause(world.simulation, 100);
-      // Make broker 3 the metadata leader. Broker 2 then cannot learn broker 3's new address from
-      // the metadata log, and has to get it directly from broker 1.
+      // Make broker 3 the metadata leader, so that broker 2 cannot receive metadata until it knows
+      // broker 3's new address. Broker 2 therefore has to get that address from broker 1.
       await cluster.broker(1).transferLeadership(METADATA, nodeId(3));
       await cluster.startBroker(2);
       await wholeWithin(world, 10_000);

@@ -3,9 +3,9 @@
 import { test } from 'vitest';
 import { runArchiveScenario } from '../support/archive-scenario.ts';
 
-// Seed 32: the leader replaces a compacted topic's archived objects while the topic is being
-// restored.
-// Seed 157: DeleteRecords races with the upload that marks the partition as tiered in its manifest.
+// Two of these seeds cover specific races. With seed 32, the leader replaces a compacted topic's
+// objects in remote storage while the topic is being restored. With seed 157, DeleteRecords runs
+// during the upload that marks the partition as tiered.
 test.each([3, 32, 157])(
   'the log in remote storage equals the committed log after the faults injected with seed %i',
   (seed) => runArchiveScenario(seed),

@@ -84,7 +84,7 @@ describe('the backup to object storage', () => {
     }));
 
   test.each(['all', 'put'])(
-    'keeps reporting the correct lag after a leader change during an object store outage (failing requests: %s)',
+    'reports the correct lag after a leader change while %s requests to the object store are failing',
     (failing) =>
       withArchive({ brokers: 3 }, async (world) => {
         const { broker, bucket, cluster } = world;
@@ -139,7 +139,7 @@ describe('the backup to object storage', () => {
     });
   });
 
-  test('does not modify an archive that belongs to another cluster with the same cluster id, and reports the conflict', async () => {
+  test('reports an archive that another cluster owns and leaves it unchanged, even if the cluster ids match', async () => {
     const bucket = new MemoryBucket();
     await withArchive({ bucket }, (world) => tier(world));
     const owner = bucket.keys().find((key) => key.endsWith('/owner'))!;
@@ -174,8 +174,9 @@ describe('the backup to object storage', () => {
       const bytes = encodeHead({ ...(await world.head('orders')), end: 8 });
       world.bucket.objects.set(`${await world.prefix('orders')}head`, { bytes, etag: 'x' });
       await world.sleep(6000);
-      // Grow the log past offset 8, where the altered manifest claims to end. The term stays the
-      // same, so the manifest appears to match the log again. The mismatch must still be reported.
+      // The altered manifest claims that the archive ends at offset 8, but the log has only 5
+      // records. Append more records in the same term, so that offset 8 exists and the manifest
+      // looks valid again. The broker must still report the mismatch.
       await world.fill('orders', 10);
       await world.sleep(3000);
       expect((await world.broker.clusterHealth()).commands).toEqual([
@@ -187,7 +188,7 @@ describe('the backup to object storage', () => {
       await world.until('the old objects are gone', () => orphansIn(world.bucket).length === 0);
     }));
 
-  test('no longer contains a key that was deleted during an outage, even if compaction removed the tombstone before the outage ended', () =>
+  test('drops a key that was deleted during a storage outage, even if its tombstone was compacted away in the meantime', () =>
     withArchive({}, async (world) => {
       await world.create('table', COMPACTED);
       await world.write('table', 'gone', 'value');
@@ -214,7 +215,8 @@ describe('the backup to object storage', () => {
         'the log is compacted',
         async () => (await world.read('table')).length < 60,
       );
-      // The tombstone stays in the active segment until the writes below close it.
+      // Delete a key. Compaction cannot process this tombstone until the writes below roll the
+      // active segment.
       await world.write('table', 'key 10', null);
       const prefix = await world.prefix('table');
       world.bucket.faultOf = (method) => (method === 'put' ? 'slow' : undefined);
@@ -244,7 +246,7 @@ describe('the backup to object storage', () => {
       expect(await world.archived('orders')).toHaveLength(6);
     }));
 
-  test("can restore a deleted topic during a grace period, and afterward deletes only that topic's objects", () =>
+  test("can restore a deleted topic until the grace period ends, and then deletes that topic's objects", () =>
     withArchive({}, async (world) => {
       const { broker, bucket } = world;
       await world.create('orders', { 'max.message.bytes': '5000' });
@@ -346,7 +348,7 @@ describe('a restore from the archive in object storage', () => {
     });
   });
 
-  test('rewinds a committed offset to the end of the archive, and redelivers a scheduled record whose first delivery was not archived', async () => {
+  test('lowers a committed offset to the end of the archived records, and redelivers a scheduled record that is missing from them', async () => {
     const bucket = new MemoryBucket();
     await withArchive({ bucket }, async (world) => {
       for (const topic of ['orders', 'invoices']) await world.create(topic);
@@ -377,7 +379,7 @@ describe('a restore from the archive in object storage', () => {
     });
   });
 
-  test("restores a topic's committed offsets even if the topic was deleted while the offsets were being backed up", () =>
+  test("recovers a topic's committed offsets even if the topic was deleted during the offset backup", () =>
     withArchive({}, async (world) => {
       const { broker } = world;
       await world.create('orders');
@@ -593,7 +595,7 @@ describe('a tiered topic', () => {
       }),
   );
 
-  test('fails reads with a storage error if its manifest and all of its data are deleted from the archive', () =>
+  test('returns KAFKA_STORAGE_ERROR for reads if its manifest and all of its data are deleted from the archive', () =>
     withArchive({}, async (world) => {
       const { bucket, cluster } = world;
       await tier(world);
@@ -617,7 +619,7 @@ describe('a tiered topic', () => {
       expect(await world.offset('orders', 'earliest')).toBe(world.localStart('orders'));
     }));
 
-  test('is restored under a new name only after failing uploads to the archive start to succeed', () =>
+  test('is not fully restored under a new name until uploads to the archive stop failing', () =>
     withArchive({}, async (world) => {
       await tier(world, 300);
       world.bucket.faultOf = (method) => (method === 'put' ? 'fail' : undefined);

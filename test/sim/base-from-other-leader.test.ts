@@ -123,8 +123,9 @@ test("compaction keeps a transaction's commit marker on all replicas while any r
     await cluster.broker(1).deleteRecords({ ...PARTITION, beforeOffset: 3 });
     await producer.end('commit');
     await fill(world, 'after', 2);
-    // Broker 3 was down, so it deletes the records only now, after the commit. The producer state
-    // snapshot at its log start therefore does not list the transaction as open.
+    // Broker 3 missed the `deleteRecords` call, and applies it only after this restart. The
+    // transaction has committed by then. So the producer state snapshot that broker 3 stores at its
+    // new log start does not list the transaction as open.
     await cluster.startBroker(3);
     for (let round = 0; round < 4; round += 1) {
       await pause(simulation, 4000);

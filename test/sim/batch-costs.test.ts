@@ -1,6 +1,7 @@
-// Goal: the work per batch does not regress, whether a topic has few partitions or many.
-// Method: operation counts on simulated brokers at 8,000 batches per second. The counts do not
-// depend on the machine. Lower a bound when you can.
+// Goal: the cost of producing a batch does not regress, whether a topic has few partitions or many.
+// Method: produces 8,000 batches per second to simulated brokers, and counts operations such as
+// messages and disk writes. The counts are the same on every machine. If an optimization reduces a
+// count, lower its limit below.
 import { expect, test } from 'vitest';
 import { countBatchCosts } from '../support/batch-costs.ts';
 

@@ -59,7 +59,7 @@ it('the readiness probe waits for a local replica to catch up, even if that repl
     expect(replicaOf(stopped)?.highWatermark).toBe(21);
   }));
 
-it('a restarted broker reports ready only once it has caught up, including on records produced since its restart', () =>
+it('a restarted broker reports ready only after it has replicated all records, including those produced since the restart', () =>
   withStoppedBroker(3, async (world, leader, stopped) => {
     await produce(leader, LARGE, 60);
     world.simulation.disk(stopped.name).syncDelayMs = 1000;

@@ -119,8 +119,8 @@ test('a topic that is recreated under the same name starts empty', async () => {
   });
 });
 
-describe('when brokers crash or are isolated by a network partition', () => {
-  test('a long poll returns when a record arrives, or returns nothing when it times out', async () => {
+describe('in a simulated cluster', () => {
+  test('a long-polling fetch returns a record as soon as it arrives, and an empty result if it times out', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       await cluster.broker(1).createTopic({ name: TOPIC, partitionCount: 1, replicationFactor: 3 });
       await pause(simulation, 300);
@@ -191,7 +191,7 @@ describe('when brokers crash or are isolated by a network partition', () => {
     });
   });
 
-  test('with min.insync.replicas=2 and three replicas, a new leader accepts writes before it has heard from its followers', async () => {
+  test('a new leader accepts writes immediately after a leadership transfer, even with min.insync.replicas=2', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       const configs = { 'min.insync.replicas': '2' };
       await cluster
@@ -207,7 +207,7 @@ describe('when brokers crash or are isolated by a network partition', () => {
     });
   });
 
-  test('a broker that shuts down gracefully transfers its partitions first, so no election timeout elapses', async () => {
+  test('after a graceful broker shutdown, writes to its partitions succeed without waiting for an election timeout', async () => {
     await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
       await cluster.broker(1).createTopic({ name: TOPIC, partitionCount: 6, replicationFactor: 3 });
       await pause(simulation, 500);

@@ -1,5 +1,5 @@
-// Goal: a change that is based on a topic's current configs uses the latest ones, even on a broker
-// that has not received them yet.
+// Goal: an update to a topic's configs builds on the latest values, even if it goes through a
+// broker whose metadata is behind.
 // Method: three simulated brokers. Two Kafka clients change the same topic in quick succession.
 import { expect, test } from 'vitest';
 import { KAFKA_PORT } from '../../src/sim/simulated-client-listeners.ts';

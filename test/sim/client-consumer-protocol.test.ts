@@ -250,7 +250,7 @@ it.each([
   ['all work on the revoked partitions is committed', true, 'sent'],
   ['the transaction may include work on the revoked partitions', false, 'REBALANCE_IN_PROGRESS'],
 ])(
-  'after a rebalance, an open transaction can send offsets for a retained partition only if the revoked partitions have no uncommitted work (case: %s)',
+  'sendOffsets() for a partition that a consumer kept in a rebalance succeeds only if its work on the revoked partitions is committed (%s)',
   (_, autoCommit, outcome) =>
     inCluster(async (cluster) => {
       await send(cluster);

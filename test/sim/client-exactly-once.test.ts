@@ -1,7 +1,8 @@
-// Goal: a consume-transform-produce application writes exactly one output per input, through 20
-// kills of leaders, coordinators and the application itself.
-// Method: simulated brokers, and two instances of a program like the one in docs/guides/transactions.md. Each
-// kill happens a random time after a transactional request. FLOTILLA_RUNS=100 tries more seeds.
+// Goal: a consume-transform-produce application writes exactly one output per input, even though
+// the test kills a leader, a coordinator or the application 20 times.
+// Method: runs two instances of a program like the one in docs/guides/transactions.md against
+// simulated brokers. Each kill happens at a random time after a transactional request. Set
+// FLOTILLA_RUNS=100 to try more seeds.
 import { expect, test } from 'vitest';
 import { deferred } from '../../src/client/deferred.ts';
 import { GROUPS_TOPIC, TRANSACTIONS_TOPIC } from '../../src/model/topic-partition.ts';

@@ -1,7 +1,7 @@
-// Goal: the offsets that a transaction sends are consistent with its records, whatever its consumer
-// and the group do.
-// Method: a simulated broker and the public client API. The tests delay requests between gateway
-// and broker.
+// Goal: a transaction commits consumer offsets atomically with its records, even if the consumer
+// auto-commits, restarts or loses its partitions in a rebalance.
+// Method: a simulated broker and the public client API. The tests delay requests between the
+// gateway and the broker.
 import { expect, test } from 'vitest';
 import { deferred } from '../../src/client/deferred.ts';
 import type { Kafka } from '../../src/client/kafka.ts';
@@ -241,7 +241,7 @@ test('sendOffsets is rejected for a consumer that processes records concurrently
   }, ONE));
 
 test.each(['a rebalance', 'a restart'])(
-  'sendOffsets fails after %s of the consumer, even if the transaction began before the consumer was created',
+  'sendOffsets fails if the consumer went through %s during the transaction, even if the transaction is older than the consumer',
   (cause) =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka);
@@ -335,7 +335,7 @@ test('a handler that is still running after its consumer has stopped cannot add 
   ));
 
 test.each(['has committed', 'is open'])(
-  "a delayed duplicate of an automatic commit does not undo a transaction's offset (here the transaction %s)",
+  'a delayed duplicate of an auto-commit request does not overwrite the offset of a transaction that %s',
   (moment) =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka);
@@ -416,7 +416,7 @@ test("when a partition moves between two consumers of the same client, the new o
     { ...ONE, partitionCount: 2 },
   ));
 
-test('a hung handler does not block the new owner of its partition forever', () =>
+test("a partition's new owner eventually processes its records even if the previous owner's handler hangs", () =>
   withTopics(
     async ({ kafka, simulation }) => {
       const producer = await producerOf(kafka);
@@ -441,7 +441,7 @@ test('a hung handler does not block the new owner of its partition forever', () 
     { ...ONE, partitionCount: 2 },
   ));
 
-test('a KIP-848 group member rejoins if it was removed while its handler was running', () =>
+test('a KIP-848 consumer rejoins its group if it is removed from the group while processing a record', () =>
   withTopics(async (world) => {
     const { kafka, simulation } = world;
     const producer = await producerOf(kafka);

@@ -115,7 +115,7 @@ test('readUncommitted returns open and aborted records, but no markers', () =>
     expect(seen).toEqual(['kept', 'aborted', 'open', 'plain']);
   }, ONE));
 
-test('a consumer that starts at the latest offset during an open transaction gets all of its records after the commit', () =>
+test("a consumer that starts at the latest offset while a transaction is open receives the transaction's records after the commit", () =>
   withTopics(async (world) => {
     const open = await withOpenTransaction(world);
     const consumer = world.kafka.consumer({ groupId: 'g' });
@@ -134,7 +134,7 @@ test('a consumer that starts at the latest offset during an open transaction get
     expect(seen).toEqual(['open', 'plain']);
   }, ONE));
 
-test('read(), table() and the admin client see records only up to an open transaction, and reach the log end once it is aborted', () =>
+test('read(), table() and the admin client stop at the start of an open transaction, and continue past it once it is aborted', () =>
   withTopics(async (world) => {
     const { kafka } = world;
     const read = async (options: ReadOptions = {}): Promise<string[]> => {

@@ -61,7 +61,7 @@ describe('a transaction', () => {
       expect(await written(world, IN)).toEqual(['a', 'c']);
     }, ONE));
 
-  test('in progress makes a second transaction() call fail, and does not include records sent with producer.send()', () =>
+  test('blocks a second transaction() call with an error, but leaves plain producer.send() calls non-transactional', () =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka, { idempotent: false });
       const [first, second] = [producer.transaction(), producer.transaction()];
@@ -110,7 +110,7 @@ describe('a transaction', () => {
       expect(await written(world)).toEqual(['kept']);
     }, ONE));
 
-  test('that is run as a callback fails if the previous transaction does not end in time', () =>
+  test("that is started with a callback fails if the producer's previous transaction does not end in time", () =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka);
       const write = (value: string) => producer.transaction(({ send }) => send(to(OUT, value)));
@@ -214,7 +214,7 @@ describe('after a failed send', () => {
     }, ONE),
   );
 
-  test('the transaction must be aborted, and the broker rejects a delayed duplicate of the send during the next transaction', () =>
+  test('the transaction must be aborted, and the send is rejected if it arrives during the next transaction', () =>
     withTopics(async (world) => {
       const producer = await producerOf(world.kafka, { deliveryTimeoutMs: 2000 });
       const transaction = await producer.transaction();

@@ -38,7 +38,7 @@ async function produce(
         records: batch(value, 1000),
         timeoutMs: 5000,
       });
-      // A killed broker never responds.
+      // Stop waiting after 6 s, because the call never settles if the broker is killed.
       const receipt = await Promise.race([answer, pause(simulation, 6000)]);
       return receipt === undefined ? 'unknown' : receipt.baseOffset;
     } catch (error) {

@@ -43,8 +43,8 @@ const headerOnly = (batch: Uint8Array): Uint8Array => replaceRecords(batch, new 
  * Writes keyed records to a topic, compacts every replica with the filter `keptOf`, and then runs
  * `script`.
  *
- * Leadership is transferred before compaction, which appends a Raft control entry to the log. This
- * leaves all records in closed segments, where they can be compacted.
+ * Only closed segments can be compacted, so this function transfers leadership first. The new
+ * leader appends a Raft control entry, which rolls the last segment that holds records.
  */
 async function withTable(
   keptOf: BatchFilter,
@@ -186,7 +186,8 @@ describe('a Kafka client', () => {
     await withTable(
       (batch) => (baseOffsetAt(batch) === 0 ? batch : undefined),
       async (world) => {
-        // Try two brokers: the leader, and one that has to forward.
+        // Fetch from the leader, and also from a broker that has to forward the request to the
+        // leader.
         for (const id of [2, 3]) {
           await using client = await kafkaClient(world, id);
           const startedMs = world.simulation.now;

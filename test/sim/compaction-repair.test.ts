@@ -33,7 +33,8 @@ test("a corrupt disk block that spans two intervals of a segment's offset index 
 
 test('compaction resumes soon after a corrupt segment is repaired, even if the first repair attempt failed because the other replicas were down', () => {
   const settings = { ...SETTINGS, 'log.cleaner.backoff.ms': 5000, 'journal.bytes': 0 };
-  // Five brokers, so that the metadata keeps its quorum without the other two replicas.
+  // Use five brokers, so that the metadata partition still has a quorum while brokers 2 and 3 are
+  // down.
   return inWorld({ brokers: 5, settings, virtualMsMax: HOUR_MS }, async (world) => {
     const { cluster, simulation } = world;
     const replica = await begin(world, [1, 2, 3], { 'segment.bytes': '32768' });

@@ -10,7 +10,8 @@ import { onShareStage, QUEUE } from '../support/share-stage.ts';
 import { A, onStage, type Stage } from '../support/transaction-stage.ts';
 
 /**
- * Limits the size of a coordinator's state to 1 MiB, which is a quarter of `peer.frame.max.bytes`.
+ * Settings that limit a coordinator's state to 1 MiB. The broker derives that limit by dividing
+ * `peer.frame.max.bytes` by 4.
  */
 const SMALL = {
   brokers: 1,

@@ -1,5 +1,5 @@
-// Goal: each dead letter is written back to its original topic once, and only for its own group. No
-// dead letter is lost if this is interrupted.
+// Goal: requeuing a group's dead letters writes each one back to its original topic once, and
+// leaves the dead letters of other groups alone. An interrupted requeue loses no dead letter.
 // Method: simulated brokers write the dead letters. The test requeues them over a connection that
 // fails at a chosen write.
 import { expect, it } from 'vitest';
@@ -134,7 +134,7 @@ it.each([false, true])(
     }),
 );
 
-it('requeuing a dead letter whose original record was deleted requires the trustsCopies option', () =>
+it('a dead letter whose original record was deleted is requeued from its own copy only if the trustsCopies option is set', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     await rejectAll(queue, stage, 3);

@@ -114,7 +114,7 @@ describe('deleted records', () => {
     });
   });
 
-  test('do not affect the log start offset of a recreated topic on a replica that missed the deletion', async () => {
+  test('of an old topic do not advance the log start offset of a new topic with the same name', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
       const { leader, away } = await withRecords(world);
@@ -174,7 +174,7 @@ describe('records that were acknowledged with acks=1 but are not replicated yet'
   const errorOf = (work: Promise<unknown>): Promise<unknown> =>
     work.catch((error: BrokerError) => error.errorName);
 
-  test('are deleted by a DeleteRecords request once they are committed, whether the request goes to the leader or to another broker', async () => {
+  test('can be deleted through the leader or another broker once they are committed', async () => {
     await withUncommitted(500, async ({ cluster }, leader) => {
       expect(await cluster.broker(leader).own.deleteRecords({ ...TP, beforeOffset: 11 })).toBe(11);
     });
@@ -262,7 +262,7 @@ test('a ListOffsets lookup by timestamp searches again from the new log start if
     expect((await broker.own.listOffsets({ ...TP, at: SEARCHES[0] })).offset).toBe(SEVEN);
   }));
 
-test('an administrator can empty a topic through any broker, but gets UNKNOWN_TOPIC_ID if the topic was recreated', async () => {
+test('a request to delete records works through any broker, but fails with UNKNOWN_TOPIC_ID if the topic was recreated', async () => {
   await inWorld({ brokers: 3 }, async (world) => {
     const { leader, away } = await withRecords(world);
     const broker = world.cluster.broker(away);

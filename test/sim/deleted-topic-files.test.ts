@@ -107,7 +107,7 @@ describe('the files of a deleted topic', () => {
     });
   });
 
-  test('are still found for cleanup when a new topic with the same name fails to open its replica', async () => {
+  test('are still listed for deletion if the topic is recreated and its new replica fails to open', async () => {
     await inWorld({ brokers: 3, limits }, async (world) => {
       await create(world, 1);
       const [old] = world.cluster.replicas(3).filter(({ key }) => key !== METADATA_KEY);
@@ -143,7 +143,7 @@ test('the files of a partition that moved away are removed even if the broker wa
 });
 
 describe('the cleanup of orphaned files', () => {
-  test("keeps a topic's files if the topic is missing from the metadata after a restore from older backups", async () => {
+  test('keeps the files of a topic that is missing from the metadata because other brokers were restored from old backups', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
       const places = ALL_THREE.map((id) => ({ disk: simulation.disk(hostOf(id)), path: '/data' }));

@@ -21,8 +21,8 @@ const AFTER_HEAL_MS_MAX = 2000;
 const CUT_OFF_MS_MAX = 8000;
 const CUT_OFF_MS = 60_000;
 /**
- * After a timeout, an isolated leader fails the pending batches that are safe to retry. This outage
- * lasts longer than that timeout.
+ * The duration of an outage. It is long enough for an isolated leader to give up on the pending
+ * batches that are safe to retry.
  */
 const OUTAGE_MS = 6000;
 const SEEDS = [1, 2, 3];
@@ -135,7 +135,7 @@ describe.each([true, false])(
       });
     });
 
-    it("when the disk of the cluster's only broker stalls", async () => {
+    it("while the disk of the cluster's only broker is stalled", async () => {
       await simulate({ brokers: 1, topics: { orders: 1 }, seed: 1 }, async (cluster) => {
         const { leader, send } = await sending(cluster, isIdempotent);
         cluster.slowDisk(leader, OUTAGE_MS);

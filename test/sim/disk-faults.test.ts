@@ -52,7 +52,7 @@ describe('unreadable ranges in old segments', () => {
   // being combined with other writes.
   const settings = { 'journal.bytes': 0, 'log.retention.ms': -1 };
 
-  test('are repaired on two brokers by copying from each other, and all replicas remain voters', async () => {
+  test('are repaired from other replicas when two brokers are affected, and no replica fails', async () => {
     await inWorld({ brokers: 3, settings, virtualMsMax: 600_000 }, async (world) => {
       const { cluster } = world;
       await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2, 3]] });
@@ -127,7 +127,7 @@ describe('unreadable ranges in old segments', () => {
     });
   });
 
-  test('do not prevent a broker from starting if they are in the metadata log', async () => {
+  test('of the metadata log do not prevent a broker from starting', async () => {
     await inWorld({ brokers: 3, settings }, async (world) => {
       const { cluster, simulation } = world;
       for (let n = 0; n < 30; n += 1) {
@@ -177,7 +177,7 @@ describe('a log that had one failed write', () => {
     });
   }
 
-  test('is reopened and catches up with the leader if it is the metadata log', async () => {
+  test('is reopened, and the broker receives later changes (here: the metadata log)', async () => {
     await inWorld({ brokers: 3, virtualMsMax: 600_000 }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2, 3]] });
@@ -217,7 +217,7 @@ describe('a log that had one failed write', () => {
     });
   });
 
-  test('is reopened, and a deleted topic does not reappear when an earlier attempt to repair the metadata log finishes late', async () => {
+  test('does not bring back a deleted topic when an earlier repair of the metadata log finishes late', async () => {
     const settings = { 'journal.bytes': 0 };
     await inWorld({ brokers: 3, settings }, async (world) => {
       const { cluster, simulation } = world;

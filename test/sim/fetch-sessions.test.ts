@@ -98,8 +98,9 @@ class Consumer {
   }
 
   /**
-   * Breaks the connection while the response is in flight. Some clients continue as if they had
-   * received it.
+   * Simulates a lost Fetch response by reconnecting while the request is in flight. The consumer
+   * then either starts a new fetch session, or increments its session epoch as if the response had
+   * arrived, as some real clients do.
    */
   async loseAnswer(startsNewSession: boolean): Promise<void> {
     void this.client.ask('Fetch', this.version, this.request(0)).catch(() => undefined);

@@ -19,7 +19,7 @@ function withEmptyPods(script: Script): Promise<void> {
   return world.run(() => script(world, ...(world.pods as [Pod, Pod, Pod])));
 }
 
-/** Three brokers, and a topic with one record. */
+/** Runs the script against a cluster of three brokers that has a topic with one record. */
 function withCluster(script: Script): Promise<void> {
   return withEmptyPods(async (world, ...pods) => {
     await startAll(world);
@@ -89,13 +89,13 @@ describe('forming a new cluster', () => {
       expect(idsOf(world)).toEqual([1, 2, 4]);
     }));
 
-  it('succeeds if the first broker creates a cluster and is wiped before the other brokers can join it', () =>
+  it("succeeds even if the first broker's disk is wiped after it creates a cluster but before the others join", () =>
     withEmptyPods(async (world, a) => {
       a.onFormatted = () => {
         a.onFormatted = undefined;
-        // Make DNS lookups of the other two pods fail slowly. Those pods learn about the first
-        // cluster from `a`, but are still waiting for their lookups when `a` is wiped and creates a
-        // second cluster.
+        // Pods other than `a` cannot be resolved, and the other two pods wait about four seconds
+        // for each such DNS failure. They learn about the first cluster from `a`, but they are
+        // still waiting for DNS when `a` is wiped and creates a second cluster.
         world.resolve = (from, host) => {
           if (host === a.name) return { host };
           return { failsAfterMs: from !== a && a.node !== undefined ? 3990 : 0 };
@@ -138,7 +138,7 @@ describe('a running cluster', () => {
       5,
     ],
     ['prefers the replacement if it is in the same rack as the lost broker', 'c', true, 5],
-  ])('that replaces a wiped broker %s', (_title, newRack, isSpareRunning, expected) => {
+  ])('considers racks when it replaces a broker whose disk was wiped: it %s', (_title, newRack, isSpareRunning, expected) => {
     const world = new SeededPods(1, 4);
     const [first, , lost, spare] = world.pods as [Pod, Pod, Pod, Pod];
     for (const [at, pod] of world.pods.entries()) pod.settings['broker.rack'] = 'abcc'[at];
@@ -275,7 +275,7 @@ describe('the check that a broker runs before it formats its data directory with
       expect(await check(world, a, old)).toBe(true);
     }));
 
-  it('still forbids formatting after a restart if a voter rejected the broker before the restart', () =>
+  it('still forbids formatting after a restart, even if the voter that rejected the broker is down by then', () =>
     withCluster(async (world, a, b, c) => {
       const old = a.meta!;
       world.wipe(a, b);

@@ -1,5 +1,5 @@
-// Goal: replicas whose logs have different compaction gaps still work as one partition: they join,
-// fall behind, catch up, lead and serve readers.
+// Goal: replication still works when compaction has removed different offsets from each replica's
+// log. Such replicas can join a partition, catch up, become leader and serve reads.
 // Method: simulated brokers. The test decides which records each replica removes.
 import { expect, test } from 'vitest';
 import { listMoves, movePartitions } from '../../src/broker/admin-operation-registry.ts';

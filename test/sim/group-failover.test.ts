@@ -1,6 +1,6 @@
-// Goal: when coordinators move, crash, are cut off or cannot write, no client gets a false
-// response, and all clients can continue.
-// Method: simulated brokers. Each test is one script in virtual time.
+// Goal: clients never get an incorrect response and can keep working when a group coordinator
+// moves, crashes, is isolated, or cannot write.
+// Method: each test runs one scenario on simulated brokers in virtual time.
 import { describe, expect, test } from 'vitest';
 import type { BrokerApi } from '../../src/api/broker-api.ts';
 import { BrokerError } from '../../src/model/errors.ts';
@@ -92,8 +92,9 @@ describe('when the coordinator moves', () => {
       const others = cluster.ids.filter((id) => id !== coordinator);
       const old = cluster.broker(coordinator);
       await old.group(commitOf(GROUP, TOPIC, 1));
-      // A second group with the same coordinator. The test's writes to the isolated coordinator use
-      // this group, because they might succeed once the network heals, and must not affect `GROUP`.
+      // Writes to the isolated coordinator might still succeed after the network heals. To keep
+      // them from changing `GROUP`, the test sends them to a second group with the same
+      // coordinator.
       const sibling = siblingOf(GROUP);
       for (const id of others) simulation.network.partition(hostOf(coordinator), hostOf(id));
       const answers: string[] = [];
@@ -113,8 +114,8 @@ describe('when the coordinator moves', () => {
             }),
             old.group(commitOf(sibling, TOPIC, 2)),
           ];
-          // A request that is in flight when the network heals may get a response from the new
-          // coordinator.
+          // Collect the outcomes without waiting for them. The test checks only those that arrive
+          // while the old coordinator is still isolated.
           for (const one of asked) void errorOf(one).then((outcome) => answers.push(outcome));
           await wait(20);
         }
@@ -152,7 +153,7 @@ describe('when the coordinator moves', () => {
     });
   });
 
-  test("a new coordinator with a long log loads the group's members before it responds to their requests", async () => {
+  test('the new coordinator replays its long log before it handles commits, so it recognizes the existing members', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { simulation, cluster } = world;
       await withCoordinator(world);
@@ -296,8 +297,8 @@ describe('when the coordinator moves', () => {
 
 describe('a coordinator whose writes cannot be committed', () => {
   /**
-   * The disks of the coordinator's followers hang. They still receive its heartbeats, so it remains
-   * the leader.
+   * Stalls the disks of the coordinator's followers for `ms`. The followers still receive Raft
+   * heartbeats, so the coordinator remains the leader.
    */
   function hangFollowers({ simulation, cluster }: World, coordinator: number, ms: number): void {
     for (const id of cluster.ids) {

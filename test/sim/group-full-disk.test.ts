@@ -30,8 +30,8 @@ async function fillUp({ simulation, cluster }: World): Promise<void> {
 }
 
 /**
- * Starts a single broker, waits until it has created its disk reserve, and runs the script. Returns
- * the number of coordinators that shut down.
+ * Starts a single broker, waits until it has reserved its emergency disk space, and runs the
+ * script. Returns how many times a group coordinator shut down.
  */
 async function endedIn(script: (world: World) => Promise<void>): Promise<number> {
   const lines: string[] = [];
@@ -93,7 +93,7 @@ describe('a coordinator on a full disk stays active', () => {
     expect(ended).toBe(0);
   });
 
-  test('when a topic is deleted, and keeps the offsets that are committed after the topic is recreated', async () => {
+  test('when a topic is deleted and later recreated, and does not lose committed offsets', async () => {
     const ended = await endedIn(async (world) => {
       const { simulation, cluster } = world;
       const broker = cluster.broker(1);

@@ -108,7 +108,8 @@ test("a partition without a committed offset counts all of its records as lag, e
     const assignments = [{ memberId: joined.memberId, assignment }];
     await broker.group({ kind: 'sync', groupId: GROUP, ...identity, assignments });
     const lags = async (): Promise<readonly string[]> => {
-      // The first scrape only starts to fetch the end offsets from other brokers.
+      // Scrape the metrics several times. A scrape only triggers the requests for end offsets to
+      // other brokers, so the new lag appears in a later scrape.
       await numbers();
       await pause(simulation, 5100);
       await numbers();

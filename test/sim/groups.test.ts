@@ -1,6 +1,6 @@
-// Goal: consumer groups keep their guarantees through any broker, and across restarts and
-// deletions.
-// Method: simulated brokers. Each test is one script in virtual time.
+// Goal: consumer groups work no matter which broker a client connects to. Committed offsets survive
+// broker restarts, and are removed when their topic is deleted.
+// Method: simulated brokers that run in virtual time.
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { hostOf, SimCluster } from '../../src/sim/cluster.ts';
@@ -330,8 +330,8 @@ test('a JoinGroup request that is still waiting fails with NETWORK_EXCEPTION whe
   });
 });
 
-describe('a client that dies during a pending JoinGroup is removed from the group within 10 s', () => {
-  /** Long enough that session expiry cannot explain the result. */
+describe('a client with a pending JoinGroup is removed from the group without waiting for its session timeout', () => {
+  /** The timeout is long, so that the member's session cannot expire during the test. */
   const sessionTimeoutMs = 100_000;
   const options = { brokers: 3, virtualMsMax: 200_000 };
 
@@ -363,7 +363,7 @@ describe('a client that dies during a pending JoinGroup is removed from the grou
     return joined.members.length;
   }
 
-  test('when its connection closes on a broker that is not the coordinator', async () => {
+  test('if its connection to the broker that forwarded the request closes', async () => {
     await inWorld(options, async (world) => {
       expect(await membersAfter(world, (gone) => gone.abort('closed'))).toBe(1);
     });

@@ -64,7 +64,7 @@ test('a damaged metadata replica is reported with the command that fixes it, and
   });
 });
 
-test('describing a partition queries the leader first if the broker has too little request capacity to query all replicas', async () => {
+test("a partition's description includes the leader's state even if the limit on forwarded requests prevents querying every replica", async () => {
   const limits = { host: { forwardedMax: 2 } };
   await inWorld({ brokers: 4, limits }, async (world) => {
     const { cluster, simulation } = world;

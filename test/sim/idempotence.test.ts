@@ -48,7 +48,10 @@ async function anyLeader({ cluster, simulation }: World): Promise<NodeId> {
   }
 }
 
-/** Retries until the batch is known to be written. Abandoned attempts keep running. */
+/**
+ * Resends the batch until a broker confirms that it was written. An attempt that times out is not
+ * canceled, so it can overlap with the next one.
+ */
 async function sendUntilWritten(
   { cluster, simulation }: World,
   shape: ProducedShape,
@@ -194,7 +197,7 @@ describe('a producer that retries every batch that got no response', () => {
 });
 
 describe('a producer that retries a batch', () => {
-  test('gets the original offsets even after every broker lost power, or DUPLICATE_SEQUENCE_NUMBER if the batch is too old', async () => {
+  test('gets the original offsets after a cluster-wide power failure, or DUPLICATE_SEQUENCE_NUMBER if the batch is too old', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       await createTopic(world);
       const { cluster, simulation } = world;
@@ -247,7 +250,7 @@ describe('a producer that retries a batch', () => {
     });
   });
 
-  test('writes no duplicate, even if retention deleted the original batch before the new leader could replicate it', async () => {
+  test('writes no duplicate on a new leader that was offline until after retention deleted the original batch', async () => {
     const settings = { 'log.retention.check.interval.ms': 1000 };
     await inWorld({ brokers: 3, settings }, async (world) => {
       const { cluster, simulation } = world;

@@ -51,7 +51,7 @@ describe('Metadata version 6', () => {
       expect(await leadersFor(sarama)).toEqual([1, -1, 3]);
     }));
 
-  test('tells a sarama client that is mistaken for kafkajs to use one broker, and only that broker forwards its fetches', () =>
+  test("directs a sarama client that looks like kafkajs to a single broker, and only that broker forwards the client's fetches", () =>
     withSpreadTopic(async (world) => {
       const name = 'sarama for Kafka 2.0';
       const [named] = await leadersFor(await ProfiledClient.connect(world, name), ['spread']);
@@ -104,7 +104,7 @@ describe('Fetch', () => {
     ['aiokafka', 1],
     ['kafkajs', 6],
   ] as const)(
-    'with read_committed returns the current high watermark to the %s client within %i fetches while a transaction is open',
+    'with read_committed during an open transaction gives the %s client the latest high watermark within %i fetches',
     (name, n) =>
       onStage(ALONE, async (stage) => {
         const client = await ProfiledClient.connect(stage, name);

@@ -34,7 +34,7 @@ async function own(client: RawKafkaClient): Promise<Record<string, string | null
   return Object.fromEntries(set.map(({ name, value }) => [name, value]));
 }
 
-test('configs can be set individually or all at once, are listed, and take effect immediately', () =>
+test('group configs set with IncrementalAlterConfigs or AlterConfigs are reported by the broker and take effect immediately', () =>
   atGateway(async ({ client }) => {
     const listed = async () =>
       (await client.ask('ListConfigResources', 1, { resourceTypes: [32] })).configResources;

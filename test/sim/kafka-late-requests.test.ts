@@ -19,7 +19,7 @@ describe('a delayed EndTxn that arrives after the client has already retried it 
     // requests to the new coordinator.
     ['sarama for Kafka 2.0', 'commit', 2],
   ] as const)(
-    'does not end the next transaction (client %s, delayed %s, coordinator on broker %i)',
+    'does not end the next transaction (client: %s, delayed request: %s, final coordinator: broker %i)',
     (name, late, at) =>
       onStage(CLUSTER, async (stage) => {
         const first = await ProfiledClient.connect(stage, name, { host: 'slow' });

@@ -59,7 +59,7 @@ describe('DescribeQuorum', () => {
 });
 
 describe('AddRaftVoter and RemoveRaftVoter', () => {
-  test('never change the quorum, and their error messages explain how to get the requested result', async () => {
+  test('are rejected with an error that explains how to add or remove a broker', async () => {
     await inWorld({ brokers: 3, hasGateways: true }, async (world) => {
       await world.cluster.join(4);
       await pause(world.simulation, 5000);

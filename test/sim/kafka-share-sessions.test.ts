@@ -1,6 +1,7 @@
-// Goal: share sessions track their request epochs, end with their connection, and reject bad input
-// with Kafka's error codes without disturbing other members.
-// Method: one simulated broker with three records, and single requests to its Kafka gateway.
+// Tests that a share session tracks the epoch of its requests and ends when its connection closes.
+// Also tests that a bad request gets Kafka's error code and does not affect other members.
+//
+// The tests send individual Kafka requests to one simulated broker, whose topic has three records.
 import { describe, expect, test } from 'vitest';
 import { uuid } from '../../src/model/branded-id-and-offset-types.ts';
 import type { RequestDraft } from '../../src/protocol/kafka/api-registry.ts';
@@ -215,7 +216,7 @@ describe('bad input', () => {
       expect(await a.fetch(1)).toBe('SHARE_SESSION_NOT_FOUND');
     }));
 
-  test('the 2,001st share session is rejected until another one ends, and existing sessions keep working', () =>
+  test('a new share session is rejected while the broker has 2,000 sessions, and is accepted after sessions end', () =>
     withQueue(async (a, world) => {
       await a.fetch(0);
       const crowd = await world.connect();

@@ -1,6 +1,7 @@
-// Goal: metadata of any size reaches a broker that joins.
-// Method: a simulated cluster whose frames are much smaller than its snapshot. The connection is
-// cut during the transfer.
+// Goal: a broker that joins the cluster receives the whole metadata snapshot, regardless of its
+// size.
+// Method: a simulated cluster whose frame size limit is much smaller than the snapshot. The
+// connection is reset repeatedly during the transfer.
 import { expect, test } from 'vitest';
 import { hostOf } from '../../src/sim/cluster.ts';
 import { inWorld, pause } from '../support/sim-broker.ts';

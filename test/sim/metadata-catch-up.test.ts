@@ -9,7 +9,7 @@ import { inWorld, pause } from '../support/sim-broker.ts';
 
 const TOPIC = 'orders';
 
-test('a broker learns of the topics that were created while it was isolated as soon as its metadata has caught up with the controller', async () => {
+test('after a network partition heals, metadataCaughtUp() resolves only once the broker knows the topic that was created in its absence', async () => {
   await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
     const { controller } = await cluster.broker(1).describeCluster();
     const others = cluster.ids.filter((id) => id !== controller);

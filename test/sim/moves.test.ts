@@ -117,7 +117,7 @@ describe('a partition moves', () => {
     });
   });
 
-  test("back to a broker automatically after that broker's replica directory is deleted", async () => {
+  test("back to a broker automatically after that broker restarts without the partition's directory", async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2, 3]] });
@@ -132,7 +132,7 @@ describe('a partition moves', () => {
     });
   });
 
-  test('its data to a new replica on the same broker when that broker finds a damaged log at startup', async () => {
+  test('from a damaged replica to a new replica on the same broker if the damage is found at startup', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
       const writer = await restartWithDamage(world);
@@ -172,7 +172,7 @@ test('a replica that was moved off a broker and back keeps its journaled writes 
   });
 });
 
-describe('a replica that lost its log is copied again', () => {
+describe('a replica that lost its log is rebuilt', () => {
   /**
    * Deletes broker 2's replica of `t-0` while some reassignments are stuck, and checks that the
    * replica gets back in sync. The reassignments are stuck because their target, broker 4, is down.
@@ -209,7 +209,7 @@ describe('a replica that lost its log is copied again', () => {
 
   test('even while ten other partitions have reassignments that are stuck because the target broker is down', () =>
     heals({ lost: false, others: 10 }));
-  test('even if a reassignment of the same partition is stuck because a target broker is down', () =>
+  test("even while the partition's reassignment is waiting for a broker that is down", () =>
     heals({ lost: true, others: 0 }));
 });
 
@@ -231,7 +231,7 @@ test('a reassigned replica keeps its records even if the `.here` file that track
     const marks = (await disk.list('/data')).filter(({ name }) => name.endsWith('.here'));
     expect(marks).toHaveLength(1);
     await disk.remove(`/data/${marks[0]!.name}`);
-    // These two are a majority, and only one of them has the records.
+    // Brokers 2 and 4 form a majority of the replicas, but only broker 4 has the records.
     await Promise.all([cluster.startBroker(2), cluster.startBroker(4)]);
     await pause(simulation, 5000);
     expect(await readAll(cluster.broker(4), TOPIC)).toEqual(values);
@@ -260,7 +260,8 @@ test('a canceled move does not resume when the brokers restart from a metadata s
     await arrived(world);
     expect(starts()).toBe(snapshot);
     for (const id of [1, 2, 3]) await cluster.stopBroker(id);
-    // The metadata partition has no leader at first, because its preferred leader is down.
+    // Restart brokers 2 and 3 first. Broker 1 is the preferred leader of the metadata partition and
+    // is still down, so that partition has no leader for a while.
     await Promise.all([2, 3].map((id) => cluster.startBroker(id)));
     await pause(simulation, 5000);
     await cluster.startBroker(1);
@@ -329,7 +330,7 @@ describe('a throttled move', () => {
     expect(ms).toBeLessThan((1000 * BYTES * 1.5) / RATE);
   });
 
-  test('stays throttled after a leader change, and its throttle rate can be changed while it runs', async () => {
+  test('stays throttled after a leader change, and speeds up when its rate limit is raised', async () => {
     const ms = await copyMs(RATE, async ({ cluster, simulation }) => {
       await pause(simulation, 2000);
       await cluster.broker(1).transferLeadership({ topic: TOPIC, partition: 0 }, nodeId(2));
@@ -403,7 +404,7 @@ describe('replacing and draining brokers', () => {
     });
   });
 
-  test('a broker leads no partitions while it is draining, and leads again afterwards', async () => {
+  test('a broker leads no partitions while it is draining, and becomes a leader again once it is reactivated', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.broker(1).createTopic({ name: TOPIC, partitionCount: 6, replicationFactor: 3 });

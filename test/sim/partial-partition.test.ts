@@ -195,7 +195,7 @@ it('readers do not reconnect excessively while there is no leader, and resume on
     for (const [a, b] of PAIRS) cluster.partition(a, b);
     await cluster.sleep(LEADERLESS_MS);
     for (const { connects } of followers) {
-      // The clients do try to find a healthier broker.
+      // Each client keeps reconnecting to look for a broker that can serve it, but not excessively.
       expect(connects).toBeGreaterThan(3);
       expect(connects).toBeLessThanOrEqual(CONNECTS_MAX);
     }

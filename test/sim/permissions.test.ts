@@ -1,6 +1,6 @@
-// Goal: queues, groups and transactions grant no permission that the ACLs do not grant.
-// Method: a simulated broker, used through the authorization layer by users who each lack one
-// permission.
+// Goal: a user cannot bypass the ACLs through share groups, consumer groups or transactions.
+// Method: users who each lack one permission send requests to a simulated broker that enforces the
+// ACLs.
 import { describe, expect, test } from 'vitest';
 import type { LocalBroker } from '../../src/broker/non-forwarding-broker-api.ts';
 import { deleteAcls } from '../../src/broker/admin-operations/delete-acls.ts';
@@ -93,7 +93,7 @@ describe('setting the dead-letter topic of a group', () => {
       }),
   );
 
-  test('requires read permission on a subscribed topic, even if the group has no offsets in it yet', () =>
+  test('requires read permission on each topic that the group subscribes to, even before the group has offsets in it', () =>
     onShareStage(ONE_BROKER, async (queue, stage) => {
       await createLetterTopic(stage, 'dlq.eve');
       await queue.join('ann', 1, { topics: ['not-created-yet'] });
@@ -104,7 +104,7 @@ describe('setting the dead-letter topic of a group', () => {
       expect(await configure(broker, QUEUE, { [TOPIC_NAME]: 'dlq.eve' })).toBe('no error');
     }));
 
-  test('does not expose records that the user cannot read, even if two config changes race', () =>
+  test('does not let a user copy records without read permission by sending two config changes concurrently', () =>
     onShareStage(ONE_BROKER, async (queue, stage) => {
       await queue.useDeadLetters();
       await queue.configure({ [COPY]: 'false' });
@@ -133,7 +133,7 @@ describe('setting the dead-letter topic of a group', () => {
     }));
 });
 
-test("a client with read access to only some keys cannot see a share group's failure reasons or change its offsets", () =>
+test("a client that can read only records with a given key prefix cannot see a share group's failure reasons or change its offsets", () =>
   onShareStage(ONE_BROKER, async (queue, stage) => {
     await queue.add(['job']);
     const member = await queue.join('ann');

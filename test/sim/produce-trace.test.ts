@@ -81,7 +81,7 @@ test('a traced produce response does not wait for a replica that is down, and re
   });
 });
 
-test('the error for a traced batch that did not reach a majority lists the missing replicas and includes the partial trace', async () => {
+test('when a traced produce request times out without a majority, its error includes the partial trace and the brokers that lack the batch', async () => {
   await withTopic(async ({ simulation, cluster }, leader, others) => {
     for (const id of others) simulation.network.partition(`broker-${leader}`, `broker-${id}`);
     const failed = cluster.broker(leader).produce(write());

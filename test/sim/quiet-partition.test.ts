@@ -28,7 +28,7 @@ test.each<[string, (disk: SimDisk) => Promise<void>]>([
   ['a flipped bit in its first records', async (disk) => disk.corrupt(SEGMENT, 401)],
   ['the loss of its file', (disk) => disk.remove(SEGMENT)],
 ])(
-  "a rarely written partition loses no records when one replica's segment is damaged (damage: %s)",
+  "a partition with little traffic loses no records when one replica's segment is damaged (by %s)",
   async (_what, damage) => {
     const settingsOf = () => ({ 'journal.bytes': 100_000 });
     await inWorld({ brokers: 3, settingsOf }, async (world) => {

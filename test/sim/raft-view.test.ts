@@ -62,7 +62,7 @@ test("describing a partition's Raft group returns the state of each server and t
   });
 });
 
-test("after the leader's process exits, the Raft view reports that the election started because the old leader closed its connections", async () => {
+test('after the leader is killed, the Raft status gives its closed connections as the reason for the election', async () => {
   await withTopic(async (world) => {
     await raftGroup(world.cluster.broker(2), TP);
     world.cluster.kill(1);

@@ -124,7 +124,7 @@ describe('a broker that is restored from an outdated copy of its data directory'
     });
   });
 
-  test('is rejected at startup if the copy was taken from the running broker well before it stopped', async () => {
+  test('is rejected at startup if it wrote more records and ran for 11 more seconds after the copy was taken', async () => {
     await operate(async (operator) => {
       await operator.write(0, 5);
       await operator.copy(3);
@@ -191,7 +191,7 @@ describe('a backup of the data directories of all brokers', () => {
     });
   });
 
-  test('that was taken during writes is restored up to the last intact record', async () => {
+  test('is restored up to the last intact record if records were being written during the backup', async () => {
     const settings = { 'journal.bytes': 5000 };
     await inWorld({ brokers: 1, settings }, async (world) => {
       const operator = new Operator(world);
@@ -220,7 +220,7 @@ describe('a backup of the data directories of all brokers', () => {
     });
   });
 
-  test('that was taken one broker at a time must be confirmed on each broker before the restored cluster starts', async () => {
+  test('that was taken one broker at a time can be started only after `flotilla broker from-backup` has prepared the directories', async () => {
     await operate(async (operator) => {
       await operator.write(0, 5);
       for (const id of ALL) {

@@ -72,7 +72,7 @@ describe('a broker that was down', () => {
     });
   });
 
-  test('rejoins although every broker that it knew has left', async () => {
+  test('rejoins the cluster even if all the brokers that it knew were replaced in the meantime', async () => {
     await inWorld({ brokers: 3, virtualMsMax: 400_000 }, async (world) => {
       const { cluster, simulation } = world;
       await cluster.stopBroker(3);

@@ -30,7 +30,10 @@ const [FIRST_SEED = 1, LAST_SEED = 3] =
   process.env['SCHEDULE_SEEDS']?.split('..').map(Number) ?? [];
 const SEEDS = Array.from({ length: LAST_SEED - FIRST_SEED + 1 }, (_, at) => FIRST_SEED + at);
 
-/** Retries on any running broker, as a client does. A killed broker never responds. */
+/**
+ * Tries `call` on each running broker in turn until it succeeds, as a client would. Each attempt
+ * has a timeout, because a broker that is killed during the call never responds.
+ */
 async function retried(world: ScheduleWorld, call: (broker: BrokerApi) => Promise<unknown>) {
   const { cluster, sleep } = world;
   for (let attempt = 0; ; attempt += 1) {

@@ -50,7 +50,7 @@ describe('a job (a record that is delivered to a share group consumer)', () => {
       expect(isDone).toBe(true);
     }));
 
-  it('is copied to the dead-letter topic with its full value, even if the source topic has a raised max.message.bytes', () =>
+  it('is dead-lettered with its full 2 MB value when the source topic allows records that large', () =>
     withQueue(async (world) => {
       const value = Buffer.from(world.cluster.random.bytes(2_000_000));
       const configEntries = [{ name: 'max.message.bytes', value: '5000000' }];

@@ -84,7 +84,7 @@ describe('records that a share group consumes', () => {
       expect(await queue.progress()).toMatchObject({ startOffset: 1, lag: 0 });
     }));
 
-  test('keep being delivered while an earlier record is unacknowledged, up to the limit of share.partition.max.record.locks', () =>
+  test('are still delivered while an earlier record is unacknowledged, until share.partition.max.record.locks is reached', () =>
     onShareStage({}, async (queue) => {
       await queue.configure({ 'share.partition.max.record.locks': '10' });
       await queue.add(numbered(100));
@@ -116,7 +116,7 @@ describe('records that a share group consumes', () => {
       expect(sizes).toEqual([8, 8, 8, 4, 1]);
     }));
 
-  test('are limited to the requested count even within one large batch, unless the member accepts whole batches', () =>
+  test('are split out of a large batch to match the requested count, unless the member asks for whole batches', () =>
     onShareStage({}, async (queue) => {
       await queue.add(numbered(1000));
       const member = await queue.join('one', 2);
@@ -172,7 +172,7 @@ describe('a share group starts', () => {
       }),
   );
 
-  test('at the beginning of partitions and topics that were created after it subscribed', () =>
+  test('at the first record of any partition or topic that is created after the group subscribed', () =>
     onShareStage({}, async (queue, stage) => {
       const topics = [A.topic, 'later'];
       const member = await queue.join('one', 1, { fromBeginning: false, topics });

@@ -60,7 +60,7 @@ test("a partition leader releases a share consumer's acquired records when the b
     expect(seen(await other.fetch(1, LONG))).toEqual(['a#2']);
   }));
 
-test('the leader makes records available again if the broker that forwarded the share fetch times out waiting for them', () =>
+test("records acquired by a forwarded share fetch are released if the forwarding broker times out waiting for the leader's response", () =>
   onShareStage(
     { settings: { 'raft.election.timeout.min.ms': 8000, 'raft.election.timeout.max.ms': 9000 } },
     async (queue, stage) => {
@@ -196,7 +196,7 @@ test('a share group reads a recreated topic from the beginning, even if its coor
     expect(partitions).toHaveLength(1);
   }));
 
-test("a partition leader that has not yet learned the group's share.auto.offset.reset setting skips no records", () =>
+test('a share group starts at the earliest offset even if its share.auto.offset.reset=earliest setting reaches the partition leader late', () =>
   onShareStage({}, async (queue, stage) => {
     const metadata = { topic: METADATA_TOPIC, partition: 0 };
     await stage.insist(() => stage.broker.transferLeadership(metadata, nodeId(1)));

@@ -114,7 +114,7 @@ it("a compressed record whose uncompressed size exceeds the topic's limit is sti
     );
   }));
 
-it("a new leader writes the dead-letter records that the previous leader could not write, as soon as the share group's progress is queried", () =>
+it("if a leader fails to write a dead-letter record, the next leader writes it once the share group's progress is queried", () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     const allow = (text: string) =>
@@ -157,8 +157,9 @@ it("a share group's offsets can be reset even when the coordinator's state is at
     await member.heartbeat();
     const jobs = [];
     while (jobs.length < 240) jobs.push(...(await member.fetch(240)));
-    // Release the jobs with long failure reasons, to fill the coordinator's state to its size
-    // limit. Send all releases at once, so that the state does not fill up before the last one.
+    // Fill the coordinator's state to its size limit by releasing every job with a long failure
+    // reason. The releases are sent concurrently, so that all of them are sent before the limit is
+    // reached.
     await Promise.all(
       jobs.map((job, at) => member.tell('release', [job], { reason: String(at).padEnd(500, '!') })),
     );

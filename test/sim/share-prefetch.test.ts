@@ -1,6 +1,7 @@
-// Goal: fast jobs share their requests and writes, and prefetching neither uses up a job's attempts
-// nor keeps jobs from other workers. Method: simulated brokers, the public client API, and
-// operation counts.
+// Goal: a share consumer processes many short jobs with few requests and few state writes.
+// Prefetching a job must not use up its delivery attempts, or keep other workers from processing
+// it.
+// Method: runs the public client API against simulated brokers, and counts requests and writes.
 import { describe, expect, it } from 'vitest';
 import type { ShareConsumerConfig, SharedMessage } from '../../src/client/types.ts';
 import type { Connection } from '../../src/platform/network.ts';

@@ -1,12 +1,12 @@
-// Goal: when a partition leader fails, the records that a share consumer prefetched from it do not
-// affect the processing of other records.
+// Goal: a share consumer keeps processing records when a partition leader fails, even if it has
+// prefetched records from that leader.
 // Method: simulated brokers and the public client API.
 import { describe, expect, it } from 'vitest';
 import { QUEUE, withQueue } from '../support/queue-world.ts';
 import { numbered } from '../support/share-stage.ts';
 
 describe('a share consumer that releases unprocessed records during a leader change', () => {
-  it('keeps its locks if the release arrives late, after the consumer has acquired the same records again', () =>
+  it('keeps its locks on records that it has acquired again, even if the earlier release arrives late', () =>
     withQueue(
       async (world) => {
         const { cluster } = world;

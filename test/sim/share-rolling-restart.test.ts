@@ -135,7 +135,7 @@ describe('a share group worker', () => {
       expect(new Set(seen)).toEqual(new Set(['long#1']));
     }));
 
-  it('does not count a delivery attempt if the handler fails because its producer was disconnected during shutdown', () =>
+  it('does not count a delivery attempt if the handler fails during shutdown because the producer that it uses is already disconnected', () =>
     withQueue(async (world) => {
       await world.send(...numbers(10));
       const producer = world.kafka.producer();
@@ -175,7 +175,7 @@ describe('a share group worker', () => {
       expect([attempts, await world.deadLetters()]).toEqual([[1, 2, 3], []]);
     }));
 
-  it('sends only the three jobs that keep crashing it to the dead-letter topic', () =>
+  it('dead-letters the jobs that keep crashing it, but no other jobs', () =>
     withQueue(async (world) => {
       await world.send(...numbers(50));
       const stop = await world.supervised({}, async ({ offset }, crash) => {

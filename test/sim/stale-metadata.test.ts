@@ -87,7 +87,7 @@ describe('a broker that cannot reach the controller', () => {
       String,
     ],
   ])(
-    'does not apply its outdated topic config to delete records that were written after %s',
+    'keeps the records that only its outdated topic config would delete (config change: %s)',
     async (_, before, change, keyOf) => {
       await inWorld(options, async (world) => {
         const { leader, stale } = await isolateFollower(world, before);
@@ -115,7 +115,7 @@ describe('a broker that cannot reach the controller', () => {
   });
 });
 
-test('a stalled retention check does not apply its outdated config to records that were written during the stall', async () => {
+test('a retention check that stalls while the retention limit is raised does not delete new records under the old limit', async () => {
   await inWorld({ brokers: 3, settings: SETTINGS }, async (world) => {
     const { cluster, simulation } = world;
     const configs = { 'retention.ms': '-1', 'retention.bytes': '2048' };

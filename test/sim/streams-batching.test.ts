@@ -24,7 +24,7 @@ async function followerOfStream({ cluster, on }: StreamWorld): Promise<number> {
   return (leader! % 3) + 1;
 }
 
-test('queued stream batches are written together when the previous write finishes, or after 50 ms at the latest', () =>
+test('a queued write to a durable stream starts when the previous write finishes, or after 50 ms if that write is slow', () =>
   withStreams({}, async ({ simulation, sleep }) => {
     const clock = simulation.clock('test');
     const groupCommit = new GroupCommit(clock);
@@ -60,7 +60,7 @@ test("a read on a follower returns a new append without waiting for the follower
     expect(clock.monotonic() - beginMs).toBeLessThan(500);
   }));
 
-test("a live reader on a follower receives a new append without waiting for the follower's next periodic fetch of stream state", () =>
+test('a live stream reader that is connected to a follower receives ten consecutive appends within 500 ms', () =>
   withStreams({ brokers: 3 }, async (world) => {
     const streams = world.on(await followerOfStream(world));
     const clock = world.simulation.clock('test');
@@ -85,12 +85,12 @@ test('the cluster-wide streams.max limit holds exactly when streams are created 
   });
 });
 
-test('a reader that starts at "now" does not receive earlier writes, even if they were committed while the leader was loading its checkpoint', () => {
+test('a reader that starts at "now" skips writes that were committed while the leader was still loading its checkpoint', () => {
   const settings = { 'streams.num.partitions': 2 };
   const limits = { streams: { checkpointIntervalMs: 500, checkpointFromRecords: 1 } };
   return withStreams({ settings, limits }, async ({ on, cluster, sleep }) => {
-    // The stream `chat/2` is stored in a different partition from the stream under test. So the
-    // partition under test is still empty when its checkpoint is written.
+    // Create a stream on the other partition. This test needs its own partition to be still empty
+    // when that partition's checkpoint is written.
     await on(1).create({ name: 'chat/2' });
     await sleep(3000);
     await cluster.stopBroker(1);

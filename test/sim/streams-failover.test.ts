@@ -29,8 +29,8 @@ const CLIENT_TIMEOUT_MS = 3000;
 const OPTIONS = {
   brokers: 3,
   settings: { 'streams.num.partitions': PARTITIONS },
-  // Use small limits, so that even a short run splits each stream into many offset ranges (spans)
-  // and has faults that interrupt checkpoint writes.
+  // Use small limits, so that even a short run splits each stream into many offset ranges (spans).
+  // They also make checkpoint writes frequent, so that faults are likely to interrupt some of them.
   limits: {
     streams: {
       spanGapBytes: 250,
@@ -42,7 +42,10 @@ const OPTIONS = {
   },
 };
 
-/** `unknown` also covers a client timeout, because a killed broker never responds. */
+/**
+ * The result of one call. `unknown` means that the call might or might not have taken effect. A
+ * call that times out, for example because its broker was killed, counts as `unknown`.
+ */
 type Attempt<T> = { readonly value: T } | 'unavailable' | 'unknown';
 
 class Scenario {
@@ -50,9 +53,9 @@ class Scenario {
   readonly acknowledged = new Map(NAMES.map((name) => [name, new Map<string, string>()]));
   readonly uncertain = new Set<string>();
   /**
-   * Snapshots of the stream state that the brokers held in memory during the run, keyed by
-   * partition and log offset. `checkTables` compares each snapshot with a replay of the log up to
-   * that offset.
+   * Samples of the brokers' in-memory stream state, taken during the run and keyed by partition and
+   * log offset. `checkTables` replays the log up to each offset and checks that the result matches
+   * the samples.
    */
   readonly tables = new Map<string, Set<string>>();
   isOver = false;
@@ -171,9 +174,11 @@ class Scenario {
   }
 
   /**
-   * Waits until a follower receives a new batch, and returns that follower's leader, or undefined
-   * after 700 ms. The batch is probably not acknowledged yet, so a fault on that leader leaves the
-   * client without a response.
+   * Finds a leader that is probably still waiting to commit a batch. A fault on that leader is
+   * likely to leave a client without a response.
+   *
+   * This waits until any follower receives a new batch, and returns that follower's leader. It
+   * returns undefined if no batch arrives within 700 ms.
    */
   async leaderAwaitingCommit(): Promise<number | undefined> {
     const { cluster, sleep } = this.world;

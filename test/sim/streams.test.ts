@@ -178,7 +178,7 @@ describe('a write whose response is lost', () => {
       expect(await readText(on(follower), name)).toBe('once');
     }));
 
-  test('is retried on the new leader and written once if the old leader never received the request', () =>
+  test('is written exactly once, by the new leader, if the request never reached the old leader', () =>
     withStreams({ brokers: 3 }, async (world) => {
       const { on, cluster, simulation } = world;
       await on(1).create(text);
@@ -198,7 +198,7 @@ describe('a write whose response is lost', () => {
       expect(await reasonOf(appendText(on(follower), name, 'x'))).toBe('outcome-unknown');
     }));
 
-  test('reports success for a retried create or delete, even if the original attempt runs just before the retry', () =>
+  test('is reported as successful if it is a create or delete whose delayed first attempt is applied just before the retry', () =>
     withStreams({ brokers: 3 }, async (world) => {
       const { on, cluster } = world;
       await on(1).create({ name: 'other' });
@@ -281,7 +281,7 @@ describe('live readers', () => {
 });
 
 describe('expiry', () => {
-  test('reads and waiting readers extend the TTL of a stream, but a head request does not', () =>
+  test("a stream's TTL is extended by reads and long polls, but not by a HEAD request", () =>
     withStreams({}, async ({ on, sleep }) => {
       await on(1).create({ ...text, ttlSeconds: 2 });
       // The first read comes so soon after the stream's creation that the broker writes no record
@@ -362,7 +362,7 @@ describe('the streams topic', () => {
       expect(await on(1).create(text)).toMatchObject({ isCreated: true });
     }));
 
-  test('is not created until the upgrade is finalized', () =>
+  test("is not created until the cluster's upgrade to a supporting metadata level is finalized", () =>
     withStreams({ metadataLevel: CONDITIONAL_APPEND_LEVEL - 1 }, async ({ on, cluster }) => {
       expect(await reasonOf(on(1).create(text))).toBe('disabled');
       await cluster.broker(1).ask(finalizeUpgrade, { isAutomatic: false });
@@ -394,7 +394,7 @@ describe('the streams topic', () => {
     }));
 });
 
-test('streams stay readable after they have moved to the archive, and after a restore', async () => {
+test('a durable stream stays readable after its records move to tiered storage, and after a cluster restore', async () => {
   const options = { bucket: new MemoryBucket(), settings: { 'streams.num.partitions': 1 } };
   const chunks = Array.from({ length: 30 }, (_, at) => `${at}`.padEnd(200));
   await withArchive(options, async (world) => {

@@ -188,8 +188,8 @@ describe('subscriptions on real brokers', () => {
       const { simulation, cluster } = world;
       await prepare(world);
       for (let i = 0; i < 100; i += 1) await writeAnywhere(world, 'x'.repeat(20_000));
-      // Restart the brokers, so that the reader has to read from disk. Recent records are served
-      // from memory, which is also why the test writes 2 MB above.
+      // The reader must read from disk, but brokers serve recent records from memory. So the test
+      // writes 2 MB of records and then restarts the brokers.
       for (const id of cluster.ids) cluster.kill(id, 'power');
       await Promise.all(cluster.ids.map((id) => cluster.startBroker(id)));
       await pause(simulation, 3000);

@@ -16,7 +16,7 @@ describe('a randomized simulation of a cluster', () => {
   test.each(seeds)('violates no guarantee with seed %i', { timeout: 300_000 }, expectPromisesKept);
 });
 
-// Each of these seeds has exposed the fault that its scenario was written for.
+// Regression seeds. Each one has revealed the kind of bug that its scenario is designed to find.
 test.each([
   ['stale-config', 900_000],
   ['racks', 900_006],

@@ -1,8 +1,8 @@
 // Goal: after a broker with the legacy setting `threads: 2` has crashed, the next start recovers
 // all records and migrates the data directory to the standard layout.
-// Method: a simulated broker starts on saved files, which a simulated broker built from commit
-// cac06ea3 left after a power failure. In these files, the topic's records exist only in the two
-// per-thread journals (write-ahead logs).
+// Method: a simulated broker starts on a saved data directory. The directory was captured from an
+// older version (commit cac06ea3) after a simulated power failure. The topic's records exist only
+// in its two per-thread journals (write-ahead logs).
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
@@ -101,7 +101,7 @@ test('no records are lost if the power fails repeatedly while the per-thread jou
     await expectRecords(world);
   }));
 
-test("a broker with a full disk waits to recover an older version's per-thread journals, and its readiness check says why", () =>
+test("a broker that has no disk space to recover an older version's journal files is not ready until space is freed", () =>
   withCrashedDirectory(async (world) => {
     const { cluster, simulation } = world;
     diskOf(world).limitFreeBytes(600_000);

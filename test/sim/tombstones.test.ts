@@ -100,7 +100,7 @@ test("a key stays deleted on a replica that fell behind the leader's log start a
   });
 });
 
-test('a tombstone written after two brokers are restored from backups also deletes its key on the third broker, which was not restored', async () => {
+test('after two of three brokers are restored from backups, a new tombstone deletes its key on all three', async () => {
   await inWorld(TABLE_WORLD, async (world) => {
     const { cluster, simulation } = world;
     const table = await Table.create(world, [1, 2, 3]);
@@ -120,8 +120,8 @@ test('a tombstone written after two brokers are restored from backups also delet
     await pause(simulation, 5000);
     await table.write(DELETED, 'old');
     await table.write(DELETED, null);
-    // Write more than the 40 records that broker 3 had before the restore. Broker 3 does not
-    // compact until the commit index has caught up with its old producer state.
+    // Broker 3 was not restored, so its producer state still covers the first 40 records. It does
+    // not compact until the new log is committed at least that far, so write more than 40 records.
     await table.fill(60);
     await cluster.startBroker(3);
     await table.agree([1, 2, 3]);

@@ -39,7 +39,7 @@ async function begin(
   return (id) => cluster.replica(id, partitionKey({ topicId, partition: 0 }))!;
 }
 
-/** Each write triggers another compaction pass. */
+/** Makes compaction run several times, by repeatedly producing a batch and then waiting. */
 async function severalPasses({ simulation, cluster }: World): Promise<void> {
   for (let round = 0; round < 4; round += 1) {
     const records = keyedBatchOf(['z', 'z']);
@@ -87,8 +87,8 @@ test("a new replica's last stable offset reaches the high watermark even if Dele
       await producer.end('commit');
     }
     await severalPasses(world);
-    // Writing a checkpoint also drops the transaction markers of expired producers from the
-    // producer state.
+    // Write a checkpoint, because that makes the producer state forget its expired transaction
+    // markers.
     await replica(1).producers!.storeCheckpoint(replica(1).commitIndex);
     await severalPasses(world);
     expect(await markersIn(replica(1))).toBeLessThanOrEqual(1);
@@ -98,7 +98,7 @@ test("a new replica's last stable offset reaches the high watermark even if Dele
     expect(replica(2).lastStableOffset).toBe(replica(2).highWatermark);
   }));
 
-test('a replica that repairs its log from a less compacted replica exposes no aborted record', () => {
+test('a replica does not return aborted records after it repairs its log from a replica that still has them', () => {
   const settingsOf = (id: number) => (id === 1 ? {} : { 'log.cleaner.backoff.ms': 3_000_000 });
   return inWorld({ ...OPTIONS, brokers: 3, settingsOf }, async (world) => {
     const { simulation, cluster } = world;

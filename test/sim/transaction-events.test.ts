@@ -13,16 +13,19 @@ async function fill(stage: Stage, count: number): Promise<void> {
   for (let n = 0; n < count; n += 1) await stage.plain(A, 'x'.repeat(300));
 }
 
-/** Excludes the values written by `fill`. */
+/**
+ * Returns the record values in partition A, except for the 300-character padding records that
+ * `fill` writes.
+ */
 async function shortValues(stage: Stage): Promise<string[]> {
   return (await stage.values(A)).filter((value) => value.length < 300);
 }
 
-describe.each(OUTCOMES)('an open transaction whose eventual outcome is "%s"', (outcome) => {
+describe.each(OUTCOMES)('a transaction that later ends with "%s"', (outcome) => {
   const ifCommitted = (...values: string[]) => (outcome === 'commit' ? values : []);
 
   test.each(['retention', 'DeleteRecords'])(
-    'stays open when %s deletes its first records',
+    'stays open after %s deletes its first records',
     (how) => {
       const configs = { ...SMALL, 'retention.bytes': how === 'retention' ? '2000' : '-1' };
       const settings = { 'log.retention.check.interval.ms': 200 };
@@ -47,7 +50,7 @@ describe.each(OUTCOMES)('an open transaction whose eventual outcome is "%s"', (o
     },
   );
 
-  test('is restored from snapshots after a restart (redpanda#30003)', () => {
+  test('stays open across a restart from snapshots, and can then be completed (redpanda#30003)', () => {
     const limits = { host: { producerCheckpointBytes: 1, snapshotEveryBytes: 1 } };
     return onStage({ brokers: 1, limits }, async (stage) => {
       const producer = await stage.producer();

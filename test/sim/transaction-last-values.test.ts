@@ -92,7 +92,7 @@ test("a user's key that looks like the key of a transaction marker is treated li
     await untilOnly(stage, values);
   }));
 
-test('during compaction, transaction markers are kept for a replica that is down, and are removed once that replica has also compacted its log', () =>
+test('compaction keeps transaction markers while a replica is down, and removes them after the replica returns', () =>
   onStage(COMPACTED, async (stage) => {
     const [kept, lost] = [await stage.producer('kept'), await stage.producer('lost')];
     await kept.send(A, 'k=committed');

@@ -13,7 +13,7 @@ const KEYS = 12;
 const ROUNDS = 4;
 const RECORDS_A_ROUND = 60;
 
-/** Kills the leader of a partition for some seconds. */
+/** Kills the partition's leader, and restarts it 2.5 seconds later. */
 async function killLeader(world: World, partition: number): Promise<void> {
   const { simulation, cluster } = world;
   const leader = await leaderOf(cluster.broker(cluster.ids[0]!), TOPIC, partition);

@@ -1,5 +1,6 @@
-// Goal: a wall clock that is wrong by weeks deletes nothing, neither while a broker runs nor when it starts.
-// Method: one simulated broker whose wall clock jumps.
+// Goal: a broker deletes no data because its wall clock is weeks ahead, whether the clock jumps
+// while the broker is running or while it is stopped.
+// Method: change the wall clock of one simulated broker.
 import { expect, test } from 'vitest';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
 import { hostOf } from '../../src/sim/cluster.ts';

@@ -3,9 +3,9 @@
  * all durable data intact, or report the damage without truncating anything. It must never serve
  * wrong data.
  *
- * The block headers in a log record how far the log had been synced. Only beyond that position is
- * recovery allowed to treat damage as a torn write. If a header is itself damaged, the test uses
- * the position that the rest of the log still proves.
+ * There is one exception. Recovery learns from the log's block headers how far the log was synced,
+ * and is allowed to truncate damage beyond that position as a torn write. If the corruption hits
+ * one of those headers, the test works out that position from the undamaged parts of the log.
  */
 import assert from 'node:assert/strict';
 import { nodeId, term } from '../../src/model/branded-id-and-offset-types.ts';
@@ -85,8 +85,9 @@ interface LogAtRest {
 }
 
 /**
- * Builds a random log and waits until all its writes are synced. Two calls with the same seed and
- * different partition ids build logs with the same layout but different record values.
+ * Builds a random log and waits until all its writes are synced. The seed determines the layout of
+ * the log. Passing the same seed with a different partition `id` changes the record values but not
+ * the layout.
  */
 async function logAtRest(seed: number, id: PartitionId, older: SimDisk[] = []): Promise<LogAtRest> {
   const random = new SimRandom(seed, 'log-at-rest');
@@ -159,9 +160,9 @@ async function segmentsOf(disk: SimDisk, base: LogBase): Promise<[string, Uint8A
 }
 
 /**
- * Returns the log position up to which recovery can still prove that the log was synced, given that
- * the bytes `[from, to)` of one file are damaged. The proof can come from an intact block header
- * (`seal`), from a later segment, or from the file that marks a clean shutdown.
+ * Returns how far recovery can prove that the log was synced, after the bytes `[from, to)` of one
+ * file were damaged. Recovery can use an intact block header (`seal`), a later segment, or the
+ * clean shutdown marker as proof.
  */
 async function markWithout(rig: LogRig, { path, from, to, kind }: Damaged): Promise<Position> {
   const names = (await rig.disk.list(DIRECTORY)).map(({ name }) => name);
@@ -172,15 +173,16 @@ async function markWithout(rig: LogRig, { path, from, to, kind }: Damaged): Prom
   let mark: Position = rig.log.base.position;
   const file = await rig.disk.open(path, 'read');
   const source = { file, fileBytes: await file.size(), identity: encodePartitionIdentity(GROUP) };
-  // A stale or misdirected sector can contain data that looks valid. With such damage, do not rely
-  // on the `newest-*` marker file as proof that the segment's first entries were synced.
+  // A `newest-*` marker file normally proves that the first write to the segment it names was
+  // synced. Ignore the marker if the damage is a stale or misdirected sector, because the wrong
+  // data in such a sector can look valid.
   const isOld = kind === 'stale sector' || kind === 'misdirected sector';
   const isNamed = !isOld && names.includes(`newest-${last!.slice(0, -'.log'.length)}`);
   await walkRuns(source, 0, (run) => {
     const { seal, filePosition } = run;
-    // Everything before this segment is known to be durable, because the previous segment shows
-    // where this one starts. If a `newest-` marker file names this segment, then its first group of
-    // entries is known to be durable too.
+    // Determine what is known to be durable at the start of the segment. All earlier segments are
+    // durable. If a `newest-*` marker file names this segment, the segment's first block of entries
+    // is durable too.
     if (filePosition === 0) mark = later(mark, isNamed ? openRun(run).at(-1)!.end : seal.prev);
     const isTouched = filePosition < to && from < filePosition + SEAL_BYTES;
     if (!isTouched) mark = later(mark, seal.synced);

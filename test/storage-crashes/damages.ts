@@ -131,7 +131,10 @@ function alignedTo(at: number, unit: number): number {
   return Math.floor(at / unit) * unit;
 }
 
-/** Picks a file in the same directory, on any of the disks. */
+/**
+ * Returns the contents of a random file from the directory that contains `path`. The file is read
+ * from a random disk in `sources`.
+ */
 async function anyFile(path: string, { random, sources }: DamageContext): Promise<Uint8Array> {
   const disk = sources[random.integer(0, sources.length - 1)]!;
   const directory = path.slice(0, path.lastIndexOf('/'));

@@ -82,7 +82,10 @@ function pickOne<T>(items: readonly T[], random: SimRandom): T {
 
 type Outcome = 'the log failed' | 'only told' | 'did not start';
 
-/** Runs until the log fails, and then a few more steps, which must have no effect. */
+/**
+ * Runs random steps until the log fails, or until the step limit is reached. If the log has failed,
+ * checks that a further append is never reported as durable.
+ */
 async function liveOn(world: LogWorld, random: SimRandom): Promise<Outcome> {
   const { rig } = world;
   for (let left = STEPS_AFTER_MAX; left > 0; left -= 1) {

@@ -15,8 +15,8 @@ const EXTREMES: Readonly<Record<string, PowerCut>> = {
 };
 
 /**
- * Power failures with a random result. In each of them, it is random which unsynced directory
- * entries survive.
+ * Power failures whose outcome depends on a random seed. Each one loses a random subset of the
+ * unsynced directory entries.
  */
 const DRAWN: Readonly<Record<string, PowerCut>> = {
   'torn at 512 B': { sectorBytes: 512 },

@@ -31,8 +31,8 @@ import { onSomePlatform } from '../support/log-rig.ts';
 
 const ROUNDS = 60;
 /**
- * No crash images are taken during this many initial rounds, because hardly any journal file has
- * been reused yet.
+ * The test simulates no crashes during this many initial rounds, because hardly any journal file
+ * has been reused by then.
  */
 const ROUNDS_BEFORE_IMAGES = 10;
 const LOGS_MAX = 5;
@@ -100,7 +100,10 @@ export async function liveJournal(seed: number, figures: Figures): Promise<void>
   }
 }
 
-/** Selects every journal operation, and a sample of the logs' operations. */
+/**
+ * Decides whether to simulate a crash at this disk operation. The test does so for every operation
+ * on the journal except `open`, and for a random 5% of all other operations.
+ */
 function isOfInterest(operation: DiskOperation, path: string, random: SimRandom): boolean {
   return (path.startsWith(JOURNAL) && operation !== 'open') || random.chance(0.05);
 }

@@ -34,8 +34,8 @@ import { afterHardCut, imagesOf, type Image } from './images.ts';
 const STEPS_MIN = 10;
 const STEPS_MAX = 40;
 /**
- * After recovering a crash image, the test normally cuts the power again and repeats the recovery.
- * It skips this second recovery for one in this many images.
+ * One in this many crash images is recovered only once. For the other images, the test cuts the
+ * power after the recovery and recovers the log a second time.
  */
 const ONCE_EVERY = 4;
 /**

@@ -1,7 +1,8 @@
 /**
- * Crash-tests the `starts` file, in which brokers record the versions of their data directories.
- * One broker sends its latest version to another, and a crash is simulated at every disk operation.
+ * Crash-tests the file named `starts`. A broker uses this file to record the versions of its own
+ * data directory, and the latest version that it has seen from each peer.
  *
+ * One broker sends its latest version to another, and a crash is simulated at every disk operation.
  * After a crash, the sender must still know every version that it has sent. The receiver must have
  * the last version that it stored, or a newer one.
  */

@@ -44,13 +44,14 @@ export class Figures {
 }
 
 /**
- * A storage component under test. Seeded runs are repeated until enough images have been checked.
+ * A storage component under test. `live` is called with one seed after another, until enough
+ * crashed disk images have been checked.
  */
 export interface Subject {
   readonly what: string;
   /**
-   * A weight that determines how many of a run's crashed disk images are used to test this
-   * component.
+   * This component's relative weight in a run. For example, with a weight of 35 out of a total of
+   * 100, it is tested on 35% of the crashed disk images.
    */
   readonly share: number;
   readonly live: (seed: number, figures: Figures) => Promise<void>;

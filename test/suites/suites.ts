@@ -4,12 +4,15 @@ import { testFiles, type TestGroup } from './test-files.ts';
 type Command = readonly [program: string, ...args: string[]];
 
 export interface Suite {
-  /** A short description of the kinds of bugs that the suite detects. */
+  /** The kinds of bugs that the suite detects, in a short phrase. */
   readonly finds: string;
   /** Roughly how long the suite takes on two idle cores when it is run without arguments. */
   readonly takes: string;
   readonly command: Command;
-  /** The arguments of each run in CI. CI leaves out a suite that has none. */
+  /**
+   * CI runs the suite once for each argument list in this array. If the field is omitted, CI skips
+   * the suite.
+   */
   readonly ci?: readonly (readonly string[])[];
 }
 
@@ -17,7 +20,10 @@ const script = (path: string): Command => ['node', '--import', 'tsx', path];
 const tests = (group: TestGroup): Command => ['npm', 'test', '--silent', '--', ...testFiles(group)];
 const IN_FULL = [[]];
 
-/** CI starts the suites in this order, several at a time, so its longest ones come first. */
+/**
+ * The slowest CI suites are listed first, because CI starts the suites in this order and runs
+ * several at a time.
+ */
 export const SUITES: Readonly<Record<string, Suite>> = {
   processes: {
     finds: 'faults between real brokers, clients, commands and disks',

@@ -62,8 +62,9 @@ export function runArchiveScenario(seed: number): Promise<void> {
       async () => (await world.head('plain')).start >= (await world.offset('plain', 'earliest')),
     );
     const [plain, archivedPlain] = [await world.read('plain'), await world.archived('plain')];
-    // The archive can start later than the current leader's log. Each replica applies retention
-    // independently, so a previous leader might have deleted more records.
+    // The archive's start offset can be higher than the current leader's log start offset. Each
+    // replica applies retention independently, so a previous leader might have deleted more
+    // records.
     const { start } = await world.head('plain');
     assert.deepEqual(
       archivedPlain,
@@ -153,7 +154,8 @@ async function disturb(
       await world.sleep(random.integer(100, 1200));
       await cluster.startBroker(id);
     } else if (choice === 1) {
-      // The deposed leader can still reach the bucket.
+      // Cut the broker off from the other brokers, but not from the object store. It can then keep
+      // uploading after it has been deposed as leader.
       for (const other of cluster.ids)
         if (other !== id) simulation.network.partition(hostOf(id), hostOf(other));
       await world.sleep(random.integer(500, 1800));

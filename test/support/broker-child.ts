@@ -12,7 +12,10 @@ export interface BrokerChildOptions {
   readonly configPath: string;
   /** The file that the broker's output is appended to. */
   readonly logPath: string;
-  /** Added to this process's environment. */
+  /**
+   * Extra environment variables for the broker, on top of those that it inherits from the test
+   * process.
+   */
   readonly env?: Readonly<Record<string, string>> | undefined;
   /**
    * A command prefix for starting the broker. The command must replace itself with the broker

@@ -30,8 +30,8 @@ export interface Modules {
 }
 
 /**
- * The code that a page loads initially. Bundlers put the client's dynamic imports into separate
- * files.
+ * Bundles the entry point, and returns the size and source files of the code that a page loads at
+ * startup. Dynamically imported code is not counted, because bundlers put it into separate files.
  */
 export async function modulesForBrowser(entry: BrowserEntry): Promise<Modules> {
   const entryPoints = [path.join(ENTRY_DIRECTORY, `${entry}.ts`)];

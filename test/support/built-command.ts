@@ -1,8 +1,10 @@
 /**
- * Compiles the `flotilla` CLI for tests that start real processes, because running it from
- * TypeScript takes longer than the tests themselves. Tests never use `dist/` directly, since a
- * build may replace it under a running broker. Each build is named after a hash of its sources, so
- * it is made once and never changes.
+ * Compiles the `flotilla` CLI for tests that start real processes. Running the CLI from its
+ * TypeScript sources would take longer than the tests themselves.
+ *
+ * Tests never run `dist/` directly, because a new build could overwrite it while a broker is
+ * running. Each test build has its own directory, which is named after a hash of the sources and
+ * never changes.
  */
 import { copySync, removeSync } from 'fs-extra/esm';
 import { execFile } from 'node:child_process';
@@ -59,7 +61,7 @@ function copyBuilt(dist: string): boolean {
   const sources = ['src', 'config/tooling', 'package.json'];
   if (builtMs === undefined || sources.some((path) => changedAt(path) > builtMs)) return false;
   copySync(from, dist);
-  // Another build may have run during the copy.
+  // Keep the copy only if no other build changed dist/ while it was being copied.
   if (builtAt(from) === builtMs && builtAt(dist) !== undefined) return true;
   removeSync(dist);
   return false;
@@ -85,10 +87,11 @@ async function compile(dist: string): Promise<void> {
       cwd: ROOT,
     });
   } catch (error) {
-    // tsc emits files despite type errors, which the separate type check reports.
+    // Ignore type errors, which a separate check reports. tsc still emits its output files in that
+    // case, so fail only if the output is missing.
     if (!existsSync(join(dist, 'cli/main.js'))) throw error;
   }
-  // Loaded only here, because most test runs find a finished build.
+  // Import the bundler lazily, because most test runs reuse an existing build and do not need it.
   const { bundleAll } = await import('../../config/tooling/bundle-all.mjs');
   await bundleAll(dist);
 }

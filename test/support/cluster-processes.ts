@@ -30,7 +30,10 @@ const STOP_MS_MAX = 5_000;
  * on the brokers low.
  */
 const POLL_MS = { least: 10, most: 200 };
-/** One port each for HTTP and WebSocket, for peers, and for Kafka clients. */
+/**
+ * Each broker needs three ports: one for HTTP and WebSocket, one for other brokers, and one for
+ * Kafka clients.
+ */
 const PORTS_EACH = 3;
 const LOG_SHOWN_CHARACTERS = 1500;
 
@@ -42,7 +45,7 @@ export interface ClusterOptions {
   readonly settingsOf?: (place: BrokerPlace) => BrokerSettings;
   /** A separate location for the data directories. It is not deleted afterwards. */
   readonly dataRoot?: string;
-  /** The timeout for every wait. */
+  /** The timeout for waiting until the cluster meets a condition (see `until`). */
   readonly waitMsMax?: number;
   /** The parent of the cluster's directory. Defaults to the system's temporary directory. */
   readonly root?: string;
@@ -190,7 +193,10 @@ export class ClusterProcesses implements AsyncDisposable {
     return readFileSync(this.place(nodeId).logPath, 'utf8');
   }
 
-  /** Formats a broker with its ids in this cluster. May be called again after a wipe. */
+  /**
+   * Formats a broker's data directory for this cluster. It can be called again after the directory
+   * has been wiped.
+   */
   async formatBroker(nodeId: number): Promise<void> {
     const place = this.place(nodeId);
     const { dataPath, configPath, host, advertisedHost } = place;
@@ -231,7 +237,8 @@ export class ClusterProcesses implements AsyncDisposable {
   }
 
   /**
-   * `env` is added to this process's environment, and `options` to the arguments of `broker start`.
+   * Starts a broker process. It inherits this process's environment variables, plus those in `env`.
+   * `options` are extra arguments for `broker start`.
    */
   startBroker(
     nodeId: number,

@@ -92,7 +92,10 @@ export class ConsoleRig {
     return this.errors.get(page)!;
   }
 
-  /** The text and the errors of every open page. A timeout alone does not say what a page showed. */
+  /**
+   * Returns the URL, errors and text of every open page. This helps to debug a test that timed out,
+   * because the timeout error does not say what the page showed.
+   */
   async describePages(): Promise<string> {
     const pages = this.browser.contexts().flatMap((context) => context.pages());
     const descriptions = pages.map(async (page) => {

@@ -153,7 +153,10 @@ export class Containers implements AsyncDisposable {
     return readFileSync(join(this.directory, `${name}.log`), 'utf8');
   }
 
-  /** Like `docker start`: runs as PID 1, as an unprivileged user. */
+  /**
+   * Starts a container, like `docker start`. The container's command runs as PID 1, under an
+   * unprivileged user.
+   */
   start(name: string): void {
     const { environment } = this.services[name]!;
     const [program, ...args] = this.spaces
@@ -181,13 +184,19 @@ export class Containers implements AsyncDisposable {
     return ended;
   }
 
-  /** Rejects if the broker has exited. */
+  /**
+   * Runs the image's health check in the named container. Throws if the container's broker has
+   * exited.
+   */
   async isHealthy(name: string): Promise<boolean> {
     if (!isAlive(this.running.get(name)!)) throw new Error(`${name} ended: ${this.logOf(name)}`);
     return (await this.runIn(name, this.image.healthCheck)).code === 0;
   }
 
-  /** Runs a command in the named container, in `client`, or on the host (`machine`). */
+  /**
+   * Runs a command in the container called `name`. Two names are special: 'client' is an extra
+   * container that runs no broker, and 'machine' is the simulated Docker host.
+   */
   runIn(name: string, command: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<Ran> {
     const space = name === 'machine' ? this.machine : this.spaces.get(name)!;
     const inSources = ['env', `--chdir=${SOURCES}`, ...this.commandLine(command)];

@@ -71,7 +71,7 @@ async function injectFaults(world: SeededPods, periodMs: number): Promise<Readon
   const random = simulation.random('faults');
   const anyPod = (): Pod => pods[random.integer(0, pods.length - 1)]!;
   const wiped = new Set<Pod>();
-  /** Recreated pods that cannot resolve the others, and that the others cannot resolve. */
+  /** The names of the wiped pods for which DNS lookups fail, both to and from the other pods. */
   const isolated = new Set<string>();
   let isOver = false;
   const later = (maxMs: number, act: () => void): void =>
@@ -109,9 +109,9 @@ async function injectFaults(world: SeededPods, periodMs: number): Promise<Readon
   const hide = (from: Pod, to: Pod, forMs: number): void =>
     void hiddenUntilMs.set(`${from.name} ${to.name}`, simulation.now + forMs);
   /**
-   * Delays the moment at which the other pods can act on this pod's status. A pod queries all seeds
-   * at once and waits for every query to finish. So it is enough to make the DNS lookups of the
-   * other seeds slow, which this function does for one second.
+   * Keeps the other pods from acting on this pod's status right away. For one second, DNS lookups
+   * of every pod except this one fail slowly. That is enough to delay them, because a pod queries
+   * all seeds at once and waits for every query to finish.
    */
   const delayNewsOf = (pod: Pod): void => {
     const others = pods.filter((other) => other !== pod);

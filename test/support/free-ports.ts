@@ -42,8 +42,8 @@ export async function freePortStep(ports: readonly number[], brokers: number): P
     );
     const claims = await Promise.all(further.map(tryClaim));
     if (!claims.includes(undefined)) return step;
-    // This step does not work, because one of its ports is taken. Release the other ports, since
-    // the next step might need some of them.
+    // One of the ports for this value of `step` is taken. Release the ports that were just
+    // reserved, because the next value might need some of them.
     await Promise.all(claims.map(release));
   }
   throw new Error(`No step up to ${stepMax} leaves ports for ${brokers} brokers.`);

@@ -87,7 +87,7 @@ export class GroupSwarm {
     this.fleet = new Fleet(this.simulation, this.cluster);
   }
 
-  /** Rejects with the first violated guarantee. */
+  /** Runs the simulation. If a check fails, rejects with the error of the first failed check. */
   run(): Promise<GroupSwarmOutcome> {
     return this.simulation.run(this.live(), 600_000);
   }

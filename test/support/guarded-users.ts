@@ -15,7 +15,10 @@ export interface User {
   readonly access: Access;
 }
 
-/** Each permission is written like `read topic orders`. A trailing star makes it a prefix. */
+/**
+ * Creates a user with the given permissions, such as `read topic orders`. A resource name that ends
+ * in `*` is treated as a prefix.
+ */
 export async function userWith(
   { cluster, simulation }: World,
   name: string,

@@ -17,7 +17,10 @@ export function replicaIdOf(id: number): ReplicaId {
   return { nodeId: nodeId(id), directoryId: idOf('D', id) };
 }
 
-/** By default the host is the only voter. With more voters, it cannot become leader alone. */
+/**
+ * Returns the spec of a partition whose Raft voters are the brokers in `voters`. By default, broker
+ * 1 is the only voter, so it can become leader without any other broker.
+ */
 export function specOf(topic: string, partition: number, voters = [1]): PartitionSpec {
   let number = 0;
   for (let i = 0; i < topic.length; i += 1) number = number * 3 + topic.charCodeAt(i);

@@ -46,7 +46,7 @@ export interface BatchShape {
 export class EntryMaker {
   position: Position;
   term: Term;
-  /** Included in every value. */
+  /** A prefix for the value of every generated record. */
   private readonly label: string;
 
   constructor(position: Position = ORIGIN, atTerm = 1, label = '') {
@@ -99,7 +99,7 @@ export class EntryMaker {
     return this.place({ kind: 'gap', prev: position, end: afterBatch(position, offsets), term });
   }
 
-  /** The following entries continue from `position` in a later term. */
+  /** Rewinds to `position`, so that the next entry starts there and has the term `nextTerm`. */
   backTo(position: Position, nextTerm: number = this.term + 1): this {
     this.position = position;
     this.term = term(nextTerm);

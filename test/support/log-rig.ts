@@ -42,8 +42,8 @@ export const SMALL: LogSettings = { ...SETTINGS, segmentBytes: 1200 };
 export const INDEX_INTERVAL_BYTES = 200;
 
 /**
- * Timers fire as soon as nothing else is runnable, so a step that waits for disk space retries
- * continuously.
+ * A clock whose timers ignore their delay and fire on the next turn of the event loop. Code that is
+ * waiting for disk space therefore retries without a pause.
  */
 export const FAKE_CLOCK = {
   now: () => 5_000,
@@ -60,7 +60,7 @@ export function onSomePlatform(disk: SimDisk, seed: number): SimDisk {
   return disk;
 }
 
-/** Waits for `count` rounds of timers. */
+/** Yields to the event loop `count` times, so that the timers of `FAKE_CLOCK` can fire. */
 export async function turnsOfTimers(count: number): Promise<void> {
   for (let turn = 0; turn < count; turn += 1) await new Promise((resolve) => setImmediate(resolve));
 }
@@ -153,8 +153,8 @@ export interface Expectation {
    */
   readonly durable: Position;
   /**
-   * The log has reported that its start (`base`) advanced to this position, so the start on disk
-   * must not be earlier.
+   * The latest start position that the log has reported. The log on disk must start at or after
+   * this position.
    */
   readonly baseAtLeast: Position;
 }
@@ -291,9 +291,11 @@ export class LogRig {
     const { rewriter } = this.log;
     const before = this.content;
     const upTo = (to: Position): LogContent => rewritten(before, { ...range, to }, keptOf);
-    // Record every state that a crash during the rewrite could leave on disk. The rewrite does not
-    // wait for a pending truncation of later entries. So the disk can have the rewritten segments
-    // together with entries that were already truncated in memory.
+    // Add every state that a crash during the rewrite could leave on disk to the model.
+    //
+    // That includes states from before a recent truncation. Suppose that the log's tail was
+    // truncated in memory, but not yet on disk. The rewrite does not wait for that truncation. So
+    // after a crash, the disk could have both the rewritten segments and the old tail.
     const head = before.entries.filter(({ end }) => isAtOrBefore(end, range.to));
     const uncut = this.history.filter(
       (state) => !isPrefixOf(state, before) && isPrefixOf({ ...before, entries: head }, state),
@@ -340,8 +342,9 @@ export class LogRig {
   }
 
   /**
-   * Creates an entry generator. For any partition other than the default `GROUP`, record values
-   * start with "other", so that the records of the two partitions can be told apart.
+   * Creates a generator of log entries. If this log does not belong to the default test partition
+   * (`GROUP`), its record values start with "other". That lets a test tell the records of two
+   * partitions apart.
    */
   private makerAt(at: Position, term: number): EntryMaker {
     return new EntryMaker(at, term, this.id === GROUP ? '' : 'other ');
@@ -385,7 +388,10 @@ function rewritten(content: LogContent, { from, to }: LogRange, keptOf: KeptAtOn
   return { ...content, entries: [...before, ...copied, ...behind] };
 }
 
-/** Reads the whole log, from files and from memory, and checks it against the allowed versions. */
+/**
+ * Reads a recovered log and compares it with the model. The log must be a prefix of one of its
+ * earlier states, and must reach the position that was reported as durable.
+ */
 export async function checkRecovered(
   log: SegmentedLog,
   expected: Expectation,

@@ -71,7 +71,10 @@ export async function perform(world: LogWorld, one: Step): Promise<void> {
   checkAnswers(world.rig);
 }
 
-/** Executes one step. If the log fails in the meantime, the step either throws or has no effect. */
+/**
+ * Applies one step of a randomized test to the log. If the log suffers a failure during the step,
+ * the step either throws or has no effect.
+ */
 export async function execute(world: LogWorld, one: Step): Promise<void> {
   const { rig } = world;
   const { log, maker } = rig;

@@ -24,7 +24,10 @@ import { basename, join } from 'node:path';
 
 const IMAGE_BYTES = 1 << 30;
 const COPIES_MAX = 20;
-/** Fields of /sys/block/DEVICE/stat: sectors written since the start, requests in flight. */
+/**
+ * The indexes of two fields in /sys/block/DEVICE/stat: the total number of sectors written, and the
+ * number of I/O requests in flight.
+ */
 const SECTORS_WRITTEN = 6;
 const IN_FLIGHT = 8;
 

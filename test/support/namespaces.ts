@@ -12,8 +12,8 @@ const UNSHARE = [
 ];
 
 /**
- * Returns what this machine is missing. It checks for the given programs, and for the programs and
- * permission that `inNamespaces` needs.
+ * Returns the prerequisites that this machine lacks. It checks for `programs`, `unshare`, `ip`, and
+ * the permission to create namespaces.
  */
 export function missingPrograms(...programs: readonly string[]): string[] {
   const directories = (process.env['PATH'] ?? '').split(delimiter);

@@ -55,8 +55,8 @@ const kafkajs = load();
 export const { CompressionTypes, Kafka, logLevel, Partitioners } = kafkajs;
 
 /**
- * Returns kafkajs options that make a client's retries be counted under `label`. The retry settings
- * keep their defaults.
+ * Returns kafkajs client options that tag the client with `label`, so that its retries are counted
+ * under that name. The retry settings keep their defaults.
  */
 export function labelled(label: string): { readonly retry: object } {
   return { retry: { label } };

@@ -39,8 +39,8 @@ export function contentsOf(
 }
 
 /**
- * Waits until the topic has no open transaction, because markers are written after the commit is
- * acknowledged.
+ * Reads the topic's contents once it has no open transaction. The wait is needed because
+ * transaction markers are written only after the commit has been acknowledged.
  */
 export function settledContentsOf(cluster: ClusterProcesses, topic: string): Promise<Contents[]> {
   return cluster.until(`no transaction is open in ${topic}`, async () => {

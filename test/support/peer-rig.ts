@@ -51,8 +51,8 @@ export function helloOf(id: number, changes: Partial<Hello> = {}): Hello {
 }
 
 /**
- * Creates a request with a body of `bytes` bytes. The test's fake codec sends only the request's
- * `id`.
+ * Creates a request with a body of the given size. The body is never transmitted, because the fake
+ * encoder (`encodeIds`) writes only the request id.
  */
 export function requestItem(id: number, bytes = 0): PeerItem {
   return { kind: 'request', id, body: new Uint8Array(bytes), payloads: [] };
@@ -79,8 +79,8 @@ export class PeerSide {
   readonly frames: number[][] = [];
   readonly refusals: string[] = [];
   /**
-   * If set, the handshake rejects every connecting broker with this error. This simulates finding
-   * that the same broker is already running in another process.
+   * If set, the handshake rejects every connecting broker with this error. Tests use it to simulate
+   * a duplicate broker, which has the same identity as a broker that is already running.
    */
   atWork: Refusal | undefined;
   readonly links = new Map<NodeId, PeerLink>();

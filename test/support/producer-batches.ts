@@ -12,7 +12,10 @@ export interface ProducedShape {
   readonly text?: string;
 }
 
-/** The batch as the client sends it. Each record contains its producer and sequence number. */
+/**
+ * Builds a batch as a client sends it. By default, each value is the producer id and the record's
+ * sequence number, such as `7/0`.
+ */
 export function producedBatch(shape: ProducedShape): Uint8Array {
   const { id = 7, epoch = 0, sequence, count = 1, timestampMs = 1000, text = id } = shape;
   const builder = new BatchBuilder({ producer: { id, epoch, baseSequence: sequence } });

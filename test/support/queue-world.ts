@@ -1,4 +1,7 @@
-/** Queue tests in virtual time, with simulated brokers and the production client. */
+/**
+ * The setup for share group tests. They run the production client against simulated brokers, in
+ * virtual time.
+ */
 import type { Kafka } from '../../src/client/kafka.ts';
 import type {
   Admin,

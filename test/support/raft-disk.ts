@@ -1,7 +1,7 @@
 /**
- * The log and hard state of one RaftWorld server: the in-memory state (which implements
- * `LogIndex`), the stored state, and the pending writes. A test can hold those writes, release them
- * one by one, or lose them in a crash.
+ * A simulated disk that holds the log and hard state of one server in a Raft test (`RaftWorld`). It
+ * tracks the in-memory log, the durable state, and the pending writes. A test can delay the pending
+ * writes, complete them one by one, or lose them in a crash.
  */
 import { invariant } from '../../src/base/invariant.ts';
 import { cutEntries, joinGaps, partOf } from '../../src/model/compaction-gap-entry.ts';

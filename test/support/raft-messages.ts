@@ -90,8 +90,8 @@ export function timeoutNow(term: number): Message {
 }
 
 /**
- * A world in which only server 1 runs. The test plays the other servers and inspects the messages
- * of server 1.
+ * A simulated Raft group in which only server 1 runs. The test sends messages on behalf of the
+ * other servers, and inspects the messages that server 1 sends.
  */
 export class LoneServer {
   readonly world: RaftWorld;

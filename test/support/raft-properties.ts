@@ -91,7 +91,10 @@ export class RaftProperties {
     if (raft.role === 'leader' && !this.arePeersPlayed) this.checkMajorityDurable(server);
   }
 
-  /** Entries that compaction removed must have been committed. */
+  /**
+   * Checks a gap entry, which is a placeholder for batches that compaction removed. Each of those
+   * batches must have been committed.
+   */
   private checkGap(gap: LogEntry): void {
     for (let at = gap.prev; isBefore(at, gap.end);) {
       const known = this.committedFrom.get(showPosition(at));

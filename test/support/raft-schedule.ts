@@ -94,8 +94,8 @@ export class RaftSchedule {
   }
 
   /**
-   * Without further faults, a leader must commit within a bounded time, and all logs must match its
-   * log.
+   * Heals all faults, and then checks that the group recovers within a bounded time. A leader must
+   * be elected, and every member must commit that leader's whole log.
    */
   converge(): void {
     const { world } = this;

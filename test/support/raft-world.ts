@@ -348,7 +348,7 @@ export class RaftWorld {
   }
 }
 
-/** Server `id` with a directory id of its own. */
+/** Returns the replica id of server `id`. Each server gets a different directory id. */
 export function replicaOf(id: number): ReplicaId {
   return { nodeId: nodeId(id), directoryId: uuid(`${'A'.repeat(20 - `${id}`.length)}${id}Ag`) };
 }

@@ -42,7 +42,10 @@ export interface Pod {
   onFormatted?: (() => void) | undefined;
 }
 
-/** The pod that a name resolves to, or how long the lookup takes to fail. */
+/**
+ * The result of a simulated DNS lookup. It is either the pod that the name resolves to, or a
+ * failure after a delay.
+ */
 export type Lookup = { readonly host: string } | { readonly failsAfterMs: number };
 
 export class SeededPods {

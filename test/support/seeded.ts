@@ -15,7 +15,10 @@ export async function seeded<T>(
   }
 }
 
-/** Edits the first line of the error in place, to preserve its stack and diff. */
+/**
+ * Adds `how`, the instructions for reproducing the failure, to the first line of the error message.
+ * The error is modified in place, so that it keeps its stack trace and its assertion diff.
+ */
 export function sayHowToRepeat(error: Error, how: string, more: readonly string[] = []): void {
   const { message, stack = '' } = error;
   const [what, ...rest] = message.split('\n');

@@ -3,8 +3,8 @@ import { fastTurns } from '../../src/sim/seed-runner/run-pending-microtasks.ts';
 import { runSwarm } from '../../src/sim/randomized-runs/run-simulation.ts';
 
 /**
- * Runs one seed of the cluster simulation. If a guarantee is violated, one line says which, when,
- * where, and how to reproduce it.
+ * Runs the cluster simulation with one seed, and fails the test if a guarantee is violated. The
+ * failure message describes the violation and includes the command that reproduces it.
  */
 export async function expectPromisesKept(seed: number): Promise<void> {
   const { outcome } = await runSwarm({ seed, settle: fastTurns() });

@@ -85,7 +85,10 @@ export class Table {
     }
   }
 
-  /** These brokers compact, learn how far all replicas have compacted, and compact again. */
+  /**
+   * Runs compaction on the given brokers. After the first pass, it waits for the brokers to learn
+   * each other's compaction progress, and then runs two more passes.
+   */
   async compact(ids: readonly number[]): Promise<void> {
     const { simulation } = this.world;
     const pass = (id: number) => compact(this.replica(id)!, simulation.clock(`broker-${id}`));
@@ -96,7 +99,9 @@ export class Table {
     await Promise.all(ids.map(pass));
   }
 
-  /** The disk loses the first segment of this replica. */
+  /**
+   * Corrupts the first segment of broker `id`'s replica by overwriting the whole file with garbage.
+   */
   async damage(id: number): Promise<void> {
     const disk = this.world.simulation.disk(`broker-${id}`);
     const path = `${TABLE_DIRECTORY}/${'0'.repeat(20)}.log`;
@@ -118,7 +123,7 @@ export class Table {
     }
   }
 
-  /** Waits until these brokers have identical logs. */
+  /** Waits until the replicas on these brokers have the same high watermark. */
   async agree(ids: readonly number[]): Promise<void> {
     for (let waited = 0; ; waited += 1) {
       const ends = new Set(ids.map((id) => this.replica(id)?.highWatermark));

@@ -9,11 +9,13 @@ export const TEST_MS_MAX = 300_000;
  */
 export const WAIT_MS_MAX = 120_000;
 /**
- * A wait that outlasts the test. To prove that something does not wait for a timeout, set that
- * timeout to this value: if it does wait, the test times out.
+ * A duration that is longer than the time limit of a test. Use it to prove that some code does not
+ * wait for a timeout. Set that timeout to this value, and the test will time out if the code does
+ * wait.
  *
- * Check that the broker does not cap the value below `TEST_MS_MAX`. The Kafka listener caps a fetch's
- * wait at 300 s, which is just long enough. The WebSocket listener caps it at 60 s, and
- * `websocket.drain.ms` can be at most 60 s, so tests of those need an explicit assertion.
+ * This works only if the broker does not cap the timeout below `TEST_MS_MAX`. The Kafka listener
+ * caps a fetch's wait at 300 s, which is just long enough. But the WebSocket listener caps a
+ * fetch's wait at 60 s, and `websocket.drain.ms` is limited to 60 s too. Tests of these two
+ * timeouts need an explicit assertion.
  */
 export const LONGER_THAN_TEST_MS = 2 * TEST_MS_MAX;

@@ -77,7 +77,9 @@ export function anyBroker({ cluster }: World): BrokerApi {
   return cluster.broker(cluster.ids.find((id) => cluster.isRunning(id))!);
 }
 
-/** If the condition never holds, the simulation's time limit ends the wait. */
+/**
+ * Polls until the condition is true. There is no timeout other than the simulation's time limit.
+ */
 export async function until(world: World, isTrue: () => boolean | Promise<boolean>): Promise<void> {
   while (!(await isTrue())) await pause(world.simulation, 20);
 }

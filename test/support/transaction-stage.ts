@@ -83,7 +83,7 @@ export class Stage implements World {
     return pause(this.simulation, ms);
   }
 
-  /** Retries after the errors that a client would retry. */
+  /** Runs `work`, and retries it for as long as it fails with a retriable error. */
   insist<T>(work: () => Promise<T>): Promise<T> {
     return persistently(work, (ms) => this.pause(ms));
   }

@@ -15,8 +15,8 @@ import type { EndRequest, TransactionalProducer } from '../../src/api/transactio
 
 export interface ProducerOptions {
   /**
-   * In version 2, writes add their partitions implicitly, and each transaction has its own epoch
-   * (KIP-890).
+   * The version of the transaction protocol. In version 2 (KIP-890), a produce request implicitly
+   * adds its partition to the transaction, and each transaction has its own producer epoch.
    */
   readonly protocol?: 1 | 2;
   readonly timeoutMs?: number;

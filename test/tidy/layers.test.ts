@@ -30,7 +30,7 @@ function importsOf(path: string, text: string): Import[] {
   }));
 }
 
-/** Undefined when the import is allowed, else why it is not. */
+/** Returns the reason why the import is forbidden, or undefined if it is allowed. */
 function fault({ from, to }: Import, { layers, side, independent }: Layers): string | undefined {
   const [source, target] = [topFolder(from), topFolder(to)];
   if (!to.startsWith('src/')) return 'leaves src/';
@@ -84,7 +84,10 @@ function circles(all: readonly Import[]): string[][] {
 
 const BROKER_FOLDERS = new Set(['broker', 'host', 'partition', 'storage', 'raft']);
 
-/** The console's Raft tutorial runs the real Raft core in the browser, and plays its recordings. */
+/**
+ * True if this import goes from the console's Raft tutorial to the Raft core. Such imports are
+ * allowed, because the tutorial runs the real Raft core in the browser and plays back Raft traces.
+ */
 function isRaftTutorial({ from, to }: Import): boolean {
   const isTutorial =
     from.startsWith('src/console/raft-tutorial/') ||
@@ -92,7 +95,10 @@ function isRaftTutorial({ from, to }: Import): boolean {
   return isTutorial && topFolder(to) === 'raft';
 }
 
-/** The imports through which a folder reaches broker code, directly or through other folders. */
+/**
+ * Returns the imports of broker code in `folder`, and in all files that `folder` imports directly
+ * or indirectly.
+ */
 function brokerImportsFrom(folder: string, all: readonly Import[]): Import[] {
   const byFile = new Map<string, Import[]>();
   for (const one of all) byFile.set(one.from, [...(byFile.get(one.from) ?? []), one]);

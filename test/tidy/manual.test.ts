@@ -29,7 +29,7 @@ describe('the manual', () => {
     expect(found).toEqual([]);
   });
 
-  it('is checked for shell comments by a parser that ignores # inside quotes and here-documents', () => {
+  it('check for shell comments finds real comments, but ignores # inside quotes and here-documents', () => {
     const lines = ['# one', 'ls # two', "echo 'a # b' c#d", 'cat << END', '# text', 'END'];
     const page = ['```sh', ...lines, '```', '```yaml', '# three', '```'].join('\n');
     expect(shellComments(page)).toEqual(['# one', 'ls # two']);

@@ -1,6 +1,6 @@
-// Goal: no link or file reference is broken. Method: the links of every page are checked against
-// the files and headings of this repository, as are the documents and source files that text and
-// comments mention.
+// Goal: no link or file reference is broken.
+// Method: check that every link in a Markdown page points to an existing file and heading. Then
+// check that every file that the docs or the code comments mention exists.
 import { existsSync, readdirSync } from 'node:fs';
 import { posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -123,7 +123,7 @@ function deadSources({ path, text }: SourceFile): string[] {
 }
 
 describe('references', () => {
-  it('are searched for in more than 10 documentation pages and more than 500 source files', () => {
+  it('are checked in more than 10 documentation pages and more than 500 source files', () => {
     expect(pages.length).toBeGreaterThan(10);
     expect(pages.flatMap(({ text }) => linksOf(text)).length).toBeGreaterThan(50);
     expect(code.length).toBeGreaterThan(500);

@@ -53,7 +53,7 @@ function hits(files: typeof all, pattern: RegExp, strip = withoutComments): stri
 }
 
 describe('the sources', () => {
-  it('include files to check, so these tests cannot pass vacuously', () => {
+  it('are found by the file search, so that the other checks do not run on an empty list', () => {
     expect(source.length).toBeGreaterThanOrEqual(30);
     expect(all.length).toBeGreaterThan(source.length);
   });
@@ -78,7 +78,7 @@ describe('the sources', () => {
     ).toEqual([]);
   });
 
-  it('never spread an object literal, which would hide misspelled properties from the compiler', () => {
+  it('never contain `...{`, because spreading an object literal hides misspelled properties from the compiler', () => {
     const others = all.filter(({ path }) => path !== 'test/tidy/source.test.ts');
     expect(
       hits(

@@ -1,5 +1,6 @@
-// Goal: the tests that are listed as detecting a mutant (a deliberately planted bug) do detect it.
-// Method: runs the quickest of these tests on a copy of the sources with the mutant applied.
+// A mutant is a deliberately planted bug, and each mutant lists the tests that should detect it.
+// This file plants a few mutants and checks that a listed test really detects each one. It uses
+// only the quickest of those tests.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { find } from '../mutants/finders.ts';
 import { MUTANTS } from '../mutants/mutants.ts';

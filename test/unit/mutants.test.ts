@@ -11,10 +11,13 @@ import { mutantsPage } from '../mutants/page.ts';
 import { notFound } from '../mutants/results.ts';
 import { KNOWN_FAULTS } from '../support/known-faults.ts';
 
-/** Searches the test file, and the shared cases that it imports, for a title that matches the pattern. */
+/**
+ * True if `pattern` matches the source of the test file, or of a `.cases.ts` file that it imports.
+ * This is used to check that a test title still exists.
+ */
 function hasTitle(file: string, pattern = ''): boolean {
-  // Skip titles that are generated at run time from a golden file's name or from a seed, because a
-  // search of the source cannot find them.
+  // Golden file tests and seeded tests build their titles at run time, so those titles do not
+  // appear in the source. Assume that they exist.
   if (file.startsWith('golden/') || /seed \d/.test(pattern)) return true;
   const url = new URL(`../${file}`, import.meta.url);
   const source = readFileSync(url, 'utf8');

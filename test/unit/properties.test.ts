@@ -31,7 +31,7 @@ it('a failed fast-check property test is reported with the commands that replay 
   expect(text).toContain(`PROPERTY_SEED=-17 PROPERTY_PATH=${details.counterexamplePath} ${replay}`);
 });
 
-it('a failure outside a property check, such as a timeout, is reported with its seed but without a fast-check replay path', () => {
+it('a failure outside a property check is reported with the seed, but without a fast-check path for replaying it', () => {
   expect(failuresIn(reportOf('passed', []))).toEqual([]);
   expect(failuresIn(reportOf('failed', ['Test timed out']))).toMatchObject([{ path: undefined }]);
   const broken = { name: FILE, status: 'failed', message: 'no such module', assertionResults: [] };

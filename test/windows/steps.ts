@@ -1,4 +1,7 @@
-/** What the suite does under Wine. The steps run in this order, and the first ones share a cluster. */
+/**
+ * The steps of the Windows test suite, which runs under Wine. They run in the order listed here,
+ * and the first few steps use the same cluster.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

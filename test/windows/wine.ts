@@ -67,7 +67,8 @@ export class Wine {
   constructor(directory: string) {
     this.directory = directory;
     const prefix = join(directory, 'prefix');
-    // The space tests quoting, since many home directories on Windows have one.
+    // The directory name contains a space in order to test path quoting. Many home directories on
+    // Windows have a space in their name.
     this.project = join(prefix, 'drive_c', 'my project');
     this.env = {
       PATH: process.env['PATH'],

@@ -321,9 +321,10 @@ export interface GroupMemberDescription {
   readonly metadata: Uint8Array;
   readonly assignment: Uint8Array;
   /**
-   * Set if the group does not use the classic protocol. In that case, `metadata` and `assignment`
-   * still hold the member's subscription and assignment in the classic encoding, and are filled in
-   * even during a rebalance.
+   * Extra details about the member, present only if its group is not a classic group.
+   *
+   * For such a group, `metadata` and `assignment` are converted to the classic encoding, and are
+   * filled in even during a rebalance.
    */
   readonly details?: ConsumerDetails;
 }
@@ -512,7 +513,10 @@ export interface ClientGoneResponse {
 export interface ShareCallRequest {
   readonly kind: 'share';
   readonly groupId: string;
-  /** The encoded call. share/coordinator-rpc-codec.ts encodes both the call and its response. */
+  /**
+   * The encoded request. Its format, and that of the response, is defined in
+   * share/coordinator-rpc-codec.ts.
+   */
   readonly call: Uint8Array;
 }
 

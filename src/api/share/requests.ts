@@ -48,7 +48,10 @@ export interface ShareMember {
   readonly memberId: string;
 }
 
-/** A key that is unique to the member, whatever characters the ids contain. */
+/**
+ * Returns a unique key for the member. The key starts with the length of the group id, so that two
+ * different pairs of ids never produce the same string.
+ */
 export function memberKey({ groupId, memberId }: ShareMember): string {
   return `${groupId.length} ${groupId}${memberId}`;
 }
@@ -97,13 +100,13 @@ export interface HeartbeatRequest extends ShareMember {
   readonly clientId: string;
   readonly clientHost: string;
   /**
-   * If true, the group reads topics that are new to it from the beginning, unless it sets
-   * share.auto.offset.reset.
+   * If true, the group starts at the earliest offset when it first subscribes to a topic. The group
+   * config share.auto.offset.reset takes precedence if it is set.
    */
   readonly fromBeginning?: boolean | undefined;
   /**
-   * If true, the member is assigned all partitions of its topics. A client sets this if its fetch
-   * requests name topics rather than partitions.
+   * If true, the member is assigned all partitions of its topics instead of a subset. Flotilla's
+   * own share consumer sets this, because it fetches from whole topics.
    */
   readonly takesAll?: boolean | undefined;
   /**
@@ -370,8 +373,8 @@ export interface AcquiredRecords extends OffsetRange {
 }
 
 /**
- * Indexed by Kafka's numeric codes. `gap` means that there was no record at this offset, and
- * `renew` restarts the lock.
+ * The acknowledgement types. Each type's index is its numeric code in the Kafka protocol. `gap`
+ * means that there is no record at the offset, and `renew` restarts the record's lock timeout.
  */
 export const ACKNOWLEDGE_TYPES = ['gap', 'accept', 'release', 'reject', 'renew'] as const;
 export type AcknowledgeType = (typeof ACKNOWLEDGE_TYPES)[number];
@@ -395,12 +398,11 @@ export interface Acknowledgement extends OffsetRange {
    */
   readonly isPostponed?: boolean | undefined;
   /**
-   * Limits this acknowledgement to records that were acquired by the fetch with this `fetchNumber`,
-   * or by an earlier fetch.
+   * The `fetchNumber` of the latest fetch to which this acknowledgement applies. It keeps a delayed
+   * acknowledgement from affecting a later delivery of the same record.
    *
-   * Suppose that an acknowledgement is delayed, and the member acquires the same record again in a
-   * later fetch. The old acknowledgement must not apply to the new delivery. The broker skips the
-   * record if `isUnstarted` is set, and otherwise rejects the request.
+   * Suppose that this field is 5, but the member has acquired the record again in fetch 6. If
+   * `isUnstarted` is set, the broker skips that record. Otherwise, it rejects the request.
    *
    * Older brokers ignore this field unless `isUnstarted` is set.
    */
@@ -422,9 +424,11 @@ export interface Acknowledgement extends OffsetRange {
 export interface AcknowledgeRequest extends ShareMember {
   readonly kind: 'acknowledge';
   /**
-   * The new lock duration for the records whose locks this request renews. It is set only by
-   * members that use the fetch option `keepsLocks`. A renewed lock belongs to the connection on
-   * which this request arrived.
+   * The new duration of the locks that this request renews. Those locks also move to the connection
+   * on which this request arrived.
+   *
+   * A member sets this field only if its locks must survive a lost connection or a leader change
+   * (`FetchRequest.keepsLocks`).
    */
   readonly lockMs?: number | undefined;
   readonly partitions: readonly (SharedPartition & {

@@ -141,7 +141,10 @@ export interface TransactionListing {
 export interface TransactionDescription extends TransactionListing {
   readonly producerEpoch: number;
   readonly timeoutMs: number;
-  /** When the open or the last transaction began. Undefined if there was none. */
+  /**
+   * The start time of the open transaction, or of the most recent one if none is open. Undefined if
+   * no transaction has been started.
+   */
   readonly startedMs?: number;
   /**
    * The partitions in the transaction. While the transaction is ending, this lists only those that
@@ -168,15 +171,21 @@ export type TransactionRequest =
 export type TransactionResponse =
   | ({ readonly kind: 'init' } & ProducerIdentity)
   /**
-   * The result of adding partitions to a transaction. If `refused` is not empty, no partition was
-   * added and `transactionNumber` is undefined. Older brokers never set `transactionNumber`.
+   * The result of adding partitions to a transaction. `refused` lists the partitions that were
+   * rejected. If it lists any, then no partition was added.
+   *
+   * `transactionNumber` is the sequence number of the transaction within its transactional id. It
+   * is undefined if nothing was added, or if the coordinator runs an older release.
    */
   | {
       readonly kind: 'add';
       readonly refused: readonly RefusedPartition[];
       readonly transactionNumber?: number;
     }
-  /** The producer id and epoch to use for the next transaction. */
+  /**
+   * The response to ending a transaction. It holds the producer id and epoch to use for the next
+   * transaction.
+   */
   | ({ readonly kind: 'end' } & ProducerIdentity)
   | { readonly kind: 'terminate'; readonly wasOpen: boolean }
   | ({ readonly kind: 'describe' } & TransactionDescription)

@@ -35,7 +35,10 @@ export interface Traffic {
   /** Bytes read by consumers. Replication traffic is not included. */
   readonly bytesOut: number;
   readonly recordsOut: number;
-  /** Commit latency statistics. Omitted if no batch was committed, and by older brokers. */
+  /**
+   * Commit latency statistics. Omitted if no batch was committed. Older brokers always omit this
+   * field.
+   */
   readonly commits?: Commits;
 }
 
@@ -46,7 +49,7 @@ export interface Commits {
   readonly maxMicros: number;
 }
 
-/** Traffic keyed by Unix time in seconds. Each new second adds an entry and removes the oldest. */
+/** A sliding window of traffic, with one entry per second. The key is the Unix time in seconds. */
 export type TrafficBySecond = Readonly<Record<string, Traffic>>;
 
 /** Why a replica rejects writes. */

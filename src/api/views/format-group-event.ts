@@ -2,7 +2,9 @@
 import type { HistoryEvent } from './partition-and-group-history.ts';
 import { countOf } from '../../base/format-units.ts';
 
-/** `showTime` formats a timestamp. */
+/**
+ * Describes one event as a line of text. Any timestamps in the text are formatted with `showTime`.
+ */
 export function describeGroupEvent(event: HistoryEvent, showTime: (ms: number) => string): string {
   const { kind, memberId, members = 0, offsets = 0, reason } = event;
   switch (kind) {

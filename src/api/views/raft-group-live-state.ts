@@ -13,7 +13,7 @@ export interface LeaderTerm {
 
 /** A summary of a Raft message for users and scripts, without its payload. */
 export interface SeenMessage {
-  /** The sequence number of this message among those captured from its sender, starting at 1. */
+  /** The captured messages of each sender are numbered consecutively, starting at 1. */
   readonly sequence: number;
   readonly atMs: number;
   readonly from: NodeId;

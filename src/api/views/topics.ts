@@ -37,8 +37,8 @@ export interface CompactionView extends Pick<
   /** The fraction of the closed segments that has not been compacted yet, from 0 to 1. */
   readonly dirtyShare: number;
   /**
-   * Set if a replica has not responded for a while. Tombstones cannot be removed until that replica
-   * has compacted its own log.
+   * The unresponsive replica that compaction is waiting for, if any. Tombstones cannot be removed
+   * until that replica reports that it has compacted its own log.
    */
   readonly waitsFor?: CleanEverywhere['waitsFor'];
 }

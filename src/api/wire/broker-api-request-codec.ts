@@ -27,8 +27,8 @@ import {
 } from './protobuf-field-conversions.ts';
 
 /**
- * The maximum number of names in a request. This is enough to describe every topic of the largest
- * cluster.
+ * The maximum number of topic names or config names in one request. It is high enough for one
+ * request to list every topic of the largest cluster.
  */
 export const NAMES_MAX = 10_000;
 

@@ -73,8 +73,8 @@ export function guarded(broker: LocalBroker, access: Access): LocalBroker {
 }
 
 /**
- * Adds authorization checks to `BrokerApi` and `ShareApi`, for the listeners that do not need a
- * full `LocalBroker`.
+ * Wraps a broker so that every `BrokerApi` and `ShareApi` call is authorized first. The HTTP and
+ * WebSocket listeners use this wrapper. `guarded` extends it to the other methods of `LocalBroker`.
  */
 export function guardedApi(
   broker: BrokerApi & Partial<ShareApi>,

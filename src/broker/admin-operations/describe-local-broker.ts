@@ -102,7 +102,11 @@ export const describeSelf = operation({
   },
 });
 
-/** Assumes that listeners with the same name use the same protocol on all brokers. */
+/**
+ * Returns the advertised addresses of all brokers. To decide whether another broker's listener is
+ * encrypted, it looks at this broker's listener of the same name, and assumes that both use the
+ * same protocol.
+ */
 function addressesOf({ config, image }: OperationContext): AdvertisedAddress[] {
   const gateways = ['http', 'kafka'] as const;
   return image().brokers.flatMap((broker) =>

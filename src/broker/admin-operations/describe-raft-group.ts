@@ -56,8 +56,8 @@ function serverStateOf(
   { host, leaderTerms, config }: OperationContext,
 ): RaftServerState {
   const { raft, isLeader } = replica;
-  // An idle replica suspends its election timer, and `messages.poll` wakes the replica up. So call
-  // `messages.poll` before reading the timer.
+  // An idle replica suspends its election timer. `messages.poll`, which returns the captured Raft
+  // messages, has the side effect of waking the replica up. So call it before reading the timer.
   const messages = host.messages.poll(replica.key);
   const { ticksElapsed, ticks, votes } = raft.election();
   const { runs } = raft.describe();

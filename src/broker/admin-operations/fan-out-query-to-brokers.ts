@@ -1,6 +1,6 @@
 /**
- * Sends an operation's query to the brokers of a cluster, and reports the brokers that do not
- * respond.
+ * Sends a query to several brokers on behalf of an admin operation. The result holds each broker's
+ * response, or the reason why that broker gave none.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';

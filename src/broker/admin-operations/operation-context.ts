@@ -117,7 +117,10 @@ export interface ProgramView {
    * it.
    */
   readonly diskSpace?: () => Promise<{ size: number; available: number } | undefined>;
-  /** Like `diskSpace`, but never waits for the disk. */
+  /**
+   * Returns the last measurement of the disk space, or undefined if there is no recent one. Unlike
+   * `diskSpace`, it returns immediately even if the disk hangs.
+   */
   readonly recentDiskSpace?: () => { size: number; available: number } | undefined;
 }
 

@@ -1,4 +1,7 @@
-/** Helpers for queries about one broker. Any broker can handle such a query. */
+/**
+ * Converts the broker id and unwraps the result of an admin query about one specific broker. The
+ * query can be sent to any broker in the cluster.
+ */
 import { BrokerError } from '../../model/errors.ts';
 import { nodeId, type NodeId } from '../../model/branded-id-and-offset-types.ts';
 import type { BrokerResult } from './per-broker-query-result.ts';

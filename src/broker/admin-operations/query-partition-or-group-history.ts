@@ -1,4 +1,4 @@
-/** The merged history of a partition or group from all brokers. */
+/** Queries all brokers for the event history of a partition or group, and merges the results. */
 import type { JoinedHistory } from '../../api/views/partition-and-group-history.ts';
 import { decodeEvent } from '../diagnostics/history/history-event-codec.ts';
 import type { HistoryQuestion } from '../diagnostics/history/search-partition-or-group-events.ts';

@@ -61,8 +61,8 @@ function loadOf(
   for (const replica of replicas) {
     if (replica.isLeader) leads += 1;
     const reason = replica.obstacle;
-    // Report the first replica that is blocked, with the reason. Skip a failed replica, because it
-    // is already reported as out of sync.
+    // Report the first replica that cannot accept records, for example because its disk is full.
+    // Skip failed replicas, because they are already reported as out of sync.
     if (reason !== undefined && replica.role !== 'failed')
       obstacle ??= { partition: replica.options.name, reason };
     const why = replica.compaction.status?.obstacle;

@@ -29,7 +29,10 @@ import { responseIn, DONE, requestIn } from './request-response-protobuf-codecs.
 
 interface BeginRestoreRequest {
   readonly name: string;
-  /** Identifies the archived topic. A restore resumes only if it has the same source. */
+  /**
+   * Identifies the archived topic to restore from. An interrupted restore can be resumed only by a
+   * request with the same `source`.
+   */
   readonly source: string;
   readonly partitionCount: number;
   readonly replicationFactor: number;

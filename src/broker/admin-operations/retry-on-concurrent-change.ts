@@ -21,8 +21,8 @@ export async function retryUntilAccepted(
   attempt: () => Promise<boolean>,
 ): Promise<void> {
   for (let tries = 0; tries < TRIES_MAX; tries += 1) {
-    // Catch up, so that the change is based on any change that the client has just made through
-    // another broker.
+    // First bring this broker's metadata up to date, because the client might have just changed the
+    // metadata through another broker.
     await caughtUp();
     if (await attempt()) return learnOfChange(caughtUp);
   }

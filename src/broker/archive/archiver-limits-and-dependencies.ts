@@ -21,8 +21,10 @@ export const ARCHIVE_LIMITS = {
   keepMs: 24 * HOUR_MS,
   /**
    * How often the archive is checked for expired catalogs (metadata snapshots) and deleted topics.
-   * The cleanup of a deleted topic also waits this long for late uploads, so the interval must be
-   * longer than any request to the object store can be delayed.
+   *
+   * The cleanup of a deleted topic also waits for one interval, in case a delayed upload still
+   * arrives. So the interval must exceed the longest possible delay of a request to the object
+   * store.
    */
   cleanupIntervalMs: HOUR_MS,
 };

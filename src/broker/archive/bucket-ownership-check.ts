@@ -30,8 +30,8 @@ import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
 export class BucketCheck {
   private readonly context: ArchiveContext;
   /**
-   * The version of the bucket's ownership entry in the cluster metadata, as of the last successful
-   * check. When that entry changes, the bucket must be checked again.
+   * Identifies the bucket ownership metadata that was current at the last successful check. If that
+   * metadata changes, the bucket must be checked again.
    */
   private verified: object | undefined;
 
@@ -103,8 +103,8 @@ export class BucketCheck {
   }
 
   /**
-   * Stores the bucket's ownership in the metadata, unless that metadata entry has changed in the
-   * meantime.
+   * Stores the ownership token in the cluster metadata, together with whether the token has been
+   * written to the bucket. Does nothing if a concurrent claim has changed that metadata entry.
    */
   private async record(ownership: Ownership): Promise<void> {
     const { admin, image, metadataCaughtUp } = this.context;

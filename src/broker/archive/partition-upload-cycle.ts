@@ -42,9 +42,9 @@ export async function runRound(settings: ArchiveSettings, modules: RoundModules)
   const update = head.update(base);
   await head.unlessOutdated(base.head, () => applyRetention(base.head, update, modules));
   update.next.isTiered ||= settings.isTiered;
-  // Treat a tiered topic as uncompacted even if its settings say that it is compacted, which can
-  // happen after a broker default changes. An upload of a compacted topic replaces archived
-  // records, and that must never happen to a tiered topic.
+  // Never upload a tiered topic as a compacted one, because such an upload replaces records that
+  // are already archived. A tiered topic's settings can still say that it is compacted, for example
+  // after a broker default has changed.
   const isCompacted = settings.isCompacted && !update.next.isTiered;
   const isDone = !settings.isCopied || (await upload(update, isCompacted, modules));
   if (update.isChanged) await head.commit(update);

@@ -30,9 +30,8 @@ export class PartitionUploader {
   private readonly context: ArchiveContext;
   private readonly lag: ArchiveLag;
   /**
-   * Tracks how long records have been waiting to be archived. Tracking starts when this broker
-   * becomes the leader, because the high watermark that it saw as a follower might have been out of
-   * date.
+   * Tracks how long records have been waiting to be archived. It starts empty when this broker
+   * becomes the leader, because a follower's high watermark can be out of date.
    */
   private readonly backlog = new BacklogAge();
   private failures = 0;
@@ -140,9 +139,9 @@ export class PartitionUploader {
     const { isIncomplete, hasNewerObjects } = await head.unlessOutdated(base.head, () =>
       sweep(head.stored, base.head, SWEEP_DELETES_MAX),
     );
-    // Objects that are newer than the partition's manifest (`head`) may belong to a manifest update
-    // that is still in progress, so they cannot be deleted yet. Write a new manifest version to
-    // make any such update fail. The next sweep can then safely delete the objects.
+    // Objects that are newer than the manifest cannot be deleted yet, because a manifest update
+    // that refers to them might still be in flight. Write a new version of the manifest, so that
+    // any such update fails. The next sweep can then delete those objects safely.
     if (hasNewerObjects) await head.commit(head.update(base));
     if (isIncomplete || hasNewerObjects) return;
     this.sweepAtMs = context.clock.monotonic() + context.limits.sweepIntervalMs;

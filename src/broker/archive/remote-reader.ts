@@ -126,10 +126,9 @@ export class RemoteReader implements RemoteLog {
     for (let attempt = 1; ; attempt += 1) {
       try {
         const base = await head.load();
-        // Record the new start offset in the archive's manifest (`head`), even if consumers do not
-        // read this partition from the archive yet. They could start to at any moment, when an
-        // upload in progress completes. If the manifest still had the old start offset, they would
-        // then see the deleted records again.
+        // Write the new start offset to the archive's manifest (`head`), even if reads are not
+        // served from the archive yet. That can change as soon as a running upload completes, and
+        // the old start offset would then expose the deleted records again.
         if (base.head.start >= before) return;
         const update = head.update(base);
         await head.unlessOutdated(base.head, () => update.advanceStart(before));
@@ -214,9 +213,9 @@ export class RemoteReader implements RemoteLog {
     replica.refuseUnlessReadable();
     if (head.current === undefined) {
       const key = `${replica.key} ${replica.raft.currentTerm}`;
-      // Start loading the archive manifest. The load goes through the download cache because the
-      // cache handles retries. `head` keeps the manifest itself, so the cache stores only the
-      // placeholder `true`.
+      // Start downloading the manifest through the download cache, which handles retries.
+      // `head.load()` saves the manifest in `head.current`, so the cache entry needs only a dummy
+      // value (`true`).
       this.cached({ key, bytes: INDEX_BYTES, load: () => head.load().then(() => true) });
     }
     return head.current ?? PENDING;

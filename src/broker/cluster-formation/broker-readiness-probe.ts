@@ -1,10 +1,12 @@
 /**
- * Implements `/readyz/broker`, the readiness probe for this broker alone. The probe tells a rolling
- * restart when it may stop the next broker. It first succeeds when this broker's replicas have
- * caught up and, if this broker replaces another, the handover is complete.
+ * Implements `/readyz/broker`, the readiness probe for this broker alone. A rolling restart waits
+ * for this probe before it stops the next broker.
  *
- * From then on, only local faults fail the probe. A problem elsewhere in the cluster therefore
- * cannot make all brokers unready at once.
+ * The probe succeeds once this broker's replicas have caught up. If this broker is replacing
+ * another broker, it must have finished taking over that broker's replicas too.
+ *
+ * After the first success, only local faults fail the probe. A problem elsewhere in the cluster
+ * therefore cannot make all brokers unready at once.
  */
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import type { ReplicaId } from '../../model/log-entry.ts';
@@ -30,9 +32,9 @@ const RESPONSE_TIMEOUT_MS = 2000;
  */
 const LEADERLESS_TIMEOUT_MS = 15_000;
 /**
- * A replica counts as caught up once it reaches a high watermark that the probe fetched from the
- * leader. If the replica is still behind after this long, the probe fetches the high watermark
- * again.
+ * How long the probe reuses a high watermark that it fetched from the leader. A replica counts as
+ * caught up once it reaches that offset. If the replica is still behind after this time, the probe
+ * fetches the high watermark again.
  */
 const TARGET_TIMEOUT_MS = 3000;
 const CONCURRENT_REQUESTS_MAX = 64;

@@ -69,8 +69,9 @@ export function nextStep(self: EmptyBroker, statuses: readonly SeedStatus[]): Fo
 }
 
 /**
- * The seed brokers are polled twice before a new cluster is created. True if the second poll found
- * every seed still unformatted, with the same directory id.
+ * True if the second poll of the seed brokers confirms that a new cluster can be created. Every
+ * seed must still be unformatted, have the same directory id as in the first poll, and raise no
+ * objection.
  */
 export function confirmsFounding(
   first: readonly SeedStatus[],

@@ -45,12 +45,16 @@ const RETRY_MS = 500;
  */
 const MEMBER_MEMORY_MS = 15_000;
 
-/** The contents of `meta.properties`, or the reasons to try again. */
+/**
+ * The result of one attempt to create or join a cluster. On success, it holds the contents of
+ * `meta.properties`. On failure, it holds the reasons why the broker has to wait and try again.
+ */
 type Attempt = { readonly meta: MetaProperties } | { readonly reasons: readonly string[] };
 
 /**
- * The data directory must exist and be locked. If `clusterId` is given, the broker only joins that
- * cluster and never founds one. Resolves with undefined if the signal is aborted first.
+ * Creates or joins a cluster through the seed brokers, and formats the data directory, which must
+ * exist and be locked. If `clusterId` is given, the broker can only join that cluster. Resolves
+ * with undefined if the signal is aborted first.
  */
 export async function formatFromSeeds(
   config: BrokerConfig,
@@ -121,9 +125,9 @@ class Formation {
   private readonly startedMs: number;
   private member: { readonly name: string; readonly seenMs: number } | undefined;
   /**
-   * True if a seed broker sent a `prepare` request during the current attempt, which means that it
-   * is about to create a new cluster. The statuses that this broker has collected from the seeds
-   * might then be stale, so it must not use them to join a cluster.
+   * True if a seed broker announced, with a `prepare` request, that it is about to create a
+   * cluster. The seed statuses that this broker has already collected might then be stale. So this
+   * broker must not format its directory based on them. Each new attempt clears the flag.
    */
   private isFenced = false;
   private isFormatting = false;

@@ -102,9 +102,9 @@ export async function respond(
 }
 
 /**
- * Throws unless the connecting broker's certificate names one of `hosts`. The check is skipped if
- * `peer.ssl.names` is set, because the TLS layer has then already checked the certificate against
- * those names.
+ * Throws unless the connecting broker's certificate was issued for one of `hosts`. If the
+ * `peer.ssl.names` setting is configured, this check is skipped, because the TLS layer has already
+ * checked the certificate against that setting.
  */
 export function requireCertificateFor({ isFor }: Connection, hosts: readonly string[]): void {
   if (isFor === undefined || hosts.some(isFor)) return;

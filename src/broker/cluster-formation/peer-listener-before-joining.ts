@@ -38,9 +38,10 @@ export interface EmptyListenerHandlers {
  */
 export const NOT_FORMATTED = 'the data directory of this broker is not formatted yet';
 /**
- * How long a broker with an empty data directory listens for an existing cluster before it formats
- * the directory. If this broker used to belong to a cluster, the other brokers keep trying to
- * reconnect to it. They would connect within half of this time.
+ * How long a broker with an empty data directory waits for connections from an existing cluster
+ * before it formats the directory. If this broker was a cluster member before it lost its data, the
+ * other brokers are still trying to reconnect to it. This wait is at least twice as long as they
+ * need.
  */
 export const LISTEN_FIRST_MS = 3000;
 

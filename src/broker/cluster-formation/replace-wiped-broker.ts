@@ -31,12 +31,12 @@ export function predecessorsOf({ config, meta, metadata }: MemberParts): NodeId[
     stored
       .filter(({ nodeId }) => nodeId === id)
       .map(({ host, port }) => host === own.host && port === own.peerPort);
-  // A shared address does not always mean a wiped disk. Suppose that broker A keeps its disk and
-  // moves to broker B's old address. Until B registers its new address, the metadata lists both at
-  // the same address.
+  // Two brokers can have the same address in the metadata even though no disk was wiped. Suppose
+  // that broker B moves to a new address, and broker A takes B's old one. Until B registers its new
+  // address, the metadata lists both brokers at the old one.
   //
-  // So check the addresses stored in `meta.properties` too. If they show that either broker has
-  // moved, do not replace the other broker.
+  // So also check the addresses in `meta.properties`. If they show that A or B has moved, A must
+  // not replace B.
   if (!storedHere(meta.nodeId).includes(true)) return [];
   return image.brokers
     .filter((other) => other.nodeId !== meta.nodeId && hasSameAddress(other, own))
@@ -96,9 +96,12 @@ async function takeNextSteps(parts: MemberParts): Promise<void> {
 }
 
 /**
- * Plans to move each replica of the wiped broker to `successor`, the broker that replaces it,
- * unless choosing another broker would spread the partition over more racks. That can happen
- * because a pod with a new volume may be scheduled in a different zone.
+ * Plans the moves of the wiped broker's replicas. Each replica normally moves to `successor`, the
+ * broker that replaces the wiped one.
+ *
+ * However, the successor might be in a different rack, because a pod with a new volume can be
+ * scheduled in another zone. If another broker would spread the partition over more racks, the
+ * replica moves to that broker.
  */
 function planReplacement(
   image: MetadataImage,

@@ -67,8 +67,8 @@ export interface ClusterIdentity {
 }
 
 /**
- * The status response of a broker that already belongs to a cluster. If that broker is one of the
- * cluster's founders, `brokers` lists all founders. Otherwise `brokers` is empty.
+ * The status response of a broker that already belongs to a cluster. If that broker was one of the
+ * cluster's initial voters, `brokers` lists all the initial voters. Otherwise `brokers` is empty.
  */
 export interface MemberStatus extends ClusterIdentity {
   readonly kind: 'member';
@@ -138,7 +138,7 @@ export function encodeResponse(response: FormationResponse): Uint8Array {
   return writer.finish();
 }
 
-/** Throws MalformedBytes. */
+/** Throws MalformedBytes if the frame is not a valid response. */
 export function decodeResponse(frame: Uint8Array): FormationResponse {
   const reader = new ByteReader(frame);
   const kind = readKind(reader, RESPONSE_KINDS);

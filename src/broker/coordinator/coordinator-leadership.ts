@@ -1,13 +1,12 @@
 /**
- * Tracks whether the local replica of a coordinator partition is the active coordinator. Used for
- * both groups and transactions.
+ * Tracks whether this broker is the active group or transaction coordinator for one partition.
  *
- * A new leader is loading until the first entry of its term is committed and its whole log is
- * applied. It is then active until it loses leadership or an append fails, at which point it
- * resigns.
+ * When the broker becomes the partition's leader, it first commits an entry in the new term and
+ * applies the whole log. It is then the active coordinator until it loses leadership or an append
+ * fails.
  *
- * A read first confirms leadership and then waits until everything committed by then is applied, so
- * a deposed leader never serves a read.
+ * Before a read, the coordinator confirms that it is still the leader, and waits until all
+ * committed entries are applied. So a deposed leader never serves a read.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { Term } from '../../model/branded-id-and-offset-types.ts';

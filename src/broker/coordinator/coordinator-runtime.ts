@@ -1,7 +1,8 @@
 /**
- * Hosts this broker's coordinator shards for one state topic, and routes requests to them. A shard
- * is the state machine of one partition. Every replica of the partition has a shard, and the shard
- * on the leader is the coordinator for all keys that hash to the partition.
+ * Runs the group or transaction coordinators on this broker, and routes requests to them. A "shard"
+ * is the state machine of one partition of the coordinators' internal topic. Every replica has a
+ * shard, but only the leader's shard acts as the coordinator for the keys that hash to that
+ * partition.
  */
 import type { Host } from '../../host/multi-raft-host.ts';
 import { BrokerError } from '../../model/errors.ts';

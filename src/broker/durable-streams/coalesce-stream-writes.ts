@@ -1,7 +1,9 @@
 /**
- * Makes the stream writers of a broker append their batches at the same time, in rounds. The batches
- * of a round share one disk sync and one frame to each follower, which cost much more than the
- * records of a small batch. A write on an idle broker starts a round at once, so it is not delayed.
+ * Implements group commit for durable streams. All stream writers of a broker append their batches
+ * together, in rounds.
+ *
+ * For a small batch, most of the cost is the disk sync and the network frame to each follower. The
+ * batches of one round share that cost. If no round is running, a write starts one immediately.
  */
 import type { Clock } from '../../platform/clock.ts';
 import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';

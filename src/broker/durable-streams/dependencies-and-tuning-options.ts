@@ -41,9 +41,9 @@ export interface StreamModules extends StateTopicModules {
  */
 export interface StreamTuning {
   /**
-   * Many streams share one partition, so each stream's records are grouped into spans: offset
-   * ranges in which they lie close together (find-stream-records-in-log.ts). A new span starts when
-   * more than this many bytes separate a record from the stream's previous data record.
+   * The largest gap, in bytes, between two consecutive data records of a stream that still belong
+   * to the same span. Many streams share one partition. A span is an offset range in which one
+   * stream's records lie close together (find-stream-records-in-log.ts).
    */
   readonly spanGapBytes: number;
   readonly spansPerSkip: number;

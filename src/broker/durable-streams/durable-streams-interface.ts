@@ -173,9 +173,11 @@ export interface StreamPage {
 export interface StreamReader {
   readonly contentType: string;
   /**
-   * Returns the next page. At the end of an open stream, it waits up to `waitMs` for new data or for
-   * the stream to close, and then returns an empty page. Fails with `not-found` once the stream is
-   * deleted or has expired. Only one call may be pending at a time.
+   * Returns the next page. At the end of an open stream, the call waits up to `waitMs` for new data
+   * or for the stream to close. If no data arrives, the page is empty.
+   *
+   * Fails with `not-found` once the stream is deleted or has expired. Only one call is allowed to
+   * be pending at a time.
    */
   next(waitMs: number): Promise<StreamPage>;
   /** Makes a waiting `next` return an empty page at once. Always call this when the client is gone. */

@@ -21,7 +21,10 @@ import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
 import { decodeStreamRecord, type StreamChange } from './stream-record-format.ts';
 import type { StreamRow } from './stream-state-transitions.ts';
 
-/** Returns at least the batch that contains the offset. */
+/**
+ * Fetches record batches from the partition, starting at `offset`. The result always includes the
+ * batch that contains `offset`.
+ */
 export type FetchBatches = (offset: number, bytesMax: number) => Promise<readonly Uint8Array[]>;
 
 export interface FoundData {
@@ -105,8 +108,8 @@ export class SpanReader {
 
   /**
    * Returns the spans (offset ranges) that contain the stream's records from offset `from` onward,
-   * in log order. For a long stream, the result stops at the next skip link, so it covers only
-   * about 256 spans.
+   * in log order. For a long stream, the result is incomplete: it has at most about 256 spans,
+   * which is the distance between two skip links.
    */
   private async spansFrom(row: StreamRow, from: number): Promise<readonly Span[]> {
     let span: Span | undefined = [row.spanStart, row.endOffset];

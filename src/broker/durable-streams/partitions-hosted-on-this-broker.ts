@@ -32,9 +32,9 @@ import type { WriteRequest, WriteResponse } from './stream-write-and-expiry-rule
 const BYTES_PER_STREAM = 512;
 const TABLE_BYTES_MIN = 16 * 1024 * 1024;
 /**
- * The broker enforces `streams.max` by counting the streams in its in-memory tables, which can lag
- * slightly behind the log. Once there is room for fewer than this many new streams, it updates the
- * tables without delay, so that the count is current.
+ * The broker considers itself close to `streams.max` when it has room for fewer than this many new
+ * streams. It counts streams in its in-memory tables, which can lag slightly behind the log. So
+ * when it is close to the limit, it updates the tables immediately to keep the count accurate.
  */
 const NEARLY_FULL_STREAMS = 10_000;
 

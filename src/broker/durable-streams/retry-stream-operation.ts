@@ -1,4 +1,6 @@
-/** Retries an operation on streams through a leader election or another temporary failure. */
+/**
+ * Retries a stream operation after a temporary failure, such as an error during a leader election.
+ */
 import { BrokerError } from '../../model/errors.ts';
 import { Backoff, sleep } from '../../platform/sleep-timeout-backoff.ts';
 import type { Clock } from '../../platform/clock.ts';

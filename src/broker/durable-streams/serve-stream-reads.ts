@@ -26,8 +26,8 @@ export class PartitionReads {
   private spans: SpanReader | undefined;
   private spansResets = 0;
   /**
-   * The pending commands that extend a stream's TTL (`touch`) or delete an expired stream
-   * (`expire`). Concurrent readers share them.
+   * The in-flight writes that reads have triggered, either to extend a stream's TTL or to delete an
+   * expired stream. Concurrent reads of one stream wait for the same write.
    */
   private readonly refreshes = new Map<string, Promise<boolean>>();
 

@@ -44,9 +44,9 @@ export const changeSchema = z.object({
    */
   previousSpan: z.tuple([count, count]).optional(),
   /**
-   * Some records of a long stream form a backward chain, as in a skip list, so that a reader can
-   * jump far back (find-stream-records-in-log.ts). Only those records have this field. It holds the
-   * offset of the previous record in the chain, or 0 if there is none.
+   * The offset of a much earlier record of the same stream, so that a reader can jump far back, as
+   * in a skip list (find-stream-records-in-log.ts). Only some records of a long stream have this
+   * field. Each of them points to the previous one, and the first one holds 0.
    */
   previousSkip: count.optional(),
   before: count.optional(),
@@ -76,8 +76,8 @@ export function encodeStreamRecord({ name, change, data, timestampMs }: StreamRe
 }
 
 /**
- * Decodes a record of the streams topic. Returns undefined if this release does not understand the
- * record.
+ * Decodes a record of the streams topic. Returns undefined if the record is not in a format that
+ * this version of Flotilla knows.
  */
 export function decodeStreamRecord(record: RecordView): StreamRecord | undefined {
   const header = record.headers.find(({ key }) => key === HEADER)?.value;

@@ -1,10 +1,11 @@
 /**
  * Checkpoints the state of all streams (stream-state-table.ts) to a compacted topic, so that a
- * broker does not have to replay the whole streams topic at startup.
+ * broker does not have to replay the whole streams topic at startup. Partition N of the compacted
+ * topic holds the checkpoint for partition N of the streams topic.
  *
- * Both topics use the same partition numbers. A checkpoint consists of one row per stream, followed
- * by a record with the offset at which the replay starts. Each row includes all changes before that
- * offset. If a row also includes later changes, the replay skips them.
+ * A checkpoint has one record with the state of each stream, and a final record with the offset at
+ * which the replay starts. Each stream's state includes all changes before that offset. It can
+ * include some later changes too, which the replay then skips.
  */
 import { messageOf } from '../../base/error-message.ts';
 import type { Topic } from '../../metadata/broker-and-topic-types.ts';

@@ -1,6 +1,6 @@
 /**
- * The rules of the Durable Streams Protocol for writes and expiry, as pure functions of a stream's
- * state (`StreamRow`).
+ * Decides whether a write to a stream is accepted, and when a stream expires. The rules come from
+ * the Durable Streams Protocol. They are pure functions of the stream's state (`StreamRow`).
  */
 import type { PartitionId } from '../../model/topic-partition.ts';
 import { invalid, mediaTypeOf, notFound } from './client-input-validation.ts';

@@ -68,8 +68,8 @@ interface Plan {
    */
   readonly startOffset: number;
   /**
-   * The new state of each stream that the batch changes, by stream name. Undefined for a deleted
-   * stream.
+   * For each stream that this batch modifies, maps the stream's name to its new state. The value is
+   * undefined if the batch deletes the stream.
    */
   readonly rows: Map<string, StreamRow | undefined>;
   readonly ops: StreamChange['op'][];
@@ -294,8 +294,8 @@ export class StreamWriter {
   }
 
   /**
-   * Deletes expired streams in the background. An expired stream that a client requests is deleted
-   * immediately instead.
+   * Periodically scans for expired streams and deletes them. A client request for an expired stream
+   * deletes that stream immediately, without waiting for this scan.
    */
   private async sweep(): Promise<void> {
     const { table } = this.partition;

@@ -1,10 +1,12 @@
 /**
  * Sends a write to the leader of its partition, and determines the outcome if the response is lost.
  *
- * A request is valid for one leader epoch only, and its record carries the request id. The sending
- * broker also reads the partition's log, so it sees that id if the record is committed. If the
- * broker has caught up with a later leader without seeing the id, the record will never be
- * committed, and a retry is safe.
+ * The leader stores the request id in the record. The sending broker follows the partition's log,
+ * so it sees that id if the write is committed.
+ *
+ * A request is valid for only one leader epoch. Suppose that the sending broker has caught up with
+ * a newer leader and still has not seen the id. Then the write can never be committed, so a retry
+ * is safe.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { idFromWire, idToWire } from '../../metadata/protobuf-field-conversions.ts';
@@ -59,11 +61,12 @@ export const streamWrite: BrokerQuery<WriteRequest, WriteResponse> = {
 };
 
 /**
- * Makes one attempt to send a write to the partition leader. If it throws a BrokerError, the caller
- * can safely retry.
+ * Makes one attempt to send a write to the partition leader. If this function throws a BrokerError,
+ * the caller can safely retry.
  *
- * A command that is not idempotent must have a request id. This function adds the id to
- * `partition.table.pendingRequests`, and the caller must remove it after the last attempt.
+ * Unless the command is idempotent, it needs a request id in `command.change.id`. This function
+ * adds that id to `partition.table.pendingRequests`. The caller must remove the id after its last
+ * attempt.
  */
 export async function sendWrite(
   partition: StreamPartition,
@@ -78,9 +81,9 @@ export async function sendWrite(
   }
   const requestId = command.change.id;
   const { resets } = table;
-  // True if this is a retry of a create or delete. In that case, the leader might still execute the
-  // earlier attempt. An append does not have this problem, because it is retried only after the
-  // earlier attempt has definitely failed.
+  // True if this is a retry of a create or delete, whose earlier attempt the leader might still
+  // execute. Appends are excluded, because an append is retried only after its earlier attempt has
+  // definitely failed.
   const isRepeated =
     requestId !== undefined &&
     command.change.op !== 'append' &&
@@ -91,8 +94,9 @@ export async function sendWrite(
     const sent = modules.askBroker(leader, streamWrite, request);
     const response = await partition.untilLeaderChanges(sent);
     if (isRepeated && ('failure' in response || !response.isWritten)) {
-      // The response may say "already exists" or "already deleted" only because an earlier attempt
-      // of this same request was executed late. Catch up and check for that attempt's result.
+      // Suppose that an earlier attempt of this request was delayed, but then succeeded. This retry
+      // then gets "already exists" or "already deleted". So catch up with the log, and return the
+      // earlier attempt's result if there is one.
       await partition.catchUp();
       const earlier = table.pendingRequests.get(requestId);
       if (earlier !== undefined) return earlier;
@@ -133,12 +137,12 @@ async function awaitOutcome(
   const { table, modules } = partition;
   const isRepeatable = change.op !== 'append';
   const backoff = new Backoff(RETRY_BACKOFF);
-  // Counts the `catchUp` responses that have a newer leader epoch. An append is safe to retry only
-  // after this broker has caught up with a newer leader.
+  // An append is safe to retry only after this broker has caught up with a newer leader. To be sure
+  // of that, wait for two `catchUp` responses with a newer leader epoch.
   //
-  // One such response does not prove that. Suppose that the old leader reads its log end offset,
-  // steps down, and then responds. Its response already has the newer epoch. The second response
-  // always comes from a newer leader, so wait for two.
+  // One response is not enough, because it could come from the old leader. Suppose that the old
+  // leader reads its log end offset, steps down, and then responds. That response has the new epoch
+  // but the old end offset. The second response always comes from a newer leader.
   let laterEpochs = 0;
   while (!partition.isStopped && modules.clock.monotonic() < deadlineMs) {
     const epoch = await partition.catchUp().catch(() => undefined);

@@ -90,12 +90,11 @@ const MEMBER_ID_BYTES = 16;
 /**
  * The requests that are exempt from the commit timeout:
  *
- * - JoinGroup and SyncGroup, because they wait for other members. Also, some clients accept only a
- * few error codes in these responses.
- * - A classic Heartbeat, because it normally gets its response at once. Only a rejection waits for
+ * - JoinGroup and SyncGroup wait for other members, and some clients accept only a few error codes
+ * in their responses.
+ * - A classic Heartbeat gets its response immediately, unless it is rejected. A rejection waits for
  * a commit.
- * - ConsumerGroupHeartbeat (KIP-848), because the coordinator can hold it until there is an update
- * for the member.
+ * - ConsumerGroupHeartbeat (KIP-848) can be a long poll that waits for an update for the member.
  */
 const UNTIMED_REQUESTS: ReadonlySet<string> = new Set([
   'join',
@@ -192,8 +191,9 @@ export class ActiveGroupCoordinator {
   }
 
   /**
-   * Removes the share group state of a deleted topic. Unlike `topicDeleted`, it keeps the offsets
-   * of consumer groups, because those might already belong to a new topic with the same name.
+   * Removes a deleted topic's share group state, but keeps its consumer group offsets
+   * (`topicDeleted` removes both). The topic might have been re-created, and the offsets would then
+   * belong to the new topic.
    */
   sharedTopicDeleted(topic: string): void {
     this.tasks.submit(`shared ${topic}`, (nowMs) =>
@@ -233,8 +233,9 @@ export class ActiveGroupCoordinator {
   }
 
   /**
-   * How far the wall clock is ahead of `nowMs`. It can get ahead if the machine is suspended or the
-   * system time is changed. The coordinator then uses the wall clock to timestamp its records.
+   * Returns how far the wall clock is ahead of the coordinator's own clock (`nowMs`), or 0 if it is
+   * not ahead. The wall clock can get ahead when the machine is suspended or the system time is
+   * changed. In that case, the coordinator timestamps its records with the wall clock.
    */
   clockAheadMs(): number {
     return Math.max(0, this.clockDifferenceMs());
@@ -283,9 +284,8 @@ export class ActiveGroupCoordinator {
   }
 
   /**
-   * Returns the error with which the log would reject a large batch right now, or undefined if the
-   * log would accept it. The check assumes a batch of `batchBytesMax` or half of
-   * `uncommittedBytesMax`, whichever is smaller.
+   * Checks whether the log would accept a large batch right now. Returns the error if it would not.
+   * "Large" means `batchBytesMax` or half of `uncommittedBytesMax`, whichever is smaller.
    */
   private blockedReason(): BrokerError | undefined {
     const { batchBytesMax } = this.options.settings;

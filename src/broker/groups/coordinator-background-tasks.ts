@@ -98,14 +98,13 @@ export class CoordinatorTasks {
   }
 
   private scheduleTick(delayMs: number, dueMs: number): void {
-    // The timer callback below runs the postponed work and then calls this method again. That work
-    // might have shut down the coordinator.
+    // This check matters when the timer below reschedules itself: the postponed work that it has
+    // just run might have shut down the coordinator.
     if (this.isClosed) return;
     const timer = this.modules.clock.setTimer(delayMs, () => {
       this.timer = undefined;
-      // If the log is still not writable, retry after `RETRY_MS`. Pass -Infinity as the deadline so
-      // that `setTimer` leaves the retry timer alone. That method replaces a timer only when it has
-      // an earlier deadline.
+      // If the log is still not writable, retry after `RETRY_MS`. The deadline of -Infinity keeps
+      // `setTimer` from replacing this retry timer, because no other deadline can be earlier.
       if (this.runPostponed()) this.modules.decide(this.modules.tick);
       else this.scheduleTick(RETRY_MS, Number.NEGATIVE_INFINITY);
     });

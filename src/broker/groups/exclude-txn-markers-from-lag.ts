@@ -76,7 +76,10 @@ export class EmptyTails {
     return this.isEmptyAtLeader(`${key} ${from}`, tp, { from, end }) ? 0 : end - from;
   }
 
-  /** Returns the offset from which the log contains only transaction markers. */
+  /**
+   * Returns the first offset of the consecutive transaction markers at the end of the committed
+   * log. Returns the high watermark if the log does not end with a marker.
+   */
   private markersFrom(replica: Replica): number {
     const end = replica.highWatermark;
     const known = this.markers.get(replica);

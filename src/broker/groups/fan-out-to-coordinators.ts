@@ -70,7 +70,10 @@ async function listPartition(
   }
 }
 
-/** If a coordinator cannot be reached, only the descriptions of its own groups are missing. */
+/**
+ * An unreachable coordinator does not fail the whole request. Its groups are returned with an
+ * error, and the other groups are described normally.
+ */
 async function describeGroups(
   coordinators: Coordinators,
   { groupIds }: GroupRequestOf<'describe'>,

@@ -43,9 +43,9 @@ export class GroupShard implements CoordinatorShard {
   private readonly modules: GroupShardModules;
   private committed = new GroupImage();
   /**
-   * The names of topics that were deleted while this newly active coordinator is still waiting for
-   * the latest metadata. Their offsets are not removed yet, because newer metadata may show that a
-   * topic with that name exists again. See `cleanUpDeletedTopics`.
+   * A new coordinator first catches up with the metadata log. This set collects the names of the
+   * topics whose deletion it sees during that time. Their offsets are kept until the catch-up ends,
+   * because a topic might have been recreated with the same name (see `cleanUpDeletedTopics`).
    */
   private deferredDeletions: Set<string> | undefined;
   private catchUpRetry: Timer | undefined;
@@ -145,15 +145,15 @@ export class GroupShard implements CoordinatorShard {
   }
 
   /**
-   * Removes the committed offsets of deleted topics. Otherwise, a group would start reading a new
-   * topic with the same name at an old offset.
+   * Removes the committed offsets of deleted topics. Otherwise, if a topic were recreated, a group
+   * would start reading it at an old offset.
    *
-   * A topic that is missing from this broker's metadata has not necessarily been deleted. It may be
-   * so new that only the previous coordinator knew about it. So this method first waits until the
-   * metadata has caught up, and only then treats unknown topics as deleted.
+   * This method first waits for the broker's metadata to catch up. Until then, a topic that is
+   * missing from the metadata might be new rather than deleted.
    *
-   * After that, each topic deletion can be applied as soon as it arrives. The stored offsets always
-   * predate the deletion, because the coordinator never accepts offsets for an unknown topic.
+   * Later topic deletions are applied as soon as they arrive. That cannot remove the offsets of a
+   * recreated topic, because the coordinator accepts no offsets for a topic until it knows about
+   * that topic.
    */
   private async cleanUpDeletedTopics(
     activeCoordinator: ActiveGroupCoordinator,

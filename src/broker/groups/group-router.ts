@@ -198,7 +198,10 @@ export class GroupRouter {
     });
   }
 
-  /** If there is a `signal`, aborting it cancels the request on the coordinator. */
+  /**
+   * Forwards a request to the broker that hosts the group's coordinator. Aborting `signal` cancels
+   * the request on that broker.
+   */
   private async forward(
     coordinator: RemoteBroker,
     { partition }: PartitionId,

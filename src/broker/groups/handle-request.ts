@@ -55,12 +55,11 @@ export async function handleRequest(
       await shard.leadership.confirmActive();
       await waitForStableOffsets(shard, request);
       const response = fetchOffsets(shard.image, request);
-      // A request without a partition list comes from an admin tool, so return the offsets exactly
-      // as they were committed.
+      // A consumer lists the partitions that it wants. For such a request, replace a committed
+      // offset of 0 with the log start offset. Otherwise, the consumer would get an out-of-range
+      // error if retention has deleted the first records.
       //
-      // A request with a list can come from a consumer, so replace any committed offset of 0 with
-      // the log start offset. Otherwise, the consumer would get an out-of-range error if retention
-      // has deleted the first records.
+      // Only admin tools omit the list, and they get the offsets exactly as committed.
       if (request.partitions === undefined) return response;
       return { ...response, offsets: await modules.logStarts.clampToLogStart(response.offsets) };
     }
@@ -177,10 +176,10 @@ async function list(
   const groups = listed.map((group) => {
     const { groupId } = group;
     const measured = { ...group, members: members.get(groupId) ?? 0, ...lags.get(groupId) };
-    // Report the lag trend as `unread` if nobody is consuming for this group. That is always true
-    // of an empty share group. But an empty consumer group can still have consumers that commit
-    // offsets without joining, so it counts as unread only if it is neither draining nor keeping
-    // up.
+    // Set the lag trend to `unread` if nobody is consuming for this group. A share group without
+    // members is always unread. A consumer group without members can still have consumers that
+    // commit offsets without joining. Such a group keeps its measured trend if that trend is
+    // `draining` or `keeping-up`.
     const isRead = measured.trend === 'draining' || measured.trend === 'keeping-up';
     const isUnread = group.state === 'Empty' && (group.type === 'share' || !isRead);
     return isUnread ? { ...measured, trend: 'unread' as const } : measured;

@@ -244,9 +244,11 @@ export class LagHistory {
     this.keepDetails(groupId, details);
     if (details.size === 0) return 0;
     const isTotalKnown = sum !== undefined;
-    // If the total lag is unknown, do not append a sample to `total`, so that the earlier samples
-    // still show the trend. This can happen when the lag is measured after an offset commit,
-    // because that measurement does not ask other brokers for their log end offsets.
+    // Skip the sample if the total lag is unknown, so that the earlier samples still show the
+    // trend.
+    //
+    // For example, the total can be unknown when an offset commit triggers the measurement. Such a
+    // measurement does not ask other brokers for their log end offsets.
     const appendedMs = before?.totalAppendedAtMs ?? -Infinity;
     const isNewTotal = isTotalKnown && atMs - appendedMs >= INTERVAL_MS;
     const total = withSample(before?.total, { atMs, lag: sum, isNew: isNewTotal });

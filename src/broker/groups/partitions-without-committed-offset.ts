@@ -16,9 +16,9 @@ interface Sources {
  * can be counted as lag. Without this, a consumer that fails on its first record would appear to be
  * caught up.
  *
- * This covers every partition of the group's topics, and not only the assigned ones. The reason is
- * that an empty group has no assignment, and after a failover the new coordinator does not know
- * what the group's last assignment was.
+ * All partitions of the group's topics are considered, whether or not they are assigned. An empty
+ * group has no assignment, and a new coordinator does not know the group's last assignment after a
+ * failover.
  */
 export function* uncommittedPartitions(
   groupId: string,

@@ -51,13 +51,13 @@ export class Registration {
   }
 
   /**
-   * True if the cluster supports share groups and the new consumer protocol, or is about to. Both
-   * require a minimum metadata level (feature version).
+   * True if the cluster's metadata level (feature version) is high enough for share groups and the
+   * new consumer protocol.
    *
-   * Right after startup, this broker's metadata might still show an older level. A client that
-   * connects then would treat these APIs as unsupported, because it asks only once. So until the
-   * metadata has caught up, this also returns true if the data directory already has the format of
-   * the required level.
+   * Right after startup, this broker's copy of the metadata can be out of date. A client asks only
+   * once which APIs are supported, so it would keep a wrong result. Until the metadata has caught
+   * up, this getter therefore also returns true if the data directory's format version is new
+   * enough for these features.
    */
   get hasModernGroups(): boolean {
     const { formatVersion, metadataLevel = 0 } = this.meta;

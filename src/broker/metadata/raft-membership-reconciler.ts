@@ -24,9 +24,9 @@ export interface MetadataMembersModules {
 
 const CHECK_INTERVAL_MS = 1000;
 /**
- * The number of membership checks between two removal notices. A removal notice tells a broker that
- * it was removed from the cluster, in case that broker is running again. Each notice goes to one
- * removed broker, in round-robin order.
+ * A broker that was removed from the cluster might be running again. So once every this many
+ * membership checks, the leader notifies one removed broker of its removal. It takes the removed
+ * brokers in round-robin order.
  */
 const REMOVAL_NOTICE_CHECKS = 10;
 /**

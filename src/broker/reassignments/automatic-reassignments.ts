@@ -1,12 +1,12 @@
 /**
- * Partition moves that the controller starts automatically.
+ * The controller starts partition reassignments automatically in two cases.
  *
- * If `auto.balance` is on, replicas are spread to a newly joined broker. This happens once per
- * broker, and only while no partition is moving and no broker is down or leaving, so it never
- * undoes an operator's moves and cannot oscillate.
+ * First, if `auto.balance` is on, it moves replicas to a newly joined broker. It does this only
+ * once per broker, and only while no partition is moving and no broker is down or leaving. So it
+ * never undoes an operator's reassignment or moves replicas back and forth.
  *
- * If the target broker of a move dies before it has finished copying, another broker is chosen,
- * unless an operator named that broker.
+ * Second, if a destination broker dies before it has finished copying, the controller picks another
+ * destination. It does not do this if an operator chose the broker.
  */
 import { messageOf } from '../../base/error-message.ts';
 import type { Host } from '../../host/multi-raft-host.ts';

@@ -73,14 +73,15 @@ export class LeaderBalance {
    */
   private possible = new Map<BalancedReplica, NodeId>();
   /**
-   * The partitions that an operator made this broker lead, each with the Raft term in which it
-   * became leader. Rebalancing leaves such a partition alone for the rest of that term, unless this
-   * broker is draining.
+   * The partitions for which an operator chose this broker as the leader. Each is mapped to the
+   * Raft term of that leadership. Rebalancing skips the partition until the term changes, unless
+   * this broker is being drained.
    */
   private readonly kept = new WeakMap<BalancedReplica, Term>();
   /**
-   * The backoff for each partition. Even a successful transfer starts a backoff, because the
-   * preferred leader may lose the partition again immediately.
+   * For each partition, the backoff before the next leadership transfer. The backoff applies even
+   * after a successful transfer, because the preferred leader might lose leadership again
+   * immediately.
    */
   private readonly pauses = new BackoffByKey<BalancedReplica>();
   private readonly brokerPauses = new BackoffByKey<NodeId>();

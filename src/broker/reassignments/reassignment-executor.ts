@@ -41,8 +41,8 @@ const CHECK_INTERVAL_MS = 100;
  */
 const COPIED_AT_ONCE = 10;
 /**
- * A new learner counts toward the limit on concurrent copies for this long, even if it has not
- * responded to the leader yet.
+ * How long a new learner has to respond to the leader. Until then, its partition counts toward
+ * `COPIED_AT_ONCE`, as if the learner were already copying the log.
  */
 const NEW_LEARNER_GRACE_MS = 5000;
 

@@ -46,9 +46,11 @@ export class CopyThrottle {
   }
 
   /**
-   * Starts or stops throttling the learners of one moving partition, according to its rate. Also
-   * call this on a newly elected leader, which would otherwise replicate at full speed until the
-   * next `update`.
+   * Starts throttling the learners of a partition that is being moved, or stops throttling them if
+   * the move's rate limit is 0 (unlimited).
+   *
+   * Call this as soon as this broker becomes the partition's leader. Otherwise, the broker would
+   * replicate at full speed until the next `update`.
    */
   begin(copy: Copy): void {
     for (const learner of learnersOf([copy])) {

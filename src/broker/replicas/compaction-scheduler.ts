@@ -181,12 +181,11 @@ export class Compaction {
     let pauseMs = this.options.swapIntervalMs;
     try {
       if (need.needsOpen) await replica.log.rewriter.closeOpen();
-      // Catch up with the metadata before compacting, because this broker's copy of the topic
-      // config might be stale.
+      // This broker's copy of the topic config might be stale, so catch up with the metadata first.
       //
-      // Compact only the records that were committed before the catch-up. Suppose that compaction
-      // is turned off just after the catch-up. This broker might not know that yet, but it must not
-      // compact the records that follow the change.
+      // Read the commit index before catching up, and compact only up to that index. Suppose that
+      // an operator turns compaction off just after the catch-up. This broker might still see the
+      // old config, but it will not compact any records that were written after the change.
       const committed = replica.commitIndex;
       if (await this.confirmMetadata()) {
         await this.passOver(this.inspect(replica, committed));

@@ -43,9 +43,9 @@ const CHECK_INTERVAL_MS = 1000;
 
 interface KnownStart {
   /**
-   * The directory id of the replica that reported `logStart`. A recreated replica has a new
-   * directory id, and might have received the deleted records again. The old report does not apply
-   * to it.
+   * The directory id of the replica that reported `logStart`. The report is ignored if the
+   * replica's directory id changes, because a re-created replica might have received the deleted
+   * records again.
    */
   readonly directoryId: Uuid;
   readonly logStart: Offset;
@@ -115,8 +115,8 @@ export class DeletionPropagation {
     } catch (error) {
       known.delete(key);
       const about = { peer, partition: showTopicPartition(tp) };
-      // No caller waits for this, and the next check retries. Anything other than a BrokerError is
-      // a bug, so it is logged as a warning.
+      // Only log the error, because no caller is waiting and the next check will retry the request.
+      // An error that is not a BrokerError indicates a bug, so it is logged as a warning.
       if (!(error instanceof BrokerError)) logger.warn('deletion-not-told', { ...about, error });
       else logger.debug('deletion-not-told', { ...about, reason: error.message });
     }

@@ -42,7 +42,10 @@ export async function fetchFromOtherReplicas(
   throw isDeleted ? new BrokerError('OFFSET_OUT_OF_RANGE') : fault;
 }
 
-/** Serves another broker's request from the local replica, whether it leads or not. */
+/**
+ * Returns entries from the local replica to another broker whose own copy is damaged. The local
+ * replica can be a leader or a follower.
+ */
 export async function entriesHere(
   host: Host,
   id: PartitionId,

@@ -16,7 +16,7 @@ import type { MetadataImage } from '../../metadata/image.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { readableStart } from '../../partition/remote-log.ts';
 
-/** The log start offset, or the high watermark. */
+/** Selects an offset: `earliest` is the log start offset, and `latest` is the high watermark. */
 export type LogEnd = 'earliest' | 'latest';
 
 export interface LogEndsModules {

@@ -414,9 +414,9 @@ const DEPENDS_ON_LOG: ReadonlySet<string> = new Set<ErrorName>([
 ]);
 
 /**
- * A leader that does not know yet that it is deposed could reject a batch that the new leader would
- * accept, and a producer may give up permanently after such an error. So confirm leadership before
- * rejecting.
+ * Confirms that this replica is still the leader before a batch is rejected because of the log's
+ * contents. A stale leader could reject a batch that the new leader would accept, and the producer
+ * might treat that error as fatal.
  */
 async function confirmRejection(replica: Replica, error: unknown): Promise<void> {
   if (error instanceof BrokerError && DEPENDS_ON_LOG.has(error.errorName)) {

@@ -282,12 +282,12 @@ export class LocalReplicas implements OwnReplicas {
   }
 
   /**
-   * If this broker has lost its metadata log, returns a hint to replace the broker. Otherwise
-   * returns an empty string. A replacement needs a metadata leader, so the hint is omitted while
-   * there is none.
+   * Returns a hint to replace this broker if it has lost its metadata log, and an empty string
+   * otherwise. The hint is omitted while there is no metadata leader, because replacing a broker
+   * requires one.
    *
-   * Restarting with an empty metadata log would be unsafe. The broker would keep its directory id,
-   * so Raft would treat it as the same voter even though its log is gone.
+   * The broker cannot simply restart with an empty metadata log. It would keep its directory id, so
+   * Raft would treat it as the same voter even though its log is gone.
    */
   private adviceFor(key: PartitionKey): string {
     const { host } = this.modules;

@@ -293,9 +293,9 @@ export class MultiPartitionReads implements PersistentReader {
   }
 
   /**
-   * Queues the partitions that were just checked for the next read. Partitions that returned
-   * records go to the back of the queue. A partition that is waiting for new records is left out,
-   * because it is queued when those records arrive.
+   * Puts the partitions that this read checked back into the queue for the next read. Those that
+   * returned records go to the back. A partition that is waiting for new records is not queued
+   * until the records arrive.
    */
   private requeue(checked: ReadonlySet<Cursor>): void {
     const served: Cursor[] = [];
@@ -360,8 +360,8 @@ function foundAtOnce(cursor: Cursor): ReadOutcome | undefined {
 }
 
 /**
- * `isFirst` is true if nothing has been read yet. In that case a batch is returned even if it
- * exceeds the byte budget.
+ * Reads one partition, up to `room` bytes. If no records have been read yet (`isFirst`), a batch is
+ * returned even if it is larger than `room`.
  */
 async function readOne(
   { replica, read }: Cursor,

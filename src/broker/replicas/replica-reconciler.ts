@@ -117,9 +117,9 @@ export class Assignment {
       const wanted = this.wanted();
       const { conflicting, others } = this.unwanted(wanted);
       for (const some of groupsOf(conflicting)) await this.closeAll(some);
-      // Drop the state that deleted partitions left behind. Errors are safe to ignore here. At
-      // worst, a deleted partition's tombstone stays on disk for longer. If the store for Raft
-      // terms and votes has failed, it reports that itself.
+      // Remove the state that deleted partitions left behind. Errors can be ignored, because at
+      // worst the tombstone of a deleted partition stays on disk for longer. A failure of the store
+      // for Raft terms and votes is reported by the store itself.
       await this.host
         .forgetDeleted(this.metadata(), ({ topicId }) => this.isCurrent && !this.hasTopic(topicId))
         .catch(() => undefined);

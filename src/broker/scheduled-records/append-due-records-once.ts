@@ -38,12 +38,11 @@ export interface AppendResponse {
   /** True if the batch is committed, by this request or an earlier one. */
   readonly isWritten: boolean;
   /**
-   * The offset at which the next request should start searching the log for a duplicate batch. It
-   * is meaningful only if `isWritten` is false, which happens in two cases:
+   * Where the next request should start searching the log for a duplicate. It is only used if
+   * `isWritten` is false.
    *
-   * - The request had no batch. The offset is then the high watermark.
-   * - Retention or compaction had removed part of the range to search. The offset is then the start
-   * of the part of the log that is still complete.
+   * If the request had no batch, this is the high watermark. If retention or compaction removed
+   * records that had to be searched, this is the offset from which the log is still complete.
    */
   readonly fromOffset: number;
 }

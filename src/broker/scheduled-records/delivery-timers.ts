@@ -68,8 +68,8 @@ export class Dispatcher {
   }
 
   /**
-   * Call this when the next scheduled record for the target partition may be due earlier than
-   * before.
+   * Resets the target partition's timer to the time of its next delivery, or starts the delivery if
+   * it is already due. Call this after any change that could move that time earlier.
    */
   wake(target: Target): void {
     if (!this.log.isActive) return;

@@ -84,9 +84,10 @@ export class Delivery {
   }
 
   /**
-   * Delivers one batch. `fromOffset` must be a high watermark that the target partition reported
-   * before this call. To detect a duplicate of the batch, that partition searches its log starting
-   * at that offset.
+   * Delivers one batch to the target partition.
+   *
+   * That partition checks whether it already has the batch by searching its log from `fromOffset`
+   * onward. So `fromOffset` must be a high watermark that the partition reported before this call.
    */
   async deliver(target: Target, topic: Topic, fromOffset: number): Promise<void> {
     const { append, count, logger } = this.modules;
@@ -109,12 +110,11 @@ export class Delivery {
       count('delivered', records);
       return;
     }
-    // The target partition cannot tell whether it already has the batch. A duplicate is better than
-    // a lost record, so the batch must be sent again.
+    // The target partition could not determine whether it already has the batch. Send the batch
+    // again, because a duplicate is better than a lost record.
     //
-    // Rewriting the claim (the record in the internal topic that holds the batch) causes that
-    // resend. If this broker is no longer the leader, the new claim cannot be committed, so nothing
-    // is resent.
+    // To trigger the resend, write the batch to the scheduler's internal topic again. If this
+    // broker is no longer the leader, that write cannot commit, so nothing is resent.
     const changes =
       response === 'fenced'
         ? { batch: await this.withNewProducerId(batch), fromOffset }

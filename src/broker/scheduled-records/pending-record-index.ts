@@ -30,8 +30,9 @@ export class DueHeap {
 
 const NONE = -1;
 /**
- * The integer fields of a slot, which holds one scheduled record. NEXT is the next slot in the same
- * hash bucket, or the next free slot.
+ * Each scheduled record occupies one slot in the typed arrays. These are the indexes of a slot's
+ * integer fields, and INTS is the number of those fields. NEXT links to the next slot in the same
+ * hash bucket or in the free list.
  */
 const [HASH, HASH_2, HASH_3, NEXT, HEAP, POSITION, INTS] = [0, 1, 2, 3, 4, 5, 6];
 const [DUE_MS, OFFSET, FLOATS] = [0, 1, 2];

@@ -84,8 +84,8 @@ export interface SchedulerResponse {
 
 export interface SchedulerHost extends Scheduling {
   /**
-   * Handles a schedule, cancel or list request on this broker. `call.partition` is the partition of
-   * the internal topic that stores the scheduled records.
+   * Handles a schedule, cancel or list request locally. Note that `call.partition` is a partition
+   * of the internal topic that stores scheduled records, not of the user's topic.
    */
   handle(call: SchedulerCall): Promise<SchedulerResponse>;
 }

@@ -21,9 +21,9 @@ export interface Target {
   readonly partition: number;
   readonly heap: DueHeap;
   /**
-   * The offset of the current claim in the scheduler's log, or undefined if no delivery is in
-   * progress. A claim is a log record that holds a batch of due records. It is written before that
-   * batch is delivered to this partition.
+   * Before the scheduler delivers a batch of due records to this partition, it writes the batch to
+   * its own log as a "claim" record. This is the offset of that record, or undefined if no delivery
+   * is in progress.
    */
   claimOffset: number | undefined;
 }

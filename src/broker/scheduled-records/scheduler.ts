@@ -202,10 +202,10 @@ export class Scheduler {
   }
 
   /**
-   * Calls `change` with the ids of the scheduled records that the client is not allowed to modify.
-   * These are the requested records whose record key is not in `allowedKeys`.
+   * Finds the requested records that the client is not allowed to modify, and calls `change` with
+   * their ids. The client can modify a scheduled record only if its record key is in `allowedKeys`.
    *
-   * `change` is called synchronously after the last check, so the ids are up to date.
+   * There is no await between the last check and the call to `change`, so the ids cannot be stale.
    */
   private async withForeignIds<Result>(
     keys: ReadonlyMap<string, Uint8Array>,

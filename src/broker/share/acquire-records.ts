@@ -32,7 +32,8 @@ const READS_MAX = 64;
 const LARGE_BATCH_BYTES = 256 * 1024;
 
 /**
- * The records that a fetch has acquired so far. They remain valid even if a later log read fails.
+ * Collects the records that a fetch acquires. If a log read fails partway through the fetch, the
+ * records collected so far are still returned to the consumer.
  */
 export class FetchedRecords {
   readonly acquired: { firstOffset: number; lastOffset: number; attempt: number }[] = [];

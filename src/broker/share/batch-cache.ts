@@ -102,8 +102,9 @@ export class BatchReader {
   }
 
   /**
-   * Reads batches from the log, caches them, and returns the first one that ends after offset
-   * `from`. Returns undefined at the end of the log. Throws a BrokerError on failure.
+   * Reads and caches the batches starting at offset `from`, and returns the first of them. Returns
+   * undefined if there is nothing to read, as at the end of the log. Throws a BrokerError on
+   * failure.
    */
   async read(from: number, readCommitted: boolean): Promise<OpenBatch | undefined> {
     const wanted = { offset: from, bytesMax: READ_BYTES, readUncommitted: !readCommitted };

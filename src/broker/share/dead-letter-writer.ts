@@ -125,8 +125,8 @@ async function compressedIfLarge(batch: Uint8Array): Promise<Uint8Array> {
     const { bytes, compression } = await compressAgainInBackground(GZIP, records);
     return compression === 0 ? batch : replaceRecords(batch, bytes, compression);
   } catch (error) {
-    // The codec is missing only in tests that use no compression. There, the original records were
-    // uncompressed too, so write the batch as it is.
+    // Some tests run without any compression codecs. Their records cannot have arrived compressed,
+    // so it is fine to write the batch uncompressed.
     if (error instanceof CodecMissing) return batch;
     throw error;
   }

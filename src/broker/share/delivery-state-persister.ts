@@ -35,9 +35,9 @@ export interface PreparedWrite {
 }
 
 /**
- * Share partition states are added to a write until the write reaches this size. The last state
- * that is added can take the write past this size. So the value is far enough below the
- * coordinator's maximum batch size to leave room for the largest possible state.
+ * The size at which no more share partition states are added to a write. The last state that is
+ * added can push the write over this limit. So the limit must be lower than the coordinator's
+ * maximum batch size by at least the size of the largest possible state.
  */
 const WRITE_BYTES_MAX = 128 * 1024;
 /** An upper bound on the size of a record's key. */

@@ -69,9 +69,9 @@ export class Worker {
     | (TopicPartition & { readonly offset: number; readonly untilMs: number })
     | undefined;
   /**
-   * The leader and serial number of the most recent request to acquire records. A client can
-   * disconnect without having processed those records. If it reports that it has ignored its last
-   * fetch, `end` uses this field to release the records without counting a delivery attempt.
+   * Identifies the most recent request to acquire records. If the client disconnects and reports
+   * that it ignored its last fetch response, `end` releases that request's records without counting
+   * a delivery attempt.
    */
   private latest: { readonly leader: NodeId; readonly serial: number } | undefined;
   private keepsLocks = false;
@@ -141,11 +141,11 @@ export class Worker {
   }
 
   /**
-   * Called when the member renews its record locks on `leader`. Remembers that leader, so that it
-   * is asked to release the locks when this worker ends.
+   * Records that the member has renewed its record locks on `leader`. When `end` is called, it asks
+   * every leader in `requested` to release the member's locks.
    *
-   * Usually a fetch has already added the leader to `requested`. But the member might have fetched
-   * these records over another connection.
+   * A fetch has usually added the leader already. It can be missing if the member fetched the
+   * records over another connection.
    */
   renewsAt(leader: NodeId): void {
     this.keepsLocks = true;
@@ -168,9 +168,9 @@ export class Worker {
     );
     if (!isOver) return;
     this.last = undefined;
-    // A member can hold only one record at a time that is on its final delivery attempt. While it
-    // held this one, its long polls skipped all other such records. The member has just
-    // acknowledged the record, so restart the polls to let them find the next one.
+    // The member has acknowledged a record that was on its final delivery attempt. A member can
+    // hold only one such record at a time, so its long polls have been skipping any others. Restart
+    // the polls so that they can find the next one.
     this.awaited.clear();
     this.changed.notifyAll();
   }
@@ -252,11 +252,10 @@ export class Worker {
   }
 
   /**
-   * Asks a leader to release the record locks that this member holds. Resolves after the first
-   * attempt, and retries in the background if that attempt fails.
+   * Asks a partition leader to release this member's record locks. The promise resolves after the
+   * first attempt. If that attempt fails, retries continue in the background.
    *
-   * If the leader loses its connection to this broker, it releases the member's locks without being
-   * asked.
+   * The leader releases the locks automatically if it loses its connection to this broker.
    */
   private async release(leader: NodeId, serial?: number, tries = RELEASE_TRIES): Promise<void> {
     const { clock, leaderAt } = this.modules;

@@ -22,8 +22,8 @@ type WireCall = flotilla.delivery.v1.LeaderCall.$Properties;
 type WireAnswer = flotilla.delivery.v1.LeaderAnswer.$Properties;
 
 /**
- * The timeout for calls that the leader can respond to immediately. An unresponsive leader blocks a
- * share consumer for this long.
+ * The timeout for calls that the leader can respond to immediately. It is short, because a share
+ * consumer has to wait this long if the leader is unresponsive.
  */
 const QUICK_MS = 1000;
 /**

@@ -66,11 +66,11 @@ export interface ShareLeader {
   ready(fetch: WorkerFetch): Promise<void>;
   acknowledge(request: WorkerAcknowledge): Promise<AcknowledgeResponse>;
   /**
-   * Releases all of the worker's records.
+   * Releases all records that are locked by `worker` (a share group member on one connection).
    *
-   * If `serial` is given, only the records of the acquire request with that number are released.
-   * Use this when the worker will never get that request's response. It works even if the request
-   * is still running.
+   * If `serial` is given, releases only the records of the acquire request with that number, even
+   * if the request is still running. Use this when the member will never get that request's
+   * response.
    */
   release(worker: WorkerId, serial?: number): Promise<void>;
   /**

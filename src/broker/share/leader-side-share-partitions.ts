@@ -162,15 +162,15 @@ export class LeaderPartitions implements ShareLeader {
     const fetcher = fetcherOf(holder, fetch);
     const partitions = wanted.map((tp) => this.partitionOf(groupId, tp));
     for (const partition of partitions) partition.visit(fetcher);
-    // The caller uses this method to wait after it fails to acquire records. If records seem to be
-    // available anyway, return after 1 ms. Returning immediately could put the caller in a busy
-    // loop that blocks the event loop.
+    // If records already seem to be available, still wait 1 ms. The caller has just failed to
+    // acquire records and will try again. If that kept failing, returning immediately would cause a
+    // busy loop that blocks the event loop.
     if (partitions.some((partition) => partition.hasRecordsFor(fetcher))) return sleep(clock, 1);
     const changed = new Condition(clock);
     const woken = changed.wait({ timeoutMs: waitMsMax });
-    // A worker must leave the wait queue (`Readers`) as soon as it is woken, so `wake` calls `stop`
-    // synchronously. The queue wakes only a few workers at a time. If this worker stayed in the
-    // queue, it would be woken again in place of a worker that is still waiting.
+    // `wake` calls `stop` synchronously, to remove this worker from the wait queue (`Readers`)
+    // right away. The queue wakes only a few workers at a time. If this worker stayed in the queue,
+    // it could be woken twice while another worker keeps waiting.
     const stop = (): void => {
       for (const unwatch of watches) unwatch();
       holder.waiters.delete(wake);
@@ -240,9 +240,9 @@ export class LeaderPartitions implements ShareLeader {
   }
 
   /**
-   * Releases the records held by members that are connected through a broker for which `isLost`
-   * returns true. An unreachable broker cannot report that a member has disconnected, so its
-   * members are treated as gone.
+   * Releases the records of all members that are connected through a lost broker, as decided by
+   * `isLost`. Such a broker cannot report that its members have disconnected, so they are all
+   * assumed to be gone.
    */
   releaseThrough(isLost: (broker: NodeId) => boolean): void {
     for (const [key, holder] of this.holders) if (isLost(holder.broker)) this.end(key, holder);

@@ -70,15 +70,17 @@ export interface SharePartitionModules {
   readonly lost: (how: Loss, count: number) => void;
 }
 
-/** The properties of a fetch that determine which records it can receive. */
+/**
+ * The details of a share fetch request that decide which records the member is allowed to acquire.
+ */
 export interface Fetcher {
   /**
-   * When the member sent its first request on its current connection, as a logical time from
-   * `nextStamp`. The member gets records only after the coordinator has confirmed, later than this
-   * time, that this broker's delivery state is up to date.
+   * The logical time (from `nextStamp`) of the member's first request on its current connection.
+   * After this time, the broker must confirm with the coordinator that its delivery state is up to
+   * date. Until it has done so, the member gets no records.
    *
    * Suppose that an operator resets the group's offsets and then starts a consumer. Without this
-   * check, the consumer could get records based on the offsets from before the reset.
+   * check, the consumer could get records based on the old offsets.
    */
   readonly stamp: number;
   readonly takesLast: boolean;
@@ -116,11 +118,12 @@ export class SharePartition implements Writer {
   private letters: DeadLetters | undefined;
   private token = '';
   /**
-   * When the coordinator last confirmed that this leader's delivery state is current, as a logical
-   * time from `nextStamp`.
+   * The logical time (from `nextStamp`) at which the coordinator last confirmed this leader's
+   * delivery state.
    *
-   * A member that connected later gets no records until the next confirmation, because the group's
-   * offsets might have been reset before it connected.
+   * Suppose that an operator then resets the group's offsets, and a member connects. This leader
+   * still has the old offsets. So a member that connected after this time gets no records until the
+   * coordinator confirms the state again.
    */
   private confirmedStamp = 0;
   /**
@@ -216,8 +219,8 @@ export class SharePartition implements Writer {
   }
 
   /**
-   * Asks the share coordinator whether this leader's copy of the delivery state is still current.
-   * The coordinator decides this by checking the leader's fencing token for the partition.
+   * Queues a write to the share coordinator, to check that this leader's delivery state is still
+   * current. The coordinator rejects the write if the state is stale.
    */
   confirm(): void {
     if (this.delivery !== undefined) this.modules.writes.add(this);
@@ -377,9 +380,8 @@ export class SharePartition implements Writer {
       this.letters = this.lettersOf(delivery);
       if (begun.isNew) delivery.version += 1;
       if (delivery.version === 0) this.confirmedStamp = stamp;
-      // A member might have sent its first fetch while the partition was opening. That member gets
-      // no records until the coordinator confirms that the loaded delivery state is still current,
-      // so request the confirmation here.
+      // Ask the coordinator to confirm that the loaded delivery state is still current. A member
+      // whose first fetch arrived while the partition was opening gets no records until then.
       this.confirm();
       this.changed();
     } catch (error) {

@@ -260,7 +260,8 @@ export class ActiveTransactionCoordinator {
   ): Step<Answer> | BrokerError {
     if (this.isClosed) throw new BrokerError('NOT_COORDINATOR');
     const nowMs = this.dates.now();
-    // The timer may be late, and a transaction must not commit after its timeout.
+    // Check the transaction's timeout here, because the timer might fire late. A transaction that
+    // has timed out must never commit.
     this.abortIfTimedOut(transactionalId, nowMs);
     const before = this.states.get(transactionalId);
     let step: Step<Answer>;

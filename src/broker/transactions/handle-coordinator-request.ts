@@ -82,9 +82,9 @@ export async function handleRequest(
         id,
         (state, at) =>
           addsPartition ? add(state, request, [partition], at) : verify(state, request, partition),
-        // Skip the check that this broker is still the coordinator. A stale response is harmless:
-        // it carries a transaction number, and the partition leader ignores the response if that
-        // transaction has already ended on its partition.
+        // Do not confirm that this broker is still the coordinator, because a stale response is
+        // harmless. The response names a transaction number. If that transaction has already ended
+        // on the partition, the partition leader ignores the response.
         { skipConfirmation: true },
       );
       return { kind: 'admit', transactionNumber };

@@ -35,7 +35,7 @@ export interface BenchReport {
   };
   readonly records: number;
   readonly batches: number;
-  /** The bytes of the records' values. */
+  /** The total size of the record values, in bytes. */
   readonly bytes: number;
   readonly elapsedMs: number;
   readonly recordsPerSecond: number;

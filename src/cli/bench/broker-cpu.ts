@@ -32,8 +32,8 @@ async function readCpuSeconds(webSocketUrl: string): Promise<number | undefined>
 }
 
 /**
- * Returns the body of a GET request. It does not use `fetch`, which has no option for TLS
- * certificates.
+ * Sends a GET request and returns the response body. It does not use `fetch`, because `fetch` has
+ * no option for TLS certificates.
  */
 function read(url: URL): Promise<string> {
   const get = url.protocol === 'https:' ? getOverTls : getPlain;

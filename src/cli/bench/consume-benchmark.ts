@@ -69,7 +69,10 @@ export interface ConsumeReport {
   readonly machine: MachineReport;
 }
 
-/** In-flight limit per partition, large enough that the broker never waits for a round trip. */
+/**
+ * How much data the broker is allowed to send ahead for each partition. The limits are high enough
+ * that the broker never has to wait for the client to ask for more.
+ */
 const CREDIT_BYTES = 16 * 1024 * 1024;
 const CREDIT_RECORDS = 1_000_000;
 

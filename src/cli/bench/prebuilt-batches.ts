@@ -22,8 +22,8 @@ export interface BatchShape {
 }
 
 /**
- * The number of distinct batches to build. The baseline benchmark (`bench ceil`) cycles through the
- * same number of frames, so caching helps both benchmarks equally.
+ * The number of distinct batches that the benchmark sends in rotation. The baseline benchmark
+ * (`bench ceil`) uses the same number, so that neither benchmark benefits more from caching.
  */
 const BATCHES = 8;
 

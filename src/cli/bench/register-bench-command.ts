@@ -83,8 +83,8 @@ function e2eCommand(): Command {
 }
 
 /**
- * Defines the command that measures the baseline (`ceil` is short for ceiling). The script
- * bench/ceil.ts runs it.
+ * Defines the `ceil` command, which bench/ceil.ts runs. It measures replication without any broker
+ * logic, which is the upper limit (ceiling) for a broker's performance on this machine.
  */
 export function ceilCommand(): Command {
   return new Command('ceil')

@@ -66,7 +66,10 @@ export interface BenchModules {
   readonly progress: (line: string) => void;
 }
 
-/** The part that differs between the produce and e2e benchmarks. */
+/**
+ * Sends the batches of a benchmark run. The produce benchmark and the end-to-end benchmark each
+ * have their own implementation.
+ */
 export interface Sender {
   readonly send: Send;
   readonly recordsPerBatch: number;

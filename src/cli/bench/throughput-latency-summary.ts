@@ -35,8 +35,9 @@ export interface Throughput {
 const MEBIBYTE = 1024 * 1024;
 
 /**
- * Formats the last line like kafka-producer-perf-test, where MB means 2^20 bytes. Kafka rounds
- * percentiles to whole milliseconds, which would make most of ours 0, so they have two decimals.
+ * Formats the summary line in the same way as kafka-producer-perf-test, where MB means 2^20 bytes.
+ * Unlike Kafka's tool, it prints percentiles with two decimals, because most of them would
+ * otherwise round to 0 ms.
  */
 export function finalLine(throughput: Throughput, latency: LatencySummary): string {
   const { records, bytes, elapsedMs } = throughput;

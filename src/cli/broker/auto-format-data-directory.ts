@@ -20,7 +20,9 @@ export interface FormatOnceOptions {
    * an unformatted data directory is left unformatted.
    */
   readonly voters?: readonly VoterArgument[];
-  /** Optional for a single-broker cluster, which generates its own id. */
+  /**
+   * The cluster id. It can be omitted for a single-broker cluster, which then generates its own id.
+   */
   readonly clusterId?: string;
 }
 

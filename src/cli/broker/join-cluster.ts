@@ -44,7 +44,10 @@ interface JoinOptions {
 interface Admission {
   /** The node id to join with. Default: the next free id. */
   readonly nodeId: number | undefined;
-  /** The host to advertise for listeners that bind to every address, if it is known. */
+  /**
+   * The host to advertise if a listener binds to a wildcard address such as 0.0.0.0. Undefined if
+   * no such host is known.
+   */
   readonly voterHost?: string;
   readonly read: () => Promise<Cluster>;
   readonly register: (broker: BrokerRegistration) => Promise<void>;

@@ -21,9 +21,9 @@ export async function readBrokerConfig(options: LocalOptions): Promise<BrokerCon
       : [{ origin: '--data', settings: { 'data.dir': resolve(options.data) } }];
   const { config: file } = options;
   const settings = {
-    // Health messages suggest this command to the operator when another broker needs a restart. The
-    // default is the command that started this broker, because all brokers were probably started in
-    // the same way.
+    // `restart.command` is the command that health messages suggest when another broker needs a
+    // restart. It defaults to the command that started this broker, because all brokers were
+    // probably started in the same way.
     'restart.command': startCommand(options),
     'flush.concurrency': defaultFlushConcurrency(process.env),
   };

@@ -1,14 +1,18 @@
 /**
- * Sends SIGTERM to the broker that uses a data directory, and waits for it to exit. A user who
- * started the broker through npx only knows the pid of npx, and signaling npx leaves the broker
- * running.
+ * Sends SIGTERM to the broker that is using a given data directory, and waits for it to exit.
+ *
+ * This is needed for a broker that was started through npx. The user knows only the pid of npx, and
+ * sending a signal to npx does not stop the broker.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CliError } from '../cli-error.ts';
 import { stopWithFile } from './request-shutdown-on-windows.ts';
 
 const POLL_MS = 100;
-/** The time that systemd gives a broker to stop (config/systemd/flotilla.service). */
+/**
+ * How long to wait for the broker to exit. This matches the stop timeout in
+ * config/systemd/flotilla.service.
+ */
 const STOP_MS_MAX = 60_000;
 
 /** Returns false if no broker is using the directory. */

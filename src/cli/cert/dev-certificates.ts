@@ -56,7 +56,8 @@ export function makeDevCertificates(options: DevCertificatesOptions): string[] {
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   const made: string[] = [];
   const write = (name: string, { certificate, key }: CertificateWithKey): void => {
-    // Write the key first, because brokers reload the files when they change and need both.
+    // Write the key before the certificate. A running broker reloads these files when they change,
+    // and cannot use a new certificate without its key.
     for (const [file, text] of [
       [`${name}.key`, key],
       [`${name}.pem`, certificate],

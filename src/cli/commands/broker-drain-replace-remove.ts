@@ -1,7 +1,7 @@
 /**
- * The commands `broker drain`, `undrain`, `replace` and `remove`. The first two move leadership
- * away from a broker and let it lead again. The last two move a broker's replicas elsewhere and
- * remove it from the cluster.
+ * The commands that take a broker out of service. `broker drain` moves leadership away from a
+ * broker, and `broker undrain` lets it lead again. `broker replace` and `broker remove` both move a
+ * broker's replicas elsewhere, and then remove it from the cluster.
  */
 import type { Command } from 'commander';
 import { setBrokerState } from '../../broker/admin-operation-registry.ts';

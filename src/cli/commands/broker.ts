@@ -237,11 +237,13 @@ async function run(
 }
 
 /**
- * A V8 flag that makes full garbage collections less frequent. V8 counts record batches against the
- * heap limit, although their bytes are outside of the heap. By default, every 30 MB of batches that
- * survive two minor collections trigger a full collection. This flag raises the threshold to about
- * 64 MB, at which point Node 20 starts a full collection anyway. The flag is safe to set at
- * runtime, because V8 reads it after each collection.
+ * A V8 flag that makes full garbage collections less frequent.
+ *
+ * Record batches are stored outside the heap, but V8 still counts them against the heap limit. By
+ * default, it runs a full collection for every 30 MB of batches that survive two minor collections.
+ * This flag raises that to about 64 MB, where Node 20 runs a full collection in any case.
+ *
+ * The flag is safe to set at runtime, because V8 reads it after each collection.
  */
 const HEAP_LIMIT = '--heap-growing-percent=250';
 /**

@@ -31,8 +31,8 @@ export function registerGroupConfig(group: Command): void {
       }
       const { entries, isMissing } = await readFromCluster(options, async (broker) => ({
         entries: await broker.ask(groupConfigs, { groupId }),
-        // Ignore errors, because a user who may describe a group's configs may not be allowed to
-        // describe the group itself.
+        // Ignore errors from `describeGroup`. The user might have permission to describe the
+        // group's configs, but not the group itself.
         isMissing: (await describeGroup(broker, groupId).catch(() => null)) === undefined,
       }));
       await printRows(options.format, CONFIG_COLUMNS, entries);

@@ -46,7 +46,10 @@ const RAFT_COLUMNS: readonly Column<RaftRow>[] = [
   { head: 'LAST-CONTACT', cell: ({ progress }) => showContact(progress?.lastContactMs) },
 ];
 
-/** A new leader does not know the lag of a follower that it has not heard from in its term. */
+/**
+ * Returns the follower's lag, or undefined if the leader has not heard from the follower in the
+ * current term.
+ */
 function knownLag(progress: FollowerProgress | undefined): number | undefined {
   return progress?.lastContactMs === undefined ? undefined : progress.lag;
 }

@@ -1,7 +1,7 @@
 /**
- * `flotilla consume -g` reads as a member of a consumer group. It commits exactly what it has
- * written to standard output, so a record that is redelivered to another member was not printed by
- * this one.
+ * `flotilla consume -g` reads as a member of a consumer group. It commits the offsets of exactly
+ * the records that it has written to standard output. So the next member to read a partition
+ * neither repeats nor skips a record.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { countOf, showBytes } from '../../base/format-units.ts';

@@ -26,7 +26,8 @@ export class TableOutput extends RecordOutput {
   }
 
   override async finish(): Promise<void> {
-    // Keys are compared by their bytes, as in compaction, but sorted by their printed text.
+    // Sort the rows by the key that is displayed, which is the decoded key if there is one.
+    // Duplicate keys were already removed by comparing the raw bytes, as compaction does.
     const rows = [...this.last.keys()].map((key) => {
       const last = this.last.get(key)!;
       const decoded = last.record.decoded?.key;

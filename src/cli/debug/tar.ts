@@ -2,7 +2,10 @@
 const BLOCK_BYTES = 512;
 const NAME_BYTES_MAX = 100;
 
-/** Returns the chunks for one file. `mtimeMs` is its modification time. */
+/**
+ * Returns the tar entry for one file as three buffers: header, content and padding. `mtimeMs` is
+ * the file's modification time.
+ */
 export function tarEntry(name: string, content: Uint8Array, mtimeMs: number): Uint8Array[] {
   const header = Buffer.alloc(BLOCK_BYTES);
   const octal = (value: number, at: number, length: number) =>

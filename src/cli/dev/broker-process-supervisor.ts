@@ -31,7 +31,10 @@ const POLL_MS = 20;
 const STOP_MS_MAX = process.platform === 'win32' ? 10_000 : 1_500;
 /** How long a broker may take to start serving. It first has to read the end of each log. */
 const START_MS_MAX = 120_000;
-/** Give up if no additional partition gets a leader for this long. */
+/**
+ * The timeout for waiting until all partitions have leaders. It restarts whenever another partition
+ * gets a leader.
+ */
 const STALL_MS_MAX = 30_000;
 const PROGRESS_INTERVAL_MS = 5000;
 /**

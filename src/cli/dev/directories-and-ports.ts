@@ -96,8 +96,9 @@ const LOCAL_PAGES = ['http', 'https'].flatMap((scheme) => [
 ]);
 
 /**
- * Writes a dev broker's configuration file. `dataOption` is the ` --data ...` suffix for the
- * suggested restart command, or empty.
+ * Writes a dev broker's configuration file. The file includes the restart command that is suggested
+ * to users. `dataOption` is appended to that command, and is either ` --data ...` or an empty
+ * string.
  */
 export function writeBrokerConfig(node: DevNode, brokerCount: number, dataOption: string): void {
   const lines = [

@@ -22,8 +22,8 @@ function isExplained({ name, broker, finding }: Check, { away, reasons }: KnownC
     reasons.some((reason) => words.every((word) => reason.includes(word)));
   switch (name) {
     case 'health':
-      // Missing replicas are always a duplicate finding, because the health report also lists the
-      // broker problem that caused them.
+      // Treat a "missing replica" failure as a duplicate. It is caused by a problem with a broker,
+      // and the health report already lists that problem.
       return / missing (?:its replica|their replicas) on broker /.test(finding);
     case 'websocket':
     case 'kafka-port':

@@ -32,9 +32,9 @@ export interface SeekStep extends TopicPartition {
 }
 
 /**
- * Resolves target offsets with read-uncommitted isolation, because the isolation level of the
- * group's consumers is unknown. A seek to `end` therefore goes to the end offset that `group
- * describe` shows.
+ * The isolation level for looking up the new offsets. It is read_uncommitted, because the isolation
+ * level of the group's consumers is unknown. A seek to `end` therefore goes to the same end offset
+ * that `group describe` shows.
  */
 const WHOLE_LOG = { readUncommitted: true };
 

@@ -1,7 +1,8 @@
 /**
- * `--brokers N` runs several brokers on one machine. This file checks whether the machine's
- * additional brokers may join the cluster, and whether replicas may move to them. Each check
- * returns the reason to wait, if there is one.
+ * Safety checks for `--brokers N`, which runs several brokers on one machine. The checks decide
+ * whether it is safe for the additional brokers to join the cluster, and for replicas to move to
+ * them. Each check returns a message that explains why it is not safe yet, or undefined if it is
+ * safe.
  */
 import type { BrokerEntry } from '../../api/views/broker-status-and-traffic-types.ts';
 import type { BrokerList } from '../../broker/admin-operations/list-brokers.ts';

@@ -1,4 +1,7 @@
-/** Derives the configuration of each broker of `--brokers N` from the one that the user wrote for the first. */
+/**
+ * Derives the configurations of the brokers that `--brokers N` starts. The user configures only the
+ * first broker, and the others get their own ports and data directories.
+ */
 import { join } from 'node:path';
 import { listenersOf } from '../../config/listeners.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';

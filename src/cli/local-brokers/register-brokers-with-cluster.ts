@@ -1,7 +1,8 @@
 /**
- * With `--brokers N`, the machine's first broker registers the additional brokers with the cluster,
- * and then moves replicas to them. It uses its own connections to its peers, so it needs no client
- * credentials. Every step can be repeated after a crash.
+ * Registers the additional brokers when `--brokers N` runs several brokers on one machine. The
+ * machine's first broker registers the others with the cluster, and then moves replicas to them.
+ * This work uses the first broker's inter-broker connections, so it needs no client credentials.
+ * Every step is safe to repeat after a crash.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

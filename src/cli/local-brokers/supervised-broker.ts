@@ -62,8 +62,8 @@ export class SupervisedBroker {
   }
 
   /**
-   * Starts the broker for the first time, or restarts it after the cluster has rejected it (state
-   * `excluded`). Such a restart can succeed if the broker's data directory has since been
+   * Starts the broker for the first time, or starts it again after the cluster has rejected it
+   * (state `excluded`). A rejected broker can start successfully once its data directory has been
    * registered as a new broker.
    */
   start(): void {

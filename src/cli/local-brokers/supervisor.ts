@@ -43,7 +43,10 @@ export async function supervise(
   }
 }
 
-/** `broker stop` finds the supervisor through this lock. */
+/**
+ * Locks the `brokers` subdirectory of the data directory. `broker stop` uses the lock file to find
+ * the supervisor process.
+ */
 async function lockLocalDirectory(dataDir: string): Promise<DiskLock> {
   const disk = new NodeDisk();
   // Check that the data directory is formatted before creating the `brokers` subdirectory. A

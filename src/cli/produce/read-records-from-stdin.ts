@@ -179,7 +179,10 @@ function isBlank(line: Uint8Array): boolean {
   return line.length < 8 && line.every((byte) => byte === 32 || byte === 9 || byte === 13);
 }
 
-/** Stops on Ctrl-C even if the input is blocked. Data that was already read is still delivered. */
+/**
+ * Yields the chunks of `input` until `signal` is aborted (Ctrl-C). It stops even while it is
+ * waiting for more input.
+ */
 async function* untilAborted(
   input: AsyncIterable<Uint8Array>,
   signal: AbortSignal,

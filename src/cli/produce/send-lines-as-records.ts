@@ -184,8 +184,8 @@ export class LineProducer implements PartitionQueueObserver {
   }
 
   /**
-   * If the broker rejects a batch for its contents, the run continues with the next one. Any other
-   * failure ends the run.
+   * Handles a batch that failed. If the broker rejected the batch because of its contents, the
+   * command reports that and continues with the next batch. Any other failure stops the command.
    */
   private notWritten(partition: number, batch: OutboxBatch, error: Error): void {
     if (this.failure !== undefined) return;

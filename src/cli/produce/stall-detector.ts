@@ -1,9 +1,10 @@
 /**
- * Detects when the records of the `produce` command are no longer being acknowledged, and prints
+ * Detects when the brokers stop acknowledging the records that `flotilla produce` sends, and prints
  * what the command is waiting for. Otherwise the command would be silent until the delivery
  * timeout.
  *
- * If the user has pressed Ctrl-C, a stall ends the wait for the remaining acknowledgments.
+ * After Ctrl-C, the command waits for the remaining acknowledgments, but gives up if they stop
+ * arriving.
  */
 import { countOf } from '../../base/format-units.ts';
 import { CliError } from '../cli-error.ts';

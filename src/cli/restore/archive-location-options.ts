@@ -67,8 +67,9 @@ export async function withStore<T>(
 }
 
 /**
- * Returns a read-only wrapper for the store. Failed requests are retried only once some request has
- * succeeded, so that wrong command-line options cause an immediate error.
+ * Returns a read-only wrapper for the store. Until the first request succeeds, failures are not
+ * retried, so that a wrong command-line option is reported immediately. After that, failed requests
+ * are retried.
  */
 function readOnly(store: ObjectStore): ObjectStore {
   let hasWorked = false;

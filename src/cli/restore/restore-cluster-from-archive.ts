@@ -106,8 +106,8 @@ async function attempt(job: RestoreJob, request: RestoreRequest): Promise<Restor
 interface Selection {
   readonly newest: Catalog;
   /**
-   * The archive's catalogs (snapshots of the metadata and group offsets), from newest to oldest.
-   * The first one refers to `newest`.
+   * References to the archive's catalogs (snapshots of the metadata and group offsets). The list
+   * starts with the catalog in the `newest` field, followed by progressively older ones.
    */
   readonly catalogs: readonly CatalogRef[];
   readonly archived: readonly Topic[];
@@ -135,9 +135,9 @@ async function selectTopics(source: ArchiveSource, request: RestoreRequest): Pro
 
 function configsOf(topic: Topic, request: RestoreRequest): Record<string, string> {
   const configs = { ...Object.fromEntries(topic.configs), ...request.configs };
-  // A new topic cannot have `remote.storage.enable` if it is compacted or has
-  // `remote.log.copy.disable`. The original topic can have such a combination if it was created
-  // before the cluster had an archive. In that case, restore it without `remote.storage.enable`.
+  // Drop `remote.storage.enable` if the topic is compacted or has `remote.log.copy.disable=true`,
+  // because topic creation rejects both combinations. The original topic can still have one of them
+  // if it was created before the cluster had an archive.
   const isExcluded = /true/i.test(configs['remote.log.copy.disable'] ?? '');
   if (isExcluded || /compact/i.test(configs['cleanup.policy'] ?? '')) {
     delete configs['remote.storage.enable'];

@@ -6,9 +6,9 @@
  * result to another topic, but that result was never archived. With the newest offsets, the group
  * would skip the record, and the result would be lost.
  *
- * So the restore looks for the newest catalog for which the archive has all earlier records. A
- * group might then process some records twice. If there is no such catalog, the restore prints a
- * warning and uses the oldest one.
+ * A catalog is safe only if every record written before it has been archived. The restore uses the
+ * newest safe catalog, so a group might process some records twice. If no catalog is safe, the
+ * restore prints a warning and uses the oldest one.
  */
 import type {
   Catalog,
@@ -88,9 +88,9 @@ export async function restoreGroups(
       if (topic === undefined) return [];
       const { partition } = latest;
       const { start = 0, end = 0 } = topic.heads[partition] ?? {};
-      // Use the lower of two committed offsets: the one in the older, safe catalog and the one in
-      // the newest catalog. The newest one is lower if the group was rewound in between. If the
-      // safe catalog has no offset for this partition, use the log start.
+      // Use the group's offset from the older catalog (`safe`), or the log start offset if that
+      // catalog has none. But if the group was later rewound to a lower offset, use the offset from
+      // the newest catalog.
       const { offset = start, metadata = '' } = earlier.get(keyOf(latest)) ?? {};
       const chosen = latest.offset <= offset ? latest : { offset, metadata };
       const clamped = Math.min(Math.max(chosen.offset, start), end);

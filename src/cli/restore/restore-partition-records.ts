@@ -49,9 +49,8 @@ export async function restoreRecords(
       return false;
     }
   };
-  // Find the log end offset with an empty conditional append. If `logEnd` is wrong, the append
-  // fails and corrects `logEnd`, so try again. The append that succeeds also waits until the log is
-  // committed up to that offset.
+  // Find the log end offset by appending nothing. If `logEnd` is wrong, `append` corrects it and
+  // returns false. Once `append` returns true, the log is committed up to `logEnd`.
   while (!(await append([], logEnd)));
   let reportedTo = 0;
   const report = (to: number, bytes: number): void => {

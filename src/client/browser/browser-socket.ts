@@ -99,7 +99,10 @@ class BrowserConnection implements Connection {
   readonly showsOnlyFrames = true;
   private readonly socket: StandardWebSocket;
   private sentBytes = 0;
-  /** The state of the send buffer at the last call of `hasMoved`. */
+  /**
+   * The state at the last call of `hasMoved`: how many bytes had left the send buffer in total, and
+   * whether the buffer was empty.
+   */
   private seen = { leftBytes: 0, isEmpty: true };
 
   constructor(socket: StandardWebSocket, url: string) {

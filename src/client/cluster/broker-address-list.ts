@@ -28,7 +28,10 @@ export class BrokerList {
   private readonly isSecure: boolean;
   private learned: readonly string[] = [];
   private rotation = 0;
-  /** When the client switched away from each broker, oldest first. */
+  /**
+   * Maps a broker's URL to the time at which the client switched from that broker to another one.
+   * The oldest entry comes first.
+   */
   private readonly leftAtMs = new Map<string, number>();
 
   constructor(configured: readonly string[] | BrokersFunction, options: { isSecure: boolean }) {

@@ -223,7 +223,10 @@ export class Cluster {
     return this.lifetime !== undefined;
   }
 
-  /** The current connection, for requests whose order matters. Undefined while reconnecting. */
+  /**
+   * Returns the current connection without waiting, or undefined if the client is not connected.
+   * Use this for requests that must be sent in order.
+   */
   currentConnection(): FlotillaConnection | undefined {
     return this.current;
   }
@@ -323,7 +326,10 @@ export class Cluster {
     }
   }
 
-  /** Called when a subscription receives data from its partition's leader. */
+  /**
+   * Called when a subscription receives data from the partition leader. This counts as a successful
+   * Fetch request when the client judges the broker's health.
+   */
   pushed(about: string): void {
     this.brokerHealth.succeeded('Fetch', about);
   }
@@ -383,8 +389,8 @@ export class Cluster {
     const unlisten = listenForAbort(lifetime, close);
     const latest = platform.clock.setTimer(requestTimeoutMs, close);
     const grace = platform.clock.setTimer(LEAVE_GRACE_MS, () => {
-      // The old connection is still `current` if no other broker has responded yet. New requests
-      // then keep using it, so it might never become idle. In that case, close it immediately.
+      // If no other broker has responded yet, new requests still go to the old connection, so it
+      // might never become idle. Close it without waiting in that case.
       if (connection === this.current || this.inFlight.hasProduces(connection)) close();
       else this.inFlight.whenIdle(connection, close);
     });
@@ -583,8 +589,9 @@ function autoCreateDisabled(error: unknown): Error {
 }
 
 /**
- * If a broker cannot tell whether a topic exists, treat the request as failed. After repeated
- * failures, the client moves to another broker.
+ * Throws if the broker reported LEADER_NOT_AVAILABLE for any topic, which means that it cannot tell
+ * whether the topic exists. The request then counts as failed, and repeated failures make the
+ * client switch to another broker.
  */
 function requireTopicMetadata(topics: TopicDescription[]): TopicDescription[] {
   const unanswered = topics.find(({ error }) => error?.name === 'LEADER_NOT_AVAILABLE');

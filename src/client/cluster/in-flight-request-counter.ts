@@ -1,6 +1,6 @@
 /**
- * Counts the requests in flight per connection, so that an abandoned connection can be closed once
- * it is idle.
+ * Counts the requests in flight on each connection. After the client switches to another broker, it
+ * uses this count to close the old connection once no requests are left.
  */
 import type { FlotillaConnection } from '../connection/open-connection.ts';
 import type { ApiName } from './request-event-emitter.ts';

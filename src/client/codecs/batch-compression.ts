@@ -24,7 +24,7 @@ import {
 
 type ToBytes = ClientPlatform['toBytes'];
 
-/** Returns the original batch if compression saves nothing. Readers accept both. */
+/** Compresses a batch. If compression does not make it smaller, returns the original batch. */
 export async function compressBatch(
   type: CompressionTypes,
   batch: Uint8Array,

@@ -471,8 +471,8 @@ function noSubscriptions(): BrokerError {
 }
 
 /**
- * A SyncGroup request waits for the group leader's assignment, which may take as long as the
- * slowest JoinGroup.
+ * The extra time that the client allows for a SyncGroup response. The coordinator responds only
+ * after the group leader has sent the assignment, which can take as long as the slowest JoinGroup.
  */
 const SYNC_MS_MAX = 300_000;
 

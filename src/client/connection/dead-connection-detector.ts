@@ -12,7 +12,10 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 export interface LivenessOptions {
   /** How long the broker may be silent before the client probes it. */
   readonly silenceMs: number;
-  /** How long the broker has to respond to the probe. */
+  /**
+   * How long the client waits for a response to its probe request before it treats the connection
+   * as dead.
+   */
   readonly answerMs: number;
   readonly probe: () => void;
   readonly giveUp: (silentMs: number) => void;
@@ -21,8 +24,8 @@ export interface LivenessOptions {
 }
 
 /**
- * The speed of the slowest links, in bytes per ms: phones that have used up their data plan get 64
- * kbit/s.
+ * The slowest connection speed that the client allows for, in bytes per ms. This is 64 kbit/s, the
+ * speed of a phone that has used up its data plan.
  */
 const RATE_MIN = 8;
 

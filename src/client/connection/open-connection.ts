@@ -32,8 +32,8 @@ export interface ConnectOptions extends LoginOptions {
    */
   readonly requestTimeoutMs?: number;
   /**
-   * After this much silence, the client probes the broker. Without a response, the connection is
-   * considered lost.
+   * If nothing arrives from the broker for this long, the client sends a probe. If the broker does
+   * not respond to the probe, the connection is considered lost.
    */
   readonly silenceMsMax?: number;
   /** Aborts the connection attempt. To end an open connection, call `close`. */

@@ -16,8 +16,8 @@ export interface SubscribeOptions extends TopicPartition {
   /** `offset` is the first record to read. */
   readonly start: { readonly offset: number } | 'earliest' | 'latest';
   /**
-   * When starting at an offset: the epoch of the last record received (`partitionLeaderEpoch` of
-   * its batch).
+   * The leader epoch of the last record that the client received (the `partitionLeaderEpoch` of its
+   * batch). Applies only if `start` is an offset.
    */
   readonly lastEpoch?: Term;
   /**
@@ -46,9 +46,11 @@ export interface SubscribeOptions extends TopicPartition {
   onRecords(batches: readonly Uint8Array[], info: RecordsInfo): void;
   /**
    * Called when the broker has had no response from the partition's leader for `stalledMs`. The
-   * client may be able to reach the leader through another broker. The broker keeps trying, and
-   * this callback is repeated until a call to `onRecords`, possibly without records, signals
-   * recovery. Older brokers do not report stalls.
+   * client might be able to reach the leader through another broker.
+   *
+   * The broker keeps trying, and this callback is called repeatedly while the stall lasts. When the
+   * stall ends, `onRecords` is called, possibly with no records. Older brokers do not report
+   * stalls.
    */
   onStalled?(error: BrokerError, stalledMs: number): void;
   /**

@@ -1,7 +1,9 @@
 import { BrokerError } from '../../model/errors.ts';
 import { BATCH_HEADER_BYTES, batchSizeAt } from '../../record/batch-header.ts';
 
-/** Splits the concatenated record batches of a fetch response into views. */
+/**
+ * Splits the record data of a fetch response into individual batches, without copying the bytes.
+ */
 export function splitBatches(records: Uint8Array): Uint8Array[] {
   const batches: Uint8Array[] = [];
   let at = 0;

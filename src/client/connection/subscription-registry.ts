@@ -17,7 +17,7 @@ import type {
   SubscriptionStart,
 } from './partition-subscription.ts';
 
-/** The requests that subscriptions send through the connection. */
+/** The methods that a subscription uses to send requests over its connection. */
 export interface SubscriptionRequests {
   /** Sends the request synchronously, or throws. */
   subscribe(request: flotilla.v1.SubscribeRequest.$Properties): {

@@ -96,8 +96,8 @@ export class BatchStream implements AsyncIterableIterator<StreamBatch> {
   }
 
   /**
-   * Ends the loop, with an error if `failure` is given. Call this only when no worker can deliver
-   * batches any more.
+   * Ends the application's `for await` loop. If `failure` is given, the loop throws it. Call this
+   * only after the consumer has stopped delivering batches for all partitions.
    */
   end(failure?: Error): void {
     if (this.state === 'over') return;

@@ -10,8 +10,8 @@ import type { KafkaBatch } from './kafkajs-batch-adapter.ts';
 import type { PartitionWorker } from './partition-worker.ts';
 
 /**
- * The config of `consumer.run`, except that `eachBatch` also receives the partition's worker. That
- * argument is for use inside the client library.
+ * The config of `consumer.run`, as the client library uses it internally. It differs from the
+ * public type only in that `eachBatch` takes the partition's worker as a second argument.
  */
 export interface RunConfig extends Omit<ConsumerRunConfig, 'eachBatch'> {
   eachBatch?: (payload: EachBatchPayload, worker: PartitionWorker) => Promise<void>;
@@ -25,8 +25,8 @@ export interface RunnerHost {
   pause(tp: TopicPartition): () => void;
   commitIfDue(): Promise<void>;
   /**
-   * Commits for `autoCommit`. A failure is reported to the consumer, not to the handler. Returns
-   * undefined if no commit is due.
+   * Runs an automatic offset commit if one is due, and returns undefined otherwise. If the commit
+   * fails, the error goes to the consumer and not to the application's handler.
    */
   autoCommitIfDue(): Promise<void> | undefined;
   /**

@@ -7,9 +7,9 @@
  *
  * Any state can go to `left` (on request) or `failed` (a retry cannot help).
  *
- * An offset commit needs the member's generation. The state machine exposes it only in `stable` and
- * `revoking`, and withdraws it once it is known to be lost. So a member that knows it was fenced
- * commits nothing.
+ * An offset commit needs the member's generation. The generation is available only in the `stable`
+ * and `revoking` states, and only until the member learns that it was fenced. After that, the
+ * member commits nothing.
  *
  * Heartbeats have their own timer and continue while partitions are being revoked.
  */
@@ -34,7 +34,10 @@ export interface MembershipOptions {
   readonly sessionTimeoutMs: number;
   readonly rebalanceTimeoutMs: number;
   readonly heartbeatIntervalMs: number;
-  /** The number of consecutive failures that are retried. One more fails the member. */
+  /**
+   * The maximum number of consecutive retries. If the last retry fails too, the member enters the
+   * `failed` state.
+   */
   readonly retriesMax: number;
   /** The backoff before the n-th retry, counting from 1. */
   readonly backOffMs: (retry: number) => number;
@@ -105,8 +108,8 @@ type State =
   | { readonly kind: 'revoking'; readonly generation: Generation | undefined };
 
 /**
- * The delay after a failed heartbeat, unless the next one is due sooner. It is short because the
- * session timeout keeps running while the coordinator is unavailable.
+ * The longest time to wait before retrying a failed heartbeat. It is short because the session
+ * timeout keeps running while the coordinator is unavailable.
  */
 const HEARTBEAT_RETRY_MS = 1000;
 

@@ -34,10 +34,7 @@ export interface RunOptions {
   readonly createOwnership: CreateOwnership;
   readonly topics: SubscribedTopics;
   readonly assigned: readonly PartitionStart[] | undefined;
-  /**
-   * The paused partitions. Pauses survive a restart after a crash, but stopping the consumer clears
-   * them.
-   */
+  /** The paused partitions. All pauses are cleared when the consumer stops or crashes. */
   readonly paused: PausedPartitions;
   /** Seeks made while the consumer has no partitions. They apply to its next assignment. */
   readonly seeks: PartitionMap<FeedStart>;

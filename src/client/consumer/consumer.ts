@@ -185,8 +185,9 @@ export class FlotillaConsumer {
   }
 
   private runStream(stream: BatchStream, run: RunConfig): void {
-    // Allow a new stream while the consumer is stopping, because the application may have just left
-    // the loop over the previous stream. `run` then waits for the stop to finish.
+    // Reject the stream if the consumer is already running, unless it is in the process of
+    // stopping. That happens when the application breaks out of one `for await` loop and
+    // immediately starts another. In that case, `run` waits for the stop to finish.
     if (this.current && !this.stopping) {
       return stream.end(new KafkaJSNonRetriableError('The consumer is already running.'));
     }

@@ -28,17 +28,18 @@ export function createRecordWorkers(
   options: RecordHandlerOptions,
 ): (worker: WorkerOptions, partition: PartitionStart) => RecordWorker {
   const handler = recordHandler(options);
-  // With `retryLater`, a record that the handler fails to process is written to a retry topic. The
-  // worker sees an error only if that write fails too. The record must not be lost, so the worker
-  // then retries it without a limit.
+  // With `retryLater`, a record whose handler fails is written to a retry topic. If that write
+  // fails too, the worker retries the record itself. Those retries are unlimited, because the
+  // record must not be lost.
   const rules = options.retries === undefined ? {} : { retriesMax: Infinity };
   const last = new PartitionMap<RecordWorker>();
   return (basics, { start, note }) => {
-    // Give the new worker the partition's previous worker, so that it knows which handlers are
-    // still running.
+    // Handlers that the partition's previous worker started might still be running, so the new
+    // worker needs a reference to that worker. After a seek, no reference is passed, because the
+    // records must be handled again anyway.
     //
-    // Skip this after a seek, because the records must then be handled again anyway. `note` holds
-    // the metadata of the committed offset, and is undefined after a seek.
+    // An undefined `note` indicates a seek. Otherwise, `note` is the metadata of the committed
+    // offset.
     const before = note === undefined ? undefined : last.get(basics.tp);
     const begin = { start, before, ...(note !== undefined && { note }) };
     const worker = new RecordWorker({ ...basics, ...rules }, handler, begin);

@@ -49,8 +49,8 @@ export class GroupOffsets {
    * Fetches the committed offsets, and returns the position at which to start reading each
    * partition.
    *
-   * The fetch is abandoned if `isWanted` returns false. The result then lacks the committed
-   * offsets, so the caller must discard it.
+   * If `isWanted` returns false, this method stops trying to fetch the offsets. The returned
+   * positions then ignore the committed offsets, so the caller must discard them.
    */
   async fetch(partitions: TopicPartition[], isWanted: () => boolean): Promise<PartitionStart[]> {
     if (partitions.length === 0) return [];

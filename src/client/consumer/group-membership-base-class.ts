@@ -53,9 +53,11 @@ export abstract class GroupOwnership<Session extends ActiveSession>
   protected stopping: Promise<void> | undefined;
   private rebalanceStartMs = 0;
   /**
-   * The message handlers that were still running when this member stopped, or undefined if it has
-   * not stopped. After the stop, only these handlers count as zombies. Handlers that a later
-   * `consumer.run()` starts do not.
+   * The message handlers that were still running when this member stopped. Undefined until it
+   * stops.
+   *
+   * After the stop, only handlers in this list count as zombies. That way, handlers started by a
+   * later `consumer.run()` are not mistaken for zombies.
    */
   private abandonedHandlers: Promise<void>[] | undefined;
 
@@ -128,9 +130,8 @@ export abstract class GroupOwnership<Session extends ActiveSession>
   ): Promise<void>;
 
   /**
-   * Registers this group session with the client's open transactions. If a transaction processes
-   * records from this session, it uses the session to check whether a rebalance has since revoked
-   * their partition.
+   * Adds this group session to each of the client's open transactions. A transaction uses the
+   * session to detect that a rebalance has revoked a partition whose records it is processing.
    */
   protected addToTransactions(session: MemberSession): void {
     for (const history of this.context.client.members.histories) history.set(session, this);
@@ -151,10 +152,10 @@ export abstract class GroupOwnership<Session extends ActiveSession>
 
   protected async leave(): Promise<void> {
     await this.endSession();
-    // Keep this member in `running` until its message handlers finish, because a handler might
-    // still send offsets to a transaction. The transaction looks in `running` for the member that
-    // owns those offsets. If it found none, it would commit them without a membership check, even
-    // though another member may own the partition by then.
+    // Keep this member registered in `running` until its message handlers finish. Suppose that a
+    // handler sends offsets to a transaction after the member has left. If the transaction could
+    // not find the member in `running`, it would skip the membership check. It could then commit
+    // offsets for a partition that another member owns.
     this.abandonedHandlers = this.host.runningHandlers();
     const { running } = this.context.client.members;
     void Promise.all(this.abandonedHandlers).then(() => running.delete(this));

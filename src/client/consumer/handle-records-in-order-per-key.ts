@@ -19,7 +19,10 @@ import type { Worker, WorkerOptions } from './partition-worker.ts';
 export interface RecordHandler {
   /** Calls the application's handler for one record, and rejects if the handler fails. */
   handle(message: KafkaMessage, worker: RecordWorker): Promise<void>;
-  /** Milliseconds until the record may be handled. Infinity means until `wake` is called. */
+  /**
+   * Returns how many milliseconds the worker must wait before it handles this record. Infinity
+   * means that the wait has no known end, so the worker must check again later.
+   */
   delayMs(message: KafkaMessage, tp: TopicPartition): number;
   /**
    * Called after each handler call. If an automatic offset commit is due, starts the commit and
@@ -68,7 +71,10 @@ interface HandlerCall {
    * again.
    */
   isForNothing?: boolean;
-  /** Notifies the partition's current worker when the call ends. */
+  /**
+   * Called when the handler call ends. If the partition is revoked and assigned again during the
+   * call, the new `RecordWorker` sets this callback to wait for the result.
+   */
   ended: (() => void) | undefined;
 }
 
@@ -129,9 +135,11 @@ export class RecordWorker implements Worker {
   private seekTo: FeedStart | undefined;
   private isStopped = false;
   /**
-   * True while the whole partition is paused until a handler from before the last rebalance
-   * finishes. This happens if the worker does not know that handler's record, and so cannot block
-   * just one key.
+   * True while the whole partition is paused, waiting for handlers that started before the last
+   * rebalance.
+   *
+   * Normally, only records with the same keys wait for such handlers. The whole partition has to
+   * wait if this worker does not know which records they are processing.
    */
   private isHeld = false;
   private readonly knowsHandlerCalls: boolean;
@@ -172,9 +180,11 @@ export class RecordWorker implements Worker {
   }
 
   /**
-   * Pauses the partition until `until` settles, which happens when the handlers from before the
-   * last rebalance have finished. If this worker knows which records those handlers are processing,
-   * no pause is needed, because it can hold back just the records with the same keys.
+   * Pauses the partition while handlers that started before the last rebalance are still running.
+   * The promise `until` settles when they have finished.
+   *
+   * The pause is skipped if this worker knows which records those handlers are processing. The
+   * worker then delays only the records that have the same keys.
    */
   hold(until: Promise<unknown>): void {
     if (this.knowsHandlerCalls) return;
@@ -300,8 +310,8 @@ export class RecordWorker implements Worker {
 
   private open(batch: KafkaBatch, taken: TakenBatches): void {
     const { from } = taken.batches[0]!;
-    // If the consumer's position was reset to the earliest or latest offset, the tracker of
-    // finished records (`records`) is outdated, so discard it.
+    // `this.records` tracks which records are finished. Discard it if the consumer's position has
+    // been reset to the earliest or latest offset, because it is then outdated.
     if (!this.options.positions.isFollowing(this.tp, this.records)) this.records = undefined;
     // A batch that starts before the offset already read means that the partition's log was
     // truncated and now contains different records. Rewind to the truncation point, or to the first

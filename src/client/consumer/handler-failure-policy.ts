@@ -27,8 +27,8 @@ export function reasonOf(thrown: unknown): string {
 const UNRECOVERABLE = new Set(['RangeError', 'ReferenceError', 'SyntaxError', 'TypeError']);
 
 /**
- * Returns the backoff before the handler's next attempt, or the error that stops the consumer if
- * there is to be no retry. `failures` counts consecutive failures, including this one.
+ * Returns the backoff in milliseconds if the handler should be retried. Otherwise, returns the
+ * error that stops the consumer. `failures` counts consecutive failures, including this one.
  */
 export function retryAfter(
   failure: unknown,

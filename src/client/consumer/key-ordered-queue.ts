@@ -8,7 +8,10 @@ interface Keyed {
 }
 
 export class KeyOrder<Job extends Keyed> {
-  /** The jobs that are ready to start, at most one per key, in descending offset order. */
+  /**
+   * The jobs that are ready to start, at most one per key. They are sorted by descending offset, so
+   * the next job to run is at the end.
+   */
   private startable: Job[] = [];
   /** For each key, the jobs that are waiting for an earlier job with the same key to finish. */
   private readonly behind = new Map<string, Job[]>();
@@ -50,7 +53,7 @@ export class KeyOrder<Job extends Keyed> {
     else this.putBack(next);
   }
 
-  /** Returns the job to the list of jobs that are ready to start. */
+  /** Inserts the job into the list of jobs that are ready to start, which is sorted by offset. */
   putBack(job: Job): void {
     const { startable } = this;
     let low = 0;

@@ -10,7 +10,10 @@ import type { Positions } from './processed-and-committed-offsets.ts';
 export interface CommitterOptions {
   readonly clock: Clock;
   readonly positions: Positions;
-  /** False if only the application commits. */
+  /**
+   * The consumer's `autoCommit` option. If false, offsets are committed only when the application
+   * asks for a commit.
+   */
   readonly isAutomatic: boolean;
   readonly intervalMs: number | undefined;
   readonly threshold: number | undefined;

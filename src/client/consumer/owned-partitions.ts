@@ -143,8 +143,8 @@ export class Consumption {
   }
 
   /**
-   * Returns false if consumption has stopped, in which case the caller applies the seek to the next
-   * assignment. A seek on a partition that this consumer does not own is ignored.
+   * Seeks in a partition. The seek is ignored if this consumer does not own the partition. Returns
+   * false if consumption has stopped. The caller must then apply the seek to the next assignment.
    */
   seek(tp: TopicPartition, start: FeedStart): boolean {
     if (this.isStopped) return false;

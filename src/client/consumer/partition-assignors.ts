@@ -1,4 +1,7 @@
-/** Decides which member of a group gets which partitions, and encodes it as Kafka's clients do. */
+/**
+ * Assigns partitions to the members of a consumer group. The assignments are encoded in the same
+ * format that Kafka's clients use.
+ */
 import type { Bytes } from '../types/bytes.ts';
 import type {
   Assignment,

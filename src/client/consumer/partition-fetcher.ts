@@ -178,8 +178,8 @@ export class PartitionFeed {
   }
 
   /**
-   * Takes back batches that `take` handed out. Records before `offset` are freed, and records from
-   * `offset` on will be delivered again.
+   * Returns unprocessed records to the buffer after a call to `take`. Records before `offset` have
+   * been processed, so they are freed. Records from `offset` on will be delivered again.
    */
   putBack({ log, batches }: TakenBatches, offset: number): void {
     const cutAt = Math.min(Infinity, ...this.cuts.slice(log));
@@ -273,11 +273,11 @@ export class PartitionFeed {
     this.retries = 0;
     this.topicId = start.topicId;
     this.highWatermark = start.highWatermark;
-    // A subscription to 'earliest' or 'latest' learns its actual offset only now. Setting `end` to
-    // that keyword tells the listener to move the consumer's position to that offset.
+    // If the subscription started at 'earliest' or 'latest', pass that keyword to the listener as
+    // `end`. The listener then moves the consumer's position to the actual start offset.
     //
-    // Leave `end` undefined while the application is still processing records from an earlier
-    // subscription. Otherwise the position would jump away from those records.
+    // Do not pass it while the application is still processing records from an earlier
+    // subscription, because the position must stay at those records.
     const end = typeof this.next === 'string' && this.usedRecords === 0 ? this.next : undefined;
     const lastEpoch = typeof this.next === 'string' ? undefined : this.next.lastEpoch;
     this.next =
@@ -285,8 +285,9 @@ export class PartitionFeed {
         ? { offset: start.startOffset }
         : { offset: start.startOffset, lastEpoch };
     this.listener.started(end, start.startOffset);
-    // A truncation discards buffered batches. Return their flow-control credit to the broker now,
-    // because there may be no later event that does so.
+    // If the log was truncated, `follow` discards buffered batches, which frees flow-control
+    // credit. Grant that credit to the broker now, because nothing else is guaranteed to trigger
+    // it.
     if (this.follow(start.continuity, link)) this.giveCredit();
   }
 
@@ -315,8 +316,9 @@ export class PartitionFeed {
   }
 
   /**
-   * Handles records lost to retention or truncation according to `gapPolicy`. Returns false if
-   * reading does not continue from the offset that the broker reported.
+   * Applies `gapPolicy` if records were lost to retention or truncation. Returns true if the
+   * current subscription can continue, and false if the policy has failed it or restarted it at the
+   * log end.
    */
   private follow(continuity: Continuity, link: FeedLink): boolean {
     if (continuity.kind === 'contiguous') return true;
@@ -386,9 +388,9 @@ export class PartitionFeed {
     const delayMs = this.options.backOffMs(this.retries);
     const timer = this.options.clock.setTimer(delayMs, () => this.subscribe(link));
     this.state = { kind: 'waiting', link, timer };
-    // Do not report a network error to the listener. It usually means that the client lost its
-    // connection, and the subscription resumes after the reconnect. The broker also returns this
-    // error if it loses its connection to the leader, and the retry above covers that case.
+    // Network errors are not reported to the listener, because the subscription recovers from them
+    // by itself. If the client lost its connection, the subscription resumes after the reconnect.
+    // If the broker lost its connection to the leader, the timer above retries.
     if (error.errorName !== 'NETWORK_EXCEPTION') this.listener.refused(error, sinceMs);
   }
 

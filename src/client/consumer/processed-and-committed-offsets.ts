@@ -25,16 +25,16 @@ interface Entry {
    */
   records: FinishedRecords | undefined;
   /**
-   * `note` is the metadata string of the last offset commit, which lists the records that had
-   * finished out of order.
+   * These two fields describe the last offset commit:
    *
-   * `noted` is how many records had finished in total (`records.count`) at the time of that commit.
+   * - `note` is the commit's metadata string. It lists the records that had finished out of order.
+   * - `noted` is the total number of records that had finished (`records.count`).
    */
   note: string;
   noted: number;
   /**
-   * The number of records that had finished processing when the latest offset commit was prepared.
-   * If that commit succeeds, this value is copied to `noted`.
+   * The value of `records.count` (the number of finished records) when the latest offset commit was
+   * prepared. It is kept here until that commit succeeds.
    */
   noting: number;
   /**
@@ -99,8 +99,9 @@ export class Positions {
   }
 
   /**
-   * Attaches `records` to the partition. It tracks which records the application has finished when
-   * they can finish out of order. From then on, it determines the offset to commit.
+   * Attaches a tracker (`records`) to a partition whose records can finish out of order. The
+   * tracker knows which records the application has finished. From then on, the offset to commit
+   * comes from the tracker.
    */
   follow(tp: TopicPartition, records: FinishedRecords): void {
     const entry = this.entries.get(tp);
@@ -108,9 +109,8 @@ export class Positions {
   }
 
   /**
-   * True if `records` is still attached to this partition. `records` tracks which records the
-   * application has finished processing. It is detached when the consumer resets to the earliest or
-   * latest offset.
+   * True if `records` is still the tracker of finished records for this partition. The tracker is
+   * discarded when the consumer resets to the earliest or latest offset.
    */
   isFollowing(tp: TopicPartition, records: FinishedRecords | undefined): boolean {
     return this.entries.get(tp)?.records === records;

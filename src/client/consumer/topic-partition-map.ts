@@ -44,7 +44,10 @@ export class PartitionMap<Value> {
   }
 }
 
-/** The partition is a number, so the first slash is an unambiguous separator for any topic name. */
+/**
+ * Returns the map key for a partition. The partition number comes first, so the key is unambiguous
+ * even if the topic name contains a slash.
+ */
 function keyOf({ topic, partition }: TopicPartition): string {
   return `${partition}/${topic}`;
 }

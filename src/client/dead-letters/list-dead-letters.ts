@@ -144,8 +144,9 @@ export function fingerprintOf({ key, value }: RecordView): string {
 }
 
 /**
- * Merges duplicate dead letters. They are compared by content as well as by id, because a
- * re-created topic has different records at the same offsets.
+ * Merges duplicate dead letters. A dead letter's id is the topic, partition and offset of the
+ * original record. A re-created topic reuses those offsets for different records, so two dead
+ * letters count as duplicates only if their contents match too.
  */
 function withoutRepeats(all: Iterable<Found>): DeadLetter[] {
   const firsts = new Map<string, Found>();

@@ -114,9 +114,11 @@ export async function* discard(
 }
 
 /**
- * Splits the dead letters into chunks that are processed one at a time. All letters in a chunk have
- * the same source partition and the same dead-letter partition. So if one partition rejects a
- * write, the retry cannot create duplicates in other partitions.
+ * Splits the dead letters into chunks that are processed one at a time. All dead letters in a chunk
+ * have the same source partition and the same dead-letter partition.
+ *
+ * Suppose that a chunk covered two partitions, and only one of them accepted its write. Repeating
+ * the chunk would then write duplicates to that partition.
  */
 function* stepsOf(letters: readonly DeadLetter[]): Generator<DeadLetter[], void, undefined> {
   const byPartitions = new Map<string, DeadLetter[]>();

@@ -1,10 +1,13 @@
 /**
- * Opens a WebSocket to the first of several URLs that responds. The URLs are tried in order,
- * without waiting long for a silent one.
+ * Opens a WebSocket to the first of several URLs that responds. The URLs are tried in order. If one
+ * does not respond quickly, the next one is tried in parallel.
  */
 import type { StandardWebSocket } from '../browser/browser-socket.ts';
 
-/** Starts a connection attempt with the subprotocol already set. */
+/**
+ * Creates a WebSocket that starts connecting to `url`. The implementation must set the WebSocket
+ * subprotocol.
+ */
 export type OpenSocket = (url: string) => StandardWebSocket;
 
 /**

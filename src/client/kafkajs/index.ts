@@ -37,8 +37,8 @@ function openSocket(url: string, ssl: object | undefined): StandardWebSocket {
     perMessageDeflate: false,
     handshakeTimeout: HANDSHAKE_MS_MAX,
     closeTimeout: CLOSE_MS_MAX,
-    // WebSocket masking only protects proxies from browser scripts, so use an all-zero mask, which
-    // costs no CPU time.
+    // Use an all-zero WebSocket mask, which costs no CPU time. A random mask is not needed here,
+    // because its only purpose is to protect proxies from scripts that run in a browser.
     generateMask: (mask: Buffer) => mask.fill(0),
   };
   const socket = new WebSocket(url, KAFKA_SUBPROTOCOL, options);

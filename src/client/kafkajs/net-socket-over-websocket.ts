@@ -34,7 +34,7 @@ export interface SocketEvents {
   close: [hadError: boolean];
 }
 
-/** An error with a code such as those of net.Socket. */
+/** An error that has a `code` property, like the errors that net.Socket emits. */
 export class SocketError extends Error {
   override readonly name = 'SocketError';
   readonly code: 'ECONNREFUSED' | 'ECONNRESET' | 'EPROTO' | 'EPIPE';
@@ -203,7 +203,7 @@ export class KafkaSocket {
     this.over();
   }
 
-  /** Ends the connection from this side. */
+  /** Closes the connection from the client's side. */
   private finish(): this {
     if (this.isEnded) return this;
     if (this.socket !== undefined) {

@@ -1,4 +1,4 @@
-/** The SASL mechanisms, selected by the credentials that the application provides. */
+/** Chooses the SASL mechanism that matches the credentials that the application provides. */
 import type { LoginOptions } from '../types/authentication-options.ts';
 import { refused, type Messages } from './sasl-exchange.ts';
 import { scram } from './scram.ts';

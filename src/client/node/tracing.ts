@@ -69,7 +69,10 @@ function copyOf<Options extends object>(options: Options, changes?: Partial<Opti
   );
 }
 
-/** Malformed arguments bypass tracing, so that the producer rejects them with its own errors. */
+/**
+ * True if `record.messages` is an array with no missing elements. Calls that fail this check are
+ * not traced, so that the producer can reject them with its own validation error.
+ */
 function hasMessages(record: { readonly messages?: unknown } | undefined): boolean {
   return Array.isArray(record?.messages) && !record.messages.some((message) => !message);
 }

@@ -13,7 +13,10 @@ import { describeFailure } from './describe-connection-error.ts';
 import { MessageReader } from './websocket-message-reader.ts';
 
 export const HANDSHAKE_MS_MAX = 5000;
-/** How long closing a connection waits for the broker, which may be frozen. */
+/**
+ * How long to wait for the broker to complete the WebSocket closing handshake. A frozen broker
+ * would never respond.
+ */
 export const CLOSE_MS_MAX = 2000;
 /**
  * The frame limit is high because a fetch always returns at least one whole batch, and topics may
@@ -56,8 +59,9 @@ function openWebSocket(
       handshakeTimeout: HANDSHAKE_MS_MAX,
       closeTimeout: CLOSE_MS_MAX,
       maxPayload: FRAME_BYTES_MAX,
-      // WebSocket masking only protects proxies from browser scripts, so use an all-zero mask,
-      // which costs no CPU time: 1,571 MB/s instead of 209 MB/s.
+      // Use an all-zero WebSocket mask, which costs no CPU time. This raises throughput from 209
+      // MB/s to 1,571 MB/s. A random mask is not needed here, because its only purpose is to
+      // protect proxies from scripts that run in a browser.
       generateMask: (mask: Buffer) => mask.fill(0),
     };
     const socket = new WebSocket(url, SUBPROTOCOL, options);

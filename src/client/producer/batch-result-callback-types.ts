@@ -16,16 +16,16 @@ export type Outcome =
  */
 export interface SliceOwner {
   /**
-   * Called before the owner's records for `partition` are added to batches. Returns the object that
-   * will hold the result for that partition.
+   * Called before the caller's records for `partition` are added to batches. Returns the
+   * `RecordMetadata` object that will hold the result for that partition.
    *
-   * This object becomes the `metadata` of the first slice. If the records span several batches, the
-   * later slices have no `metadata`.
+   * If the records are split across several batches, only the `BatchSlice` for the first batch gets
+   * this object as its `metadata`.
    */
   addPartition(partition: number): RecordMetadata | undefined;
   /**
-   * Called each time the caller's records go into another batch, so that the caller knows how many
-   * `settle` calls to expect.
+   * Called once for each batch that receives some of this caller's records. The caller can count
+   * these calls to know how many `settle` calls to expect.
    */
   sliceAdded(): void;
   settle(part: BatchSlice, outcome: Outcome): void;

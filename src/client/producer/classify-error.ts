@@ -30,11 +30,11 @@ export function isSequenceError(error: Error): boolean {
 }
 
 /**
- * True if the error shows that the producer's previous batch was lost. This can happen with acks=1,
- * when a leader acknowledges a batch and then dies before replicating it.
+ * True if the broker rejected this batch because the producer's previous batch was lost. With
+ * acks=1, that happens when a leader acknowledges a batch and dies before replicating it.
  *
- * The caller can then safely resend the rejected batch. No earlier attempt of it can be in the log,
- * because a batch is never written without the batch before it.
+ * The broker writes batches only in sequence, so the rejected batch cannot be in the log either.
+ * Resending it cannot create a duplicate.
  */
 export function isPreviousBatchLost(error: Error, acks: Acks): boolean {
   return acks === 1 && typeOf(error) === 'OUT_OF_ORDER_SEQUENCE_NUMBER';

@@ -257,8 +257,8 @@ export class PartitionQueue {
   }
 
   /**
-   * Resends failed batches, and sends those that waited for a connection, a producer id or
-   * compression.
+   * Resends the failed batches. Also sends the batches that could not be sent right away, because
+   * they needed a connection, a producer id or compression first.
    */
   private async work(): Promise<void> {
     this.state = 'working';
@@ -301,8 +301,9 @@ export class PartitionQueue {
   }
 
   /**
-   * Waits for the retry backoff, a connection, a producer id and compression, as needed. A failure
-   * is recorded on the first batch.
+   * Gets the batches ready to send, and returns the connection to send them on. As needed, it waits
+   * for the retry backoff, connects, obtains a producer id and compresses the batches. If any step
+   * fails, it stores the error in the first batch and returns undefined.
    */
   private async prepare(batches: readonly OutboxBatch[]): Promise<FlotillaConnection | undefined> {
     const first = batches[0]!;
@@ -377,9 +378,10 @@ export class PartitionQueue {
       const last = mayHaveBeenWritten ? outcomeUnknown(error) : error;
       head.refuse(new KafkaJSNumberOfRetriesExceeded(last, facts));
     } else if (head.options.transaction) {
-      // In a transaction, fail the batch if its producer epoch is stale. After an out-of-order
-      // sequence error, resend the batch unchanged, because it might simply have arrived before the
-      // previous batch.
+      // In a transaction, the producer cannot start a new epoch by itself, so
+      // INVALID_PRODUCER_EPOCH fails the batch. After any other error, the batch stays queued and
+      // is resent unchanged. That includes an out-of-order sequence error, because the batch might
+      // simply have overtaken the previous one.
       if (classify.typeOf(error) === 'INVALID_PRODUCER_EPOCH') head.refuse(error);
     } else if (
       isSequence &&
@@ -388,8 +390,8 @@ export class PartitionQueue {
     ) {
       head.refuse(outcomeUnknown(error));
     } else if (isSequence) {
-      // INVALID_PRODUCER_EPOCH means that the broker no longer has state for this producer and did
-      // not write the batch.
+      // After INVALID_PRODUCER_EPOCH, start over with a new producer id, because the broker has no
+      // state for this producer anymore. After any other sequence error, a new epoch is enough.
       if (classify.typeOf(error) === 'INVALID_PRODUCER_EPOCH') this.sequencer.startNewProducer();
       else this.sequencer.startNewEpoch();
       for (const batch of this.sent) this.startAgain(batch);
@@ -428,13 +430,14 @@ export class PartitionQueue {
   }
 
   /**
-   * Prepares the remaining batches of a transaction to be resent, after the batch `dropped` was
-   * removed from the queue.
+   * Prepares a transaction's remaining batches to be resent, after the broker rejected the batch
+   * `dropped`.
    *
-   * If `dropped` was split, the smaller batches reuse its sequence numbers, so the transaction can
-   * continue. Otherwise, `dropped` leaves a gap in the sequence numbers. Restarting the sequence
-   * would take a new producer id, which is not possible within a transaction, so the remaining
-   * batches will fail.
+   * If `dropped` was split into smaller batches, they reuse its sequence numbers, and the
+   * transaction continues.
+   *
+   * Otherwise, `dropped` leaves a gap in the sequence numbers, so the producer id is discarded. A
+   * transaction cannot switch to a new producer id, so the remaining batches will fail.
    */
   private continueInTransaction(dropped: OutboxBatch, wasSplit: boolean): void {
     if (wasSplit) this.sequencer.rewindTo(dropped);

@@ -45,7 +45,7 @@ function legacyPartitioner(random: Random): Partitioner {
   return partitionerOf(legacyMurmur2, random);
 }
 
-/** kafkajs's `Partitioners`. */
+/** Creates the equivalent of the `Partitioners` object that kafkajs exports. */
 export function createPartitioners(random: Random): {
   DefaultPartitioner: ICustomPartitioner;
   LegacyPartitioner: ICustomPartitioner;

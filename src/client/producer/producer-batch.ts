@@ -82,9 +82,8 @@ export class OutboxBatch {
     this.openedAt = openedAt;
     this.timedFrom = openedAt;
     this.bytesMax = bytesMax;
-    // Compressed batches do not use the pool of reusable buffers. A buffer returns to the pool only
-    // when the response arrives, and a compressed batch stops needing its uncompressed buffer long
-    // before that.
+    // Only uncompressed batches use the buffer pool. A pooled buffer is held until the response
+    // arrives, but a compressed batch needs its buffer only until the records have been compressed.
     this.spares = options.compression === 0 ? spares : undefined;
     const allocate = (bytes: number): Uint8Array =>
       (this.buffer = this.spares?.take(bytes)) ?? new Uint8Array(bytes);

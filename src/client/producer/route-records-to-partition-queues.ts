@@ -82,8 +82,8 @@ export class RecordSender {
    * Creates a sender for one transaction. The new sender shares this sender's buffer, but starts
    * its sequence numbers at 0.
    *
-   * `writes` is a callback that tells the caller that the transaction has started writing. It is
-   * called before the first batch is sent to each partition.
+   * The sender calls the `writes` callback before it sends the first batch to each partition. This
+   * notifies the caller that the transaction has started writing.
    */
   inEpoch(identity: ProducerIdentity, writes: () => void): RecordSender {
     const { cluster, settings, partitioner, buffer } = this;
@@ -147,8 +147,8 @@ export class RecordSender {
   }
 
   /**
-   * Accepts records again after `close`. If the sender is already open, the abort controller is
-   * kept, because waiting sends are listening to its signal.
+   * Accepts records again after `close`. Does nothing if already open, because waiting sends are
+   * still listening to the current abort signal.
    */
   open(): void {
     if (this.lifetime.signal.aborted) this.lifetime = new AbortController();

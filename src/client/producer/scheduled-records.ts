@@ -2,8 +2,9 @@
  * Implements `producer.schedule` and `producer.cancelScheduled`. A browser loads this file only
  * when one of them is called.
  *
- * The producer passes in the functions that both files use. If this file imported them, the bundler
- * would move them into separate chunks, which would make the browser's initial download larger.
+ * This file needs some functions that the producer uses too, and receives them as arguments. If it
+ * imported them, the bundler would split them into separate shared chunks, which would make the
+ * browser's initial download larger.
  */
 import type { durationMsOf } from '../../model/duration.ts';
 import { guarded } from '../../protocol/client-frame.ts';

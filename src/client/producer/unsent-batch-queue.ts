@@ -88,9 +88,9 @@ export class BatchQueue {
   shift(): OutboxBatch | undefined {
     const batch = this.batches.shift();
     const { sizeBytes = 0, bytesMax = 0 } = batch ?? {};
-    // Store this batch's size in `lastBytes`, which is used to size the next batch's buffer.
-    // However, the first batches of a burst have a reduced size limit (see `open`). If such a batch
-    // is more than half full, it must not lower `lastBytes`, or the next buffer would be too small.
+    // The next batch's buffer is sized from `lastBytes`. The first batches of a burst have a
+    // reduced size limit (see `open`), so they can be small even under heavy load. If such a batch
+    // is more than half full, do not let it lower `lastBytes`.
     const wasCutShort = bytesMax < this.batchBytesMax && sizeBytes * 2 > bytesMax;
     if (!wasCutShort || sizeBytes > this.lastBytes) this.lastBytes = sizeBytes;
     if (this.batches.length === 0) this.isFlushing = false;

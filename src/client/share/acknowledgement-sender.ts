@@ -29,9 +29,12 @@ export interface Entry {
   readonly offset: number;
   readonly disposition: Disposition;
   /**
-   * The sequence number of one of the worker's fetch requests. If it is set, the broker does not
-   * apply the acknowledgement to a record that a later fetch delivered. Without this check, a
-   * delayed release or reject could affect a redelivery of the record.
+   * If set, the broker ignores this acknowledgement for a record that was delivered by a fetch with
+   * a higher sequence number.
+   *
+   * Suppose that the worker releases a record from fetch 5, and the release is delayed. Meanwhile,
+   * fetch 6 delivers the record again. With `upToFetch` set to 5, the late release does not affect
+   * the new delivery.
    */
   readonly upToFetch: number | undefined;
   /** When the lock expires, on the monotonic clock. */
@@ -64,9 +67,9 @@ export class Acknowledgements {
   private isClosed = false;
 
   /**
-   * The worker stops fetching while too many acknowledgements are pending (see `backlog`).
-   * Acknowledgements for a partition without a leader do not count. So when a partition turns out
-   * to have no leader, `onBacklogReduced` tells the worker that it might be able to fetch again.
+   * `onBacklogReduced` tells the worker that it might be able to fetch again. It is called when a
+   * partition turns out to have no leader, because that partition's acknowledgements then stop
+   * counting toward `backlog`.
    */
   constructor(context: MemberContext, onBacklogReduced: () => void) {
     this.context = context;
@@ -183,9 +186,9 @@ export class Acknowledgements {
     if (entry.disposition.type !== 'renew') return;
     const { cluster, platform } = this.context;
     const about = keyOf(entry.partition);
-    // If the renewal failed, measure the outage from the arrival of the response. Including the
-    // time that the request was in flight could make an ordinary leader failover look like a long
-    // outage, and the client would switch brokers needlessly.
+    // If the renewal failed, report the outage as starting now, not when the request was sent.
+    // Otherwise, an ordinary leader failover could look like a long outage, and the client would
+    // switch brokers needlessly.
     const startedMs = platform.clock.monotonic();
     if (problem === undefined || !ERRORS[problem.name].retriable) cluster.pushed(about);
     else cluster.refused(new BrokerError(problem.name, problem.message), { startedMs, about });

@@ -22,12 +22,12 @@ const GAP: Disposition = { type: 'gap' };
 const RENEW: Disposition = { type: 'renew' };
 const RENEW_EVERY_MS = 1000;
 /**
- * How long a lock renewal can remain unconfirmed before the job is aborted. The broker releases the
- * lock `LOCK_GRACE_MS` after the connection is lost, and the job must have stopped by then.
+ * How long a lock renewal can remain unconfirmed before the job is aborted. The job must stop
+ * before the broker releases the lock, which happens `LOCK_GRACE_MS` after the connection is lost.
  *
- * Three renewal intervals are subtracted. The first allows for a connection that was lost before
- * the renewal was sent. The second allows for the delay in noticing the timeout. The third is a
- * safety margin.
+ * The limit is three seconds shorter than that. The connection might have been lost a second before
+ * the renewal was sent. Noticing the timeout can take another second. The last second is a safety
+ * margin.
  */
 const UNRENEWED_MS_MAX = LOCK_GRACE_MS - 3 * RENEW_EVERY_MS;
 /**
@@ -52,9 +52,11 @@ interface Held {
   /** The number of the last fetch that delivered the record. */
   fetchNumber: number;
   /**
-   * Whether the periodic lock renewal includes this record. A record that might have crashed
-   * earlier workers is excluded until its handler is about to start. The broker takes the first
-   * renewal of such a record as the start of its last delivery attempt.
+   * True if the periodic lock renewal includes this record.
+   *
+   * It starts as false for a record that is suspected of crashing earlier workers. The broker
+   * counts such a record's last delivery attempt when the lock is first renewed, so that renewal
+   * must wait until the handler is about to start.
    */
   isRenewable: boolean;
   /**
@@ -69,11 +71,11 @@ export class AcquiredRecords {
   private readonly host: DeliveryHost;
   private readonly acknowledgements: Acknowledgements;
   /**
-   * `returns` is the queue for releasing records that no handler has started, and `renewals` is the
-   * queue for renewing locks.
+   * `returns` queues the releases of records that no handler has started on. `renewals` queues lock
+   * renewals.
    *
-   * Neither kind of request needs the coordinator. They have their own queues because the
-   * `acknowledgements` queue is blocked while the coordinator is unavailable.
+   * The `acknowledgements` queue is blocked while the coordinator is unavailable. These two kinds
+   * of request do not need the coordinator, so they have separate queues.
    */
   private readonly returns: Acknowledgements;
   private readonly renewals: Acknowledgements;
@@ -159,8 +161,8 @@ export class AcquiredRecords {
       const key = `${keyOf(place)}/${offset}`;
       const known = this.held.get(key);
       if (known !== undefined) {
-        // The leader lost track of this worker's lock, and delivered the same record again. A
-        // handler is already running for the record, so do not start a second one.
+        // This worker already holds the record. The leader has delivered it again because it lost
+        // track of the lock. Do not start a second handler for the same record.
         known.fetchNumber = fetchNumber;
         continue;
       }

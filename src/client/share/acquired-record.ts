@@ -28,7 +28,10 @@ interface Arrival extends TopicPartition {
   readonly isSuspect: boolean;
 }
 
-/** The worker operations that a delivery uses. */
+/**
+ * Lets a `Delivery` check whether the share consumer is stopping, and extend its own processing
+ * timeout.
+ */
 export interface DeliveryHost {
   isStopping(): boolean;
   extend(delivery: Delivery, ms: number): void;

@@ -27,9 +27,9 @@ import type { Receiver } from './deliver-records-to-application.ts';
  */
 const UNCONFIRMED_PER_SLOT = 8;
 /**
- * Each prefetched record raises the limit on pending acknowledgements by this number. For example,
- * prefetching 100 records raises the limit by 200: 100 for the records being handled, and 100 for
- * the previous records, whose acknowledgements are still being stored.
+ * The limit on pending acknowledgements grows by this number for each prefetched record. For
+ * example, prefetching 100 records adds 200: 100 for these records, and 100 for the previous ones,
+ * whose acknowledgements are still being stored.
  */
 const UNCONFIRMED_AHEAD = 2;
 /**
@@ -322,10 +322,11 @@ export class ShareRun {
 
   private accept({ deliveries, timeoutMs }: Fetched, wanted: number): void {
     this.timeoutMs = timeoutMs;
-    // A job that might have crashed earlier workers (`suspect`) must run alone. So if the worker
-    // already has such a job, release the newly fetched records. This can happen when two fetch
-    // responses arrive together: a late one from a closed connection, and one from the new
-    // connection.
+    // `suspect` is a job that might have crashed earlier workers, so it must run alone. While this
+    // worker has such a job, it releases any other records that it receives.
+    //
+    // For example, a late fetch response from a closed connection can arrive together with a
+    // response from the new connection.
     if (this.suspect) return deliveries.forEach((delivery) => delivery.putBack());
     if (deliveries[0]?.isSuspect) {
       this.suspect = { delivery: deliveries[0], isStarting: false };

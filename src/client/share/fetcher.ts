@@ -6,7 +6,10 @@ import { askShare } from './send-share-group-request.ts';
 import { lockMsOf, type MemberContext } from './consumer-settings-and-state.ts';
 
 const FETCH_BYTES_MAX = 8 * 1024 * 1024;
-/** A broker never acquires more than this many records per partition. */
+/**
+ * The maximum number of records that one fetch requests. It matches the broker's default upper
+ * limit on record locks per partition (`group.share.max.partition.max.record.locks`).
+ */
 const RECORDS_MAX = 10_000;
 const WAIT_MS_MAX = 5000;
 

@@ -1,6 +1,7 @@
 /**
- * Keeps a worker in its share group. The worker fetches from all partitions, so it needs no
- * assignment, and the group never waits for it.
+ * Keeps a share consumer (a "worker") in its share group by sending heartbeats. This consumer
+ * fetches from all partitions of its topics, so it does not need an assignment, and the group never
+ * has to wait for it.
  */
 import type { Timer } from '../../platform/clock.ts';
 import type { Permits, PermitsWanted } from '../../api/share/sliding-window-rate-limit.ts';

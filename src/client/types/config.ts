@@ -130,8 +130,8 @@ export interface Logger {
 }
 
 /**
- * Flotilla extension: the signal cancels the wait. A request that was already sent may still take
- * effect.
+ * A Flotilla extension that lets the caller stop waiting for a call by aborting `signal`. A request
+ * that was already sent might still take effect.
  */
 export interface Abortable {
   signal?: AbortSignal;

@@ -18,9 +18,9 @@ export interface ConsumerConfig {
    */
   groupId?: string;
   /**
-   * With `'consumer'`, the brokers assign partitions, and a rebalance stops only those that move.
-   * The consumer falls back to `'classic'` if `partitionAssigners` is set, or if the brokers or the
-   * group do not support the new protocol.
+   * The group protocol. With `'consumer'` (KIP-848), the brokers assign the partitions, and a
+   * rebalance pauses only the partitions that move. The consumer falls back to `'classic'` if
+   * `partitionAssigners` is set, or if the brokers or the group do not support KIP-848.
    * @default 'classic'
    */
   groupProtocol?: 'consumer' | 'classic';
@@ -369,12 +369,12 @@ export interface ConsumerPayloads extends ClientPayloadsOf<'consumer'> {
      *
      * 'gap': retention deleted the records in [from, to).
      *
-     * 'truncated': the consumer has already read records at or after `from`, but they are no longer
-     * in the log.
+     * 'truncated': the log was truncated at `from`, which removed records that the consumer had
+     * already read.
      *
      * 'out-of-range': the log ends before `from`.
      *
-     * The last two happen when the topic was deleted and re-created.
+     * Deleting and re-creating a topic can cause 'truncated' or 'out-of-range'.
      */
     kind: 'gap' | 'truncated' | 'out-of-range';
     from: string;

@@ -33,7 +33,10 @@ export type RequestQueueSizeEvent = InstrumentationEvent<{
   queueSize: number;
 }>;
 
-/** The events that producers, consumers and admins have in common, by kafkajs's names. */
+/**
+ * The events that producers, consumers and admin clients have in common. The names are the same as
+ * in kafkajs.
+ */
 export interface ClientEventsOf<Namespace extends string> {
   CONNECT: `${Namespace}.connect`;
   DISCONNECT: `${Namespace}.disconnect`;

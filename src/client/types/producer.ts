@@ -244,8 +244,8 @@ export interface Producer extends Sender {
   logger(): Logger;
 
   /**
-   * Flotilla extension: the brokers append the messages to the topic when they are due. Resolves
-   * with their ids once they are stored.
+   * Flotilla extension: schedules messages to be appended to the topic at a later time. Resolves
+   * with the message ids as soon as the brokers have stored the messages for later delivery.
    */
   schedule(record: ScheduleRecord): Promise<{ ids: string[] }>;
   /**

@@ -5,7 +5,7 @@
 export interface TLSOptions {
   /** The authorities (CAs) to trust, as PEM, instead of those that Node trusts. */
   ca?: PEM | readonly PEM[] | undefined;
-  /** The certificate of this client and its key, as PEM. */
+  /** The client's certificate, in PEM format. Its private key goes in `key`. */
   cert?: PEM | undefined;
   key?: PEM | undefined;
   passphrase?: string | undefined;

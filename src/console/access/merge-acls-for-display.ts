@@ -26,8 +26,8 @@ export function aclsOf({ operations, ...rest }: Rule): Acl[] {
 }
 
 /**
- * Formats a rule, such as `read, write topic orders` or, for a deny rule, `not delete topics
- * orders-...`.
+ * Formats a rule as text, such as `read, write topic orders`. A deny rule starts with "not", as in
+ * `not delete topic orders`.
  */
 export function ruleText(rule: Rule): string {
   const { permission, host } = rule;

@@ -1,6 +1,6 @@
 /**
- * The user's cluster-level permissions. Topic and group permissions are in the `allowed` field of
- * their views.
+ * Loads the user's cluster-level permissions. The permissions for a topic or group come with the
+ * API response for that topic or group, in its `allowed` field.
  */
 import { useView } from './use-api-subscription.ts';
 

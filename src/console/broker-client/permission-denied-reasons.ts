@@ -16,8 +16,9 @@ const READ_ONLY: BlockedReason = {
 const CUT_OFF: BlockedReason = { text: 'The console is not connected to a broker.' };
 
 /**
- * `allowed` lists the operations that the user may perform on the target, or is undefined while
- * that is unknown.
+ * Returns why the user cannot perform the operation, or undefined if nothing is known to prevent
+ * it. `allowed` lists the user's permitted operations on the target, and is undefined until they
+ * are known.
  */
 export function blockedReason(
   operation: string,

@@ -52,7 +52,10 @@ export function BrokerSettings({ nodeId }: { readonly nodeId: string }) {
   );
 }
 
-/** Also searches the documentation, so that users can find a setting without knowing its name. */
+/**
+ * Returns the settings that match every word of the filter. It searches the name, value and
+ * documentation, so that users can find a setting without knowing its name.
+ */
 function matching(settings: readonly Setting[], filter: string): readonly Setting[] {
   const words = filter.toLowerCase().split(/\s+/).filter(Boolean);
   return settings.filter(({ name, value, documentation }) => {

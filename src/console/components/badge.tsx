@@ -1,6 +1,9 @@
 import type { ComponentChildren } from 'preact';
 
-/** `good`, `wait` and `bad` also have a symbol, so that they do not rely on color alone. */
+/**
+ * The color of a badge. The tones `good`, `wait` and `bad` add a symbol, so that users can tell
+ * them apart without seeing color.
+ */
 export type Tone = 'plain' | 'accent' | 'good' | 'wait' | 'bad';
 
 const SIGNS: Readonly<Record<Tone, string>> = {

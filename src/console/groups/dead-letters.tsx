@@ -28,7 +28,10 @@ import { href } from '../router.ts';
 import { count } from '../format-values.ts';
 import type { GroupView } from './response-types.ts';
 
-/** How many offsets to read from the end of each partition. The CLI command reads everything. */
+/**
+ * The page reads only this many offsets at the end of each partition. To list all dead letters, use
+ * `flotilla group dead-letters list`.
+ */
 const LAST_OFFSETS = 2000;
 const SHOWN_FIRST = 20;
 

@@ -78,8 +78,9 @@ interface Change {
 }
 
 /**
- * Paints the map once per update. While highlights fade, each animation frame only composites the
- * existing layers.
+ * Paints the map, and highlights the partitions that have changed. The map and the highlights are
+ * drawn once per update, on separate layers. To fade out the highlights, each animation frame only
+ * has to combine those layers.
  */
 class Painter {
   private readonly canvas: HTMLCanvasElement;

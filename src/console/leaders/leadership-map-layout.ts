@@ -37,8 +37,8 @@ const NAME_HEIGHT_PX = 14;
  */
 export const LABEL_PX = 16;
 /**
- * Topic labels are shown only if a broker's cells fit on one line. This is the smallest cell size
- * that the layout accepts in order to show the labels.
+ * The layout shrinks the cells down to this size if that makes each broker's cells fit on one line.
+ * A single line is preferred, because topic labels can be shown only then.
  */
 const LABELED_CELL_PX_MIN = 9;
 const GAP_PX = 8;

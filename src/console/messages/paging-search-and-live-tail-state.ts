@@ -64,7 +64,7 @@ export class Feed {
   private window: MessageWindow | undefined;
   private query: FeedQuery | undefined;
 
-  /** `connected`: resolves with an open connection as soon as there is one. */
+  /** `connected` is a function that waits for an open broker connection and returns it. */
   constructor(topic: string, connected: () => Promise<Source>) {
     installCodecs();
     this.source = (signal) => ({ topic, use: retryingSource(connected, signal) });

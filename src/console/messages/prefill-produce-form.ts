@@ -55,7 +55,10 @@ export function recordToResend(
   };
 }
 
-/** Compares after normalizing line endings, as form fields do. */
+/**
+ * True if the field's text is unchanged. A form field converts all line endings to LF, so the
+ * original text is converted in the same way before the comparison.
+ */
 function isSame(now: string, before: string): boolean {
   return now === before.replaceAll(/\r\n?/g, '\n');
 }

@@ -1,6 +1,6 @@
 /**
- * Builds a record from the produce form. Invalid input is reported before anything is sent, and
- * never guessed at.
+ * Builds a record from the produce form. Invalid input causes a validation error before anything is
+ * sent.
  */
 import type { RecordToSend } from '../../client/core.ts';
 import { partitionForKey } from '../../record/murmur2.ts';

@@ -23,7 +23,8 @@ export function Chart({
   const path = shown.map((value, at) => {
     if (value === undefined) return '';
     const point = `${SECONDS - shown.length + at},${(HEIGHT * (1 - value / top)).toFixed(1)}`;
-    // A segment of length zero makes an isolated value visible as a dot.
+    // Start each line with `h0`, which draws a line of length zero. A value that has a gap on both
+    // sides then appears as a dot.
     return shown[at - 1] === undefined ? `M${point}h0` : `L${point}`;
   });
   return (

@@ -1,6 +1,6 @@
 /**
- * `#/learn`: Raft scenarios, played by the same Raft core that the brokers run.
- * `?story=figure-8&at=312` opens one at a given tick.
+ * The Raft tutorial page at `#/learn`. It plays scenarios on the same Raft core that the brokers
+ * run. The query string can select a scenario and a tick, as in `?story=figure-8&at=312`.
  */
 import type { JSX } from 'preact';
 import '../raft-tutorial/learn.css';

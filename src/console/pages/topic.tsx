@@ -1,4 +1,4 @@
-/** `#/topics/NAME`: its records, partitions and settings. */
+/** The page at `#/topics/NAME`, which shows a topic's records, partitions and settings. */
 import { countOf } from '../../base/format-units.ts';
 import { Show } from '../components/loading-and-empty-states.tsx';
 import { Tabs } from '../components/tabs.tsx';

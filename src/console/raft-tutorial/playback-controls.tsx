@@ -4,9 +4,9 @@ import { Button } from '../components/button.tsx';
 import { SPEEDS, type Playback } from './playback-state.ts';
 
 /**
- * Some timelines grow while they play, which rescales the slider even while the user is dragging
- * it. To keep its scale fixed at first, the slider of such a timeline spans at least this many
- * seconds.
+ * The minimum number of seconds that the slider spans for a timeline that grows during playback.
+ * The slider rescales whenever its span grows, even during a drag, so this minimum keeps it steady
+ * at the start.
  */
 const SECONDS_MIN = 20;
 

@@ -29,8 +29,8 @@ export function usePlaying(playback: Playback): void {
 }
 
 /**
- * Debounces URL updates, which would be too frequent for the browser while the user drags the
- * timeline.
+ * How long the playback position must stay unchanged before the URL is updated. Without this delay,
+ * dragging the timeline would update the URL too often for the browser.
  */
 const REST_MS = 300;
 

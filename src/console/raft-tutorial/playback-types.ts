@@ -26,12 +26,14 @@ export interface LogEvent {
 export interface Timeline {
   /** The current end of the timeline. */
   readonly end: number;
-  /** True if the timeline keeps growing for as long as it plays. */
+  /** True if playback can still extend the timeline. Always false for a recorded run. */
   readonly isOpen: boolean;
-  /** Where the chapters begin, if there are any. */
+  /**
+   * The start time of each chapter of the tutorial scenario. Empty if the timeline has no chapters.
+   */
   readonly chapterStarts: readonly number[];
   readonly ticksPerSecond: number;
-  /** The clock text to display at this time. */
+  /** Formats `time` for display as a clock reading, such as "1.5 s". */
   clock(time: number): string;
   /** Extends the timeline to `to`, if it can grow. */
   extend(to: number): void;

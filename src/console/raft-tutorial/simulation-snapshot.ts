@@ -35,8 +35,8 @@ export function frameOf(world: World): Frame {
 }
 
 /**
- * Returns the diagram data at `time`, which may fall between this animation frame and the next.
- * Only the positions of messages are interpolated.
+ * Returns the data needed to draw the diagram at `time`, which can fall between two ticks. Messages
+ * are drawn at their interpolated positions. Everything else is drawn as it is in `frame`.
  */
 export function pictureAt(frame: Frame, time: number): RaftPicture {
   const { timers, flights, cuts } = frame;

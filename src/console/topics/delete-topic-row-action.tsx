@@ -5,8 +5,8 @@ import type { Contents } from './topic-record-count-and-size.ts';
 import { DeleteTopic } from './delete-topic.tsx';
 
 /**
- * A delete shortcut in the topic's row. The topic's page has the same action, which is also
- * reachable by keyboard.
+ * The Delete button in a row of the topic list. It is left out of the tab order, because keyboard
+ * users can delete the topic from the topic's own page.
  */
 export function DeleteFromList({
   name,

@@ -13,8 +13,9 @@ import { httpError, type HttpResponse } from './response-builders.ts';
 const FOR_EVER = 'public, max-age=31536000, immutable';
 
 /**
- * The page may only load from and connect to its own broker, and may not pass plain strings to DOM
- * APIs that could execute them.
+ * The page's Content Security Policy. It allows resources and connections only from the broker that
+ * served the page. It also requires Trusted Types, which keeps plain strings out of DOM APIs that
+ * could execute them.
  */
 const PAGE_POLICY = [
   "default-src 'none'",

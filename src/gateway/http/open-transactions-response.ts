@@ -1,6 +1,6 @@
 /**
- * The response of /v1/transactions: each open transaction, with advice and with whether this client
- * may abort it.
+ * Builds the response for /v1/transactions, which lists the open transactions. Each entry includes
+ * advice for the operator, and says whether this client is allowed to abort the transaction.
  */
 import type { TransactionView } from '../../api/views/open-transaction-response-types.ts';
 import { transactionalIdOf, type Access } from '../../broker/access-control/authorizer-types.ts';

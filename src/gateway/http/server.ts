@@ -71,8 +71,8 @@ export interface HttpListener extends Address {
 export interface HttpTls {
   readonly options: TlsOptions;
   /**
-   * Installs the certificate checks and renewal on the server. Called before the server accepts
-   * connections.
+   * Makes the server check client certificates, and use its own new certificate after a renewal.
+   * Called before the server accepts connections.
    */
   guard(server: TlsServer): void;
   /** The user that the client's certificate names. */
@@ -125,8 +125,8 @@ export interface HttpGatewayOptions {
   /** The host names that this broker advertises to clients. */
   readonly advertisedHosts?: readonly string[];
   /**
-   * A prefix such as `/flotilla` that a proxy may leave in the path. All paths also work without
-   * it.
+   * A URL path prefix such as `/flotilla`, for use behind a reverse proxy that does not strip it.
+   * The gateway accepts every path with or without the prefix.
    */
   readonly pathPrefix?: string;
   readonly serverVersion?: string;

@@ -27,7 +27,10 @@ export const CONFIG_SOURCES: Readonly<Record<AnyConfigEntry['source'], number>> 
   default: 5,
 };
 
-/** The settings that are lists in Kafka, to which a request can add values. */
+/**
+ * The configs that have the type LIST in Kafka. An IncrementalAlterConfigs request can append
+ * values to such a config.
+ */
 export const LISTS: ReadonlySet<string> = new Set([
   'cleanup.policy',
   'log.cleanup.policy',

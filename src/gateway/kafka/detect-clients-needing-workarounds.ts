@@ -26,12 +26,12 @@ export interface Workarounds {
    */
   readonly failsOnLeaderlessPartition?: true;
   /**
-   * Which brokers forward this client's Fetch, ListOffsets and DeleteRecords requests to the
-   * partition leader. With `always`, which kafkajs gets, every broker does.
+   * If set, a broker can forward this client's Fetch, ListOffsets and DeleteRecords requests to the
+   * partition leader. kafkajs gets `always`, which means that every broker forwards them.
    *
-   * `if-misdirected` is for other clients that might have been mistaken for kafkajs, and told that
-   * one broker leads all partitions (kafkajs-leader-change-workaround.ts). Only that broker
-   * forwards their requests.
+   * Some other clients can be mistaken for kafkajs. Their Metadata response then names one broker
+   * as the leader of all partitions (kafkajs-leader-change-workaround.ts). These clients get
+   * `if-misdirected`, which means that only the named broker forwards their requests.
    */
   readonly forwardsReads?: 'always' | 'if-misdirected';
   /**
@@ -61,12 +61,13 @@ export interface Workarounds {
    */
   readonly needsCoordinatorForwarding?: true;
   /**
-   * The client never retries an EndTxn, and fails permanently if its connection closes during one.
-   * So the broker must not mistake a valid EndTxn for a stale one.
+   * The client never retries an EndTxn, so the broker must never reject a valid one as stale. That
+   * rejection closes the connection, and the client then fails permanently.
    *
-   * That mistake is possible if the transaction coordinator moves to another broker and back,
-   * because the old connection still remembers an earlier transaction. So the broker closes the
-   * client's connection when the coordinator moves away (reject-stale-transaction-requests.ts).
+   * Suppose that the transaction coordinator moves to another broker and back. The client's old
+   * connection still remembers an earlier transaction, so its next EndTxn would look stale. To
+   * prevent this, the broker closes that connection when the coordinator moves away
+   * (reject-stale-transaction-requests.ts).
    */
   readonly neverRepeatsEndTxn?: true;
   /**
@@ -156,8 +157,8 @@ export const KAFKAJS_VERSIONS: Versions = {
 };
 
 /**
- * Requests that distinguish kafkajs from sarama. sarama also uses Metadata 6 when it is configured
- * for Kafka 2.0, but it then sends these requests in different versions than kafkajs does.
+ * The APIs whose request version shows whether a client is kafkajs or sarama. The Metadata version
+ * is not enough, because sarama uses v6 just like kafkajs when it is configured for Kafka 2.0.
  */
 const RULES_OUT_SARAMA: ReadonlySet<ApiName> = new Set<ApiName>([
   'ApiVersions',
@@ -270,15 +271,15 @@ function isSaramaBootstrap({ name, body }: KafkaRequest): boolean {
 }
 
 /**
- * True if this request might come from a client that uses Metadata v6, as kafkajs does. The guess
- * is based on the request's version.
+ * True if the request's version suggests a client that uses Metadata v6, as kafkajs does. This
+ * broker has to forward such a client's reads to the real leaders.
  *
- * Another broker might have mistaken such a client for kafkajs, and told it that this broker leads
- * every partition (kafkajs-leader-change-workaround.ts). The client then sends all its reads here,
- * so this broker has to forward them to the real leaders.
+ * The reason is that another broker might have mistaken the client for kafkajs. That broker would
+ * have named this one as the leader of every partition (kafkajs-leader-change-workaround.ts), so
+ * the client sends all its reads here.
  *
- * Current brokers make that mistake only if the client's first requests look like those of kafkajs.
- * Older brokers make it for every client that uses Metadata v6.
+ * Older brokers mistake every Metadata v6 client for kafkajs. Current brokers do so only if the
+ * client's first requests also look like those of kafkajs.
  */
 function mayFollowMetadata6({ name, version, body }: KafkaRequest): boolean {
   if (name === 'Fetch') {

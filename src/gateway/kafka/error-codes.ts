@@ -8,9 +8,9 @@ const SHOWN_CHARACTERS_MAX = 1000;
 type ErrorOverrides = Partial<Record<ErrorName, ErrorName>>;
 
 /**
- * Replaces errors that clients do not expect from a partition read or write with errors that make
- * them retry. The Java consumer does not handle LEADER_NOT_AVAILABLE here, and no client handles
- * THROTTLING_QUOTA_EXCEEDED.
+ * Error replacements for partition reads and writes. Clients do not expect the errors on the left,
+ * so they get a retriable error instead. The Java consumer does not handle LEADER_NOT_AVAILABLE in
+ * these responses, and no client handles THROTTLING_QUOTA_EXCEEDED.
  */
 const PARTITION_ERRORS: ErrorOverrides = {
   LEADER_NOT_AVAILABLE: 'NOT_LEADER_OR_FOLLOWER',
@@ -84,10 +84,12 @@ export function groupError(
 }
 
 /**
- * Maps the error of a heartbeat request. A broker can advertise the heartbeat API (`isAnnounced`)
- * before it has received the metadata that enables the API. A heartbeat then fails with
- * UNSUPPORTED_VERSION, which is fatal for clients. This function replaces that error with a
- * retriable one.
+ * Maps the error of a heartbeat request to a Kafka error. `isAnnounced` is true if this broker
+ * advertises the heartbeat API.
+ *
+ * A broker can advertise the API before it has received the metadata that enables it. A heartbeat
+ * then fails with UNSUPPORTED_VERSION, which is fatal for clients, so this function returns a
+ * retriable error in its place.
  */
 export function heartbeatError(error: unknown, isAnnounced: boolean): Rejection {
   const overrides: ErrorOverrides = isAnnounced
@@ -114,14 +116,21 @@ export function errorNamed({ name, message }: { name: string; message: string })
   return new BrokerError(isKnown ? (name as ErrorName) : 'UNKNOWN_SERVER_ERROR', message);
 }
 
-/** The error code and message for one entry of a group response. */
+/**
+ * Returns the Kafka error code and message for one topic or partition in the response to a group
+ * request.
+ */
 export function outcomeOf(
   error: Parameters<typeof errorNamed>[0] | undefined,
 ): Rejection | { readonly errorCode: number } {
   return error === undefined ? { errorCode: NO_ERROR } : groupError(errorNamed(error));
 }
 
-/** Maps the error through `overrides`, and then maps the result through `next`. */
+/**
+ * Converts a BrokerError to a Kafka error code and message. The error's name is translated twice:
+ * first with the `overrides` table, and then with the `next` table. A name that is not in a table
+ * stays unchanged.
+ */
 function refusalIn(
   overrides: ErrorOverrides,
   error: unknown,

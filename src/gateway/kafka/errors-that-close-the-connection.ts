@@ -3,7 +3,7 @@ import { CLOSE } from '../websocket-close-codes.ts';
 /** Thrown to close the connection when the protocol has no response for the situation. */
 export class Disconnect extends Error {
   override readonly name = 'Disconnect';
-  /** The close code for a client behind a WebSocket. */
+  /** The WebSocket close code to send if the client is connected over a WebSocket. */
   readonly code: number;
 
   constructor(message: string, code: number = CLOSE.policy) {

@@ -1,7 +1,8 @@
 /**
- * Limits the memory for fetched records: those being read, waiting to be sent, or read ahead. All
- * connections of a gateway share it. When it runs out, read-ahead data is dropped first. After
- * that, each fetch still gets a small minimum.
+ * Limits the memory that fetched records use, across all connections of a gateway. Records count
+ * while they are being read, while they wait to be sent, and while they are buffered as read-ahead.
+ * When the limit is reached, read-ahead data is dropped first. If that is not enough, each fetch
+ * gets only a small minimum number of bytes.
  */
 import type { ReadBudget } from '../../broker/non-forwarding-broker-api.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -14,8 +15,8 @@ export class ResponseMemory {
   private readonly bytesMax: number;
   private used = 0;
   /**
-   * Each callback frees one piece of read-ahead data that no fetch is waiting for. The oldest
-   * callback comes first.
+   * The callbacks that evict read-ahead data when memory runs short, oldest first. They cover only
+   * data that no fetch is waiting for.
    */
   private readonly spare = new Set<() => void>();
 

@@ -27,8 +27,8 @@ export interface ReadAheadModules {
   /** Lets consumers that read at the same offset share one long poll to the partition leader. */
   readonly fetches: Pick<SharedFetches, 'fetch'>;
   /**
-   * Checked again on each fetch, because the client may have lost permission to read buffered
-   * records.
+   * Returns true if the client is allowed to read the partition. Called on every fetch, because the
+   * client might have lost that permission since the records were buffered.
    */
   readonly mayRead: (tp: TopicPartition) => boolean;
   readonly clock: Clock;
@@ -274,11 +274,11 @@ export class ReadAhead {
   }
 
   /**
-   * Returns how long a long poll at the leader may wait.
+   * Returns the maximum wait time for a long poll to the leader.
    *
-   * A `read_committed` poll keeps waiting when the only new records belong to an open transaction.
-   * Until the poll returns, the consumer sees an outdated high watermark. So such a poll waits only
-   * about as long as the consumer's own fetch.
+   * A `read_committed` poll is limited to about the wait time of the consumer's own fetch. Records
+   * of an open transaction advance the high watermark without ending such a poll. With a longer
+   * wait, the consumer would keep seeing an outdated high watermark.
    */
   private pollMsOf({ tp }: Cursor): number {
     return tp.readUncommitted

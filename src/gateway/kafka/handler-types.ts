@@ -49,8 +49,8 @@ export interface CallContext {
   /** Returns the address that this client should use for a given broker. */
   readonly nodeOf: Naming;
   /**
-   * Forwards this connection's requests to the partition leaders, and retries writes after a leader
-   * change.
+   * The object through which a handler forwards this connection's requests to the partition
+   * leaders. It retries writes after a leader change.
    */
   readonly retried: RetriedRequests;
   readonly reads: ReadAhead;

@@ -14,7 +14,10 @@ import type { SessionConnection } from '../session-connection-type.ts';
 
 export interface ByteStreamLimits {
   readonly frameBytesMax: number;
-  /** A partly received frame must complete or make progress within this time. */
+  /**
+   * The receive timeout for an incomplete frame. It restarts if at least `PROGRESS_BYTES_MIN` bytes
+   * of the frame arrived during this time.
+   */
   readonly frameMsMax: number;
   /**
    * The memory budget for incoming frames, which is shared with the other Kafka client connections.

@@ -50,7 +50,10 @@ export class Relay {
     );
   }
 
-  /** Asks the other broker to finish the requests in flight and then close the tunnel. */
+  /**
+   * Asks the target broker to finish the client's in-flight requests and then close the relayed
+   * connection.
+   */
   drain(): void {
     this.tunnel.drain();
   }

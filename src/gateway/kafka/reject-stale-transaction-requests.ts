@@ -25,7 +25,7 @@ const COORDINATOR_CHECK_MS = 2000;
 
 interface ConnectionModules {
   readonly clock: Clock;
-  /** Closes the connection once its requests are answered. */
+  /** Closes the connection after the responses to its pending requests have been sent. */
   readonly drain: (reason: string) => void;
   /** The name of the user who is logged in. */
   readonly user: () => string;

@@ -99,8 +99,9 @@ function batchOfOne(
     baseSequence: NONE,
   });
   stampBatch(batch, Math.max(baseOffset, 0), leaderEpoch);
-  // The synthetic record precedes the fetch offset, so a fetch at offset 0 needs a base offset of
-  // -1. `stampBatch` rejects negative offsets, so write -1 directly into the header.
+  // The substitute batch starts one offset before the fetch offset, so its base offset is -1 for a
+  // fetch at offset 0. `stampBatch` rejects negative offsets, so write the -1 directly into the
+  // batch header.
   if (baseOffset < 0) batch.fill(0xff, 0, 8);
   return batch;
 }

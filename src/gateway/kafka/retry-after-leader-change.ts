@@ -60,8 +60,9 @@ export class RetriedRequests {
   }
 
   /**
-   * Passes the write to the broker synchronously, unless it has to wait behind an earlier write to
-   * the same partition that is being retried.
+   * Sends a write to the partition's leader. Normally the write is passed to the broker before this
+   * method returns. If an earlier write to the same partition is being retried, this write waits
+   * for it.
    */
   write(request: ProduceRequest): Promise<ProduceReceipt> {
     const name = showTopicPartition(request);

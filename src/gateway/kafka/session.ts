@@ -327,8 +327,9 @@ export class KafkaSession implements ConnectionHandlers {
   }
 
   /**
-   * An ApiVersions request in an unsupported version gets a response that lists the supported ones
-   * (KIP-511).
+   * Handles a request with an unsupported API key or version. For ApiVersions, the broker responds
+   * with the versions of that API that it supports (KIP-511). Any other such request closes the
+   * connection.
    */
   private handleUnknown({ key, version, correlationId }: UnknownRequest): void {
     if (key !== APIS.ApiVersions.key) {

@@ -32,7 +32,10 @@ export function keyOfPartition({ topicId, partition }: SessionPartition): string
 export interface ShareSession {
   readonly member: ShareMember;
   readonly partitions: ReadonlyMap<string, SessionPartition>;
-  /** Identifies the session in calls to the broker, and is aborted when the session ends. */
+  /**
+   * Aborted when the session ends. The signal is passed in calls to the broker, which also uses it
+   * to tell sessions apart.
+   */
   readonly signal: AbortSignal;
 }
 
@@ -92,8 +95,8 @@ export class ShareSessions {
   }
 
   /**
-   * Checks and advances the session epoch. After a request with `CLOSING_EPOCH`, the caller ends
-   * the session.
+   * Validates a request's session epoch, and advances the epoch that the session expects next. If
+   * `epoch` is `CLOSING_EPOCH`, the session is returned unchanged, and the caller must end it.
    */
   next(member: ShareMember, epoch: number): ShareSession {
     const entry = this.entries.get(memberKey(member));
@@ -106,8 +109,9 @@ export class ShareSessions {
   }
 
   /**
-   * Adds partitions to a share session and removes others. A partition that is in both lists is
-   * removed, because the client lists it as added only in order to acknowledge its last records.
+   * Updates the partitions of a share session. If a partition is in both `added` and `removed`, it
+   * is removed. A client lists a partition in both when it acknowledges the last records of a
+   * partition that it is dropping.
    */
   change(
     session: ShareSession,

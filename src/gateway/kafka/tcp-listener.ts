@@ -17,8 +17,8 @@ export interface KafkaGateway {
 export interface KafkaListener
   extends Address, Pick<KafkaClientRoute, 'authentication' | 'isEncrypted'> {
   /**
-   * Clients of this listener are given the addresses of the other brokers' listeners with the same
-   * name.
+   * The listener name. As in Kafka, a client that connects here is given each broker's address for
+   * the listener with this name.
    */
   readonly name?: string;
 }

@@ -46,8 +46,8 @@ export interface InFlightModules {
 
 /**
  * If a partition makes no progress for this long, its pending writes are marked as stuck and no
- * longer count against the in-flight limits. The time is longer than a leader election, because
- * writes wait in memory during an election.
+ * longer count against the in-flight limits. This must be longer than a leader election. Writes
+ * that are waiting for an election still hold memory, so they must still be counted.
  */
 const STUCK_MS = 1500;
 /**
@@ -179,10 +179,11 @@ export class InFlight {
       this.stuck += 1;
       this.frameBytes -= request.frameBytes;
     }
-    // Mark all stuck writes before freeing any of their memory. Freeing memory can synchronously
-    // resume other sessions. If those sessions use up the shared memory budget again, this
-    // session's `watch` runs in the middle of the loop below, and it must find every stuck write
-    // already marked.
+    // Free the memory in a separate loop, after all stuck writes have been marked.
+    //
+    // Freeing memory can synchronously resume other sessions. If they exhaust the shared memory
+    // budget again, this session's `watch` is called before this loop has finished. Any write that
+    // was not yet marked would then be tracked as an ordinary pending write.
     for (const request of stuck) this.free(request);
     if (stuck.length > 0) this.modules.relieved();
     if (this.isFull) this.watch();

@@ -59,17 +59,18 @@ export interface SubscriptionOutput {
 }
 
 /**
- * The subscriptions of a connection take turns to read, and this object represents one turn. Until
- * the turn is over, the connection reserves send buffer space for the records being read.
+ * One subscription's turn to read from its partition. The subscriptions of a connection read one
+ * after another. While a turn lasts, the connection reserves space in its send buffer for the
+ * records that the read will return.
  */
 interface Turn {
   readonly isOver: boolean;
 }
 
 /**
- * How long one subscription's read can block the other subscriptions of the connection, which take
- * turns to read. A slower read is probably waiting for a leader or a disk, so it continues in the
- * background while the next subscription reads. This is the initial value of `turnMs`.
+ * The initial value of `turnMs`, which limits how long one read can block the connection's other
+ * subscriptions. A read that takes longer is probably waiting for a leader or a disk. It continues
+ * in the background, and the next subscription gets its turn.
  */
 const TURN_MS_MIN = 100;
 /**
@@ -95,8 +96,8 @@ const BYTES_MAX = { reading: READ_BYTES_MAX, asking: REQUESTED_BYTES_MAX };
  */
 const READ_BYTES_STEP = 16 * 1024;
 /**
- * The length of a long poll, which bounds the time to notice a leader that has silently become
- * unreachable.
+ * The maximum wait time of a long poll. If the leader becomes unreachable without any error, the
+ * subscription notices only after the poll times out.
  */
 const POLL_MS = 5000;
 const BACKOFF_MS_MIN = 20;
@@ -197,7 +198,8 @@ export class Subscription implements FetchReceiver {
   }
 
   /**
-   * Does one read. Resolves when the next subscription in the queue may read, and never rejects.
+   * Performs one read when it is this subscription's turn. The promise resolves when the next
+   * subscription in the queue can take its turn. It never rejects.
    */
   async turn(turn: Turn): Promise<void> {
     if (this.state === 'starting') await this.start();
@@ -251,8 +253,8 @@ export class Subscription implements FetchReceiver {
 
   /** Called when the long poll has failed. */
   failed(error: unknown): void {
-    // Count the leader as unresponsive only from the time when the poll was due to time out. Until
-    // then, even a healthy leader might not respond.
+    // Measure the stall from the end of the poll's wait time (`POLL_MS`), not from its start. Even
+    // a healthy leader can hold a long poll for that long.
     if (this.state === 'polling') void this.recover('polling', error, this.polledAtMs + POLL_MS);
   }
 
@@ -332,9 +334,11 @@ export class Subscription implements FetchReceiver {
   }
 
   /**
-   * True if the connection's send buffer has space for the records that were just read. If the read
-   * finished within its time slot (`turn`), the space is still reserved. Otherwise the reservation
-   * has expired, and the buffer has to be checked again.
+   * True if the connection's send buffer has space for the records that were just read.
+   *
+   * Subscriptions take turns to read, and the connection reserves buffer space for the duration of
+   * each turn. If the turn ended before the read finished, that space is no longer reserved, so the
+   * buffer must be checked again.
    */
   private hasCapacityAfter(turn: Turn): boolean {
     const hasRoom = !turn.isOver || this.output.hasRoom;
@@ -397,8 +401,8 @@ export class Subscription implements FetchReceiver {
     } else {
       this.turnMs = TURN_MS_MIN;
       this.reportStall(error, waitingSinceMs);
-      // Retry without waiting for a turn (the `asking` state). The subscriptions of a connection
-      // read one at a time, so a normal read from an unavailable leader would block all the others.
+      // Retry outside the connection's read queue. Queued subscriptions read one at a time, so a
+      // read that waits for an unavailable leader would block all the others.
       this.backOff(() => void this.read('asking'));
     }
   }

@@ -111,8 +111,8 @@ export interface SessionModules {
 }
 
 /**
- * The maximum number of frames to buffer after the session has paused reading. A socket can deliver
- * another 64 KiB after it is paused, which is at most this many frames.
+ * The maximum number of frames to buffer while the session has paused reading. A paused socket can
+ * still deliver 64 KiB. Even at one byte per frame, that data fits within this limit.
  */
 const HELD_FRAMES_MAX = 65_536;
 /**

@@ -1,8 +1,10 @@
 /**
- * Runs the fetches of all subscriptions of a listener. Subscriptions at the same offset share one
- * fetch, and its result is delivered in slices, a limited number of subscribers at a time. Between
- * two slices the event loop handles Raft messages and requests, so a record with thousands of
- * subscribers neither causes an election nor delays the response to its producer.
+ * Runs the fetches for all subscriptions of a listener. Subscriptions at the same offset share one
+ * fetch.
+ *
+ * The result is delivered to a limited number of subscribers at a time (a "slice"), and the event
+ * loop runs other work between slices. Otherwise, pushing one record to thousands of subscribers
+ * could delay the producer's response, or block Raft messages long enough to cause an election.
  */
 import type { BrokerApi, FetchRequest, FetchResult } from '../../api/broker-api.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -131,8 +133,8 @@ export class FanOut {
         this.sliceMs = this.deliveredAtMs - startedAtMs;
       }
       if (delivery.next === receivers.length) queue.shift();
-      // Move the partition to the end, so that its subscribers do not hold up those of other
-      // partitions.
+      // Move the partition to the end of the map, so that partitions take turns. Otherwise its
+      // subscribers would delay those of other partitions.
       this.deliveries.delete(partition);
       if (queue.length > 0) this.deliveries.set(partition, queue);
     }

@@ -217,8 +217,8 @@ export class ReadPosition {
   }
 
   /**
-   * Moves the subscriber back to the log start, because none of the records that it has seen are in
-   * this log.
+   * Moves the subscriber to the log start. Called when the subscriber's position came from a
+   * different log, for example because the topic was deleted and recreated.
    */
   private async startOver(): Promise<void> {
     // The result of this request is not used. Asking for the latest offset forces the leader to
@@ -246,7 +246,8 @@ export class ReadPosition {
    */
   private async unlessTopicIsGone(error: BrokerError): Promise<RecoveryAction> {
     const [topic] = await this.broker.describeTopics([this.tp.topic]);
-    // A broker that currently has no metadata cannot tell whether the topic is gone.
+    // Retry later if the metadata lookup itself failed, because that does not show whether the
+    // topic still exists.
     if (topic === undefined || (topic.error && topic.error.name !== 'UNKNOWN_TOPIC_OR_PARTITION')) {
       return RETRY_LATER;
     }

@@ -204,10 +204,11 @@ export class WebSocketGateway {
       maxFragments: 1024,
       maxBufferedChunks: 16_384,
       closeTimeout: limits.closeMsMax,
-      // The gateway has its own limit on pings per interval (see `open`). That limit must trigger
-      // before this one in the `ws` library, so that the client is told why it is disconnected. A
-      // client can send a full quota of pings just before an interval ends and another just after,
-      // so this limit is twice as high.
+      // Allow twice the gateway's own limit on pings per interval (see `open`). The gateway's limit
+      // must trigger first, so that the client is told why it is disconnected.
+      //
+      // The factor is two because a client can use up its limit at the end of one interval, and
+      // again at the start of the next.
       maxPendingAutoPongs: 2 * limits.pingsPerIntervalMax,
       handleProtocols: (offered: Set<string>) => this.chosenOf(offered) ?? false,
     };

@@ -24,9 +24,9 @@ const KIB = 1024;
 const HIGH_MARK_BYTES = 8 * 1024 * KIB;
 const LOW_MARK_BYTES = HIGH_MARK_BYTES / 2;
 /**
- * High and low watermarks for the number of queued frames. Each frame counts as 8 KiB, because
- * small frames and their headers are slices of shared 8 KiB blocks. Even a 20-byte response keeps a
- * whole block in memory.
+ * The high and low limits for the number of frames in the send queue. They are the byte limits
+ * divided by 8 KiB, because even a 20-byte frame can keep 8 KiB in memory. A small frame is a slice
+ * of a shared 8 KiB block, and prevents the whole block from being freed.
  */
 const HIGH_MARK_FRAMES = HIGH_MARK_BYTES / (8 * KIB);
 const LOW_MARK_FRAMES = HIGH_MARK_FRAMES / 2;
@@ -109,12 +109,11 @@ export class WsConnection implements Connection {
   }
 
   /**
-   * True if so many frames are queued that the connection counts as congested.
+   * True if the connection is congested: its send queue is long, and many frames were added after
+   * it was already backed up.
    *
-   * A long queue alone can be harmless. Thousands of subscriptions can push records in one event
-   * loop iteration, but they stop pushing once `isBackedUp` is true. So the connection is congested
-   * only if a large number of other frames, such as responses, were sent while it was already
-   * backed up.
+   * The queue length alone is not enough. Thousands of subscriptions can fill the queue in one
+   * burst, which is harmless because they stop sending once `isBackedUp` is true.
    */
   private get hasTooManyFrames(): boolean {
     return (
@@ -124,9 +123,10 @@ export class WsConnection implements Connection {
   }
 
   /**
-   * The number of outgoing frames that are still queued from earlier event loop iterations. Frames
-   * from the current iteration are excluded, because the client has had no chance to read them yet.
-   * Excluding them is safe because they share 8 KiB buffers and so use little memory.
+   * The number of outgoing frames that are still queued from earlier event loop iterations.
+   *
+   * Frames from the current iteration do not count, because the client has had no chance to read
+   * them yet. Those frames use little memory, since they are packed into shared 8 KiB buffers.
    */
   private get waitingFrames(): number {
     return this.sendsOfEarlierTicks - this.writes;
@@ -231,7 +231,7 @@ export class WsConnection implements Connection {
     this.socket.resume();
   }
 
-  /** Called when the peer does not answer pings. */
+  /** Terminates the connection. Called when the peer does not respond to pings. */
   giveUp(): void {
     this.isLost = true;
     this.socket.terminate();
@@ -262,9 +262,9 @@ export class WsConnection implements Connection {
 }
 
 /**
- * WebSocket can send a message in fragments, so large chunks are sent without copying. Small ones
- * are joined with their neighbors, because the receiver has to reassemble the fragments and limits
- * their number.
+ * Turns the chunks of one message into WebSocket fragments. Each large chunk becomes its own
+ * fragment, which avoids a copy. Adjacent small chunks are joined, because the receiver has to
+ * reassemble the fragments and accepts only a limited number of them.
  */
 export function toFragments(chunks: readonly Uint8Array[]): Uint8Array[] {
   if (chunks.length === 1) return [chunks[0]!];

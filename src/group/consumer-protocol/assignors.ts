@@ -15,7 +15,7 @@ export interface Subscriber {
   readonly before: Partitions;
 }
 
-/** The partition count of each topic. Every topic has at least one subscriber. */
+/** The partition count of each topic to assign. Topics without subscribers are not included. */
 export type PartitionCounts = ReadonlyMap<Uuid, number>;
 
 /** Returns the target assignment of each subscriber, in the order of the subscribers. */
@@ -95,9 +95,9 @@ function assignHomogeneous(hands: readonly MemberAssignment[], free: PartitionKe
     });
   for (const { keys, size } of shares) {
     if (keys.length <= size) continue;
-    // This member has too many partitions, so take away those with the highest partition numbers.
-    // That spreads the removals over all its topics. If it lost one whole topic instead, and that
-    // topic were the busiest, the load would become uneven.
+    // This member has too many partitions, so remove those with the highest partition numbers. That
+    // takes a few partitions from each of its topics. Removing one whole topic could unbalance the
+    // load, because some topics are much busier than others.
     keys.sort((a, b) => numberIn(a) - numberIn(b) || (a < b ? -1 : 1));
     for (const key of keys.splice(size)) free.push(key);
   }

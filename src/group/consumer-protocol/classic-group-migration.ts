@@ -62,8 +62,8 @@ export function upgrade(
     addMember(step, group, member);
     group.wakeBy(member.deadlineMs);
   }
-  // Schedule a check that assigns any partitions that have no owner yet. The member whose join
-  // caused this conversion might not trigger an assignment, for example if it only replaces a
+  // Schedule a check that assigns any unowned partitions. The join that caused this conversion
+  // might not trigger a new assignment by itself, for example if the joining member only replaces a
   // static member.
   group.checkBy(step.nowMs);
   if (members.length > 0) {

@@ -68,7 +68,8 @@ export function classicJoin(
   else member = replace(step, group, member, { memberId, profile });
   group.markAlive(member, step.nowMs);
   assignIfDue(step, group);
-  // Treat a restarted static member as owning no partitions, even if its subscription lists some.
+  // Ignore the owned partitions in the request if the member is new or is a static member that has
+  // restarted. Such a member is treated as owning no partitions.
   const owned = identified(group.cluster, isKnown ? subscription.owned : []);
   reconcile(step, group, member, { epoch: member.progress.epoch, owned });
   member.awaited = undefined;

@@ -1,7 +1,7 @@
 /**
- * The regex of a subscription, in RE2 syntax as in Kafka. It is never passed to `RegExp`, because
- * one backtracking pattern would block all partitions of the broker. With re2js, matching time is
- * the size of the pattern times the length of the name.
+ * Compiles the regex of a subscription, which uses RE2 syntax as in Kafka. JavaScript's `RegExp` is
+ * not used, because catastrophic backtracking could block the whole broker. With re2js, the
+ * matching time is at most proportional to the pattern size times the topic name length.
  */
 import { RE2JS, RE2JSException } from 're2js';
 import { BrokerError } from '../../model/errors.ts';

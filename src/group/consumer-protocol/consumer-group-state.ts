@@ -1,15 +1,17 @@
 /**
- * The coordinator's state for a group that uses the new consumer protocol (KIP-848), including its
- * members. Each instance belongs to a `Group` object, whose own member list stays empty. The
- * `Group` holds what the classic and the new protocol both need: the offsets, their expiry, and the
- * last assignment.
+ * The coordinator's state for a group that uses the new consumer protocol (KIP-848). The members
+ * are stored here, so the member list of the owning `Group` object stays empty. That `Group` holds
+ * what both the classic and the new protocol need: the offsets, their expiry, and the last
+ * assignment.
  *
- *   group epoch        rises when members, subscriptions or partitions change
- *   assignment epoch   the group epoch for which the targets were computed (target-assignment.ts)
- *   member epoch       the assignment epoch that the member has reached (reconcile-member-assignment.ts)
+ * The protocol uses three epochs:
  *
- * This class only holds state. Persistent fields change only through
- * update-and-persist-group-state.ts.
+ *   group epoch        increases when members, subscriptions or partitions change
+ *   assignment epoch   the group epoch for which the target assignment was computed
+ *   member epoch       the assignment epoch that a member has reached
+ *
+ * See target-assignment.ts and reconcile-member-assignment.ts. This class only holds state.
+ * Persistent fields change only through update-and-persist-group-state.ts.
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
@@ -149,8 +151,9 @@ export class ConsumerGroup {
   /** When to check whether the subscribed topics have changed. */
   checkAtMs = Number.POSITIVE_INFINITY;
   /**
-   * True if the group has changed since `releaseDue` last ran. The coordinator holds heartbeats as
-   * long polls, and after a change it checks whether each waiting member has an update to receive.
+   * True if the group has changed since the coordinator last checked its waiting heartbeats
+   * (`releaseDue`). Heartbeats can be long polls, so after a change the coordinator must check
+   * which waiting members have an update to receive.
    */
   hasChanged = false;
   /**

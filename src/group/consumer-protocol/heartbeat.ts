@@ -58,9 +58,9 @@ export function consumerHeartbeat(
       ? join(step, request)
       : heartbeatOfExistingMember(step, request, owned);
   release(step, group, member);
-  // A member with `connection` set is returning after a disconnect. While it was away, the
-  // coordinator might have matched its subscription regex without checking its permissions. So
-  // remove any matched topics that this member is not allowed to describe.
+  // `member.connection` is set if this is the member's first request after a disconnect. During the
+  // disconnect, the coordinator might have matched topics against the member's regex without
+  // checking its permissions. Remove any matched topics that the member is not allowed to describe.
   if (member.connection !== undefined) hideForbidden(step, group, member);
   group.markAlive(member, step.nowMs);
   resolveSome(step, group);

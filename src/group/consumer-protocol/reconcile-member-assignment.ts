@@ -21,8 +21,8 @@ import type { Progress } from './consumer-offsets-record-codec.ts';
 export interface Report {
   readonly epoch: number;
   /**
-   * The partitions that the member says it owns. If undefined, the member may still own everything
-   * that it was assigned.
+   * The partitions that the member says it owns. If this is undefined, the coordinator assumes that
+   * the member still owns all of its assigned partitions.
    */
   readonly owned: Partitions | undefined;
 }

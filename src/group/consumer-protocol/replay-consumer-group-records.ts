@@ -78,7 +78,10 @@ export class ConsumerImage {
     return entry && decodeConsumerValue(kind, entry.value);
   }
 
-  /** Yields the group's records of one kind, keyed by member id or by regex. */
+  /**
+   * Yields a `[name, value]` pair for each of the group's records of the given kind. The name is a
+   * member id, or a subscription regex in the case of a `regex` record.
+   */
   *all<Kind extends RecordKind>(
     kind: Kind,
     groupId: string,

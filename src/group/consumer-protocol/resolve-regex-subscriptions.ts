@@ -47,9 +47,12 @@ export function regexUsersChanged(
 }
 
 /**
- * Members with the same subscription regex share one list of matching topics. This function removes
- * from that list any topic that the given member is not authorized to describe. Otherwise a member
- * that starts using the regex could be assigned such a topic until the regex is resolved again.
+ * Removes the topics that this member is not authorized to describe from the list of topics that
+ * match its subscription regex.
+ *
+ * All members with the same regex share that list. Suppose that a new member has fewer permissions
+ * than the others. Without this step, it could be assigned a forbidden topic before the regex is
+ * resolved again.
  */
 export function hideForbidden(
   step: CoordinatorStep,

@@ -46,9 +46,11 @@ export function restoreConsumers(
 }
 
 /**
- * Rebuilds the group's most recent assignment (`past`) once this broker has caught up with the
- * metadata. The assignment needs topic names, and some of those might have been unknown when the
- * group was first restored.
+ * Recomputes `past`, the group's copy of its last assignment. Call this once the broker has caught
+ * up with the metadata.
+ *
+ * `past` refers to topics by name. It was first computed when the group was loaded, and the broker
+ * might not have known all the topic names at that time.
  */
 export function restoreTargets(offsetsGroup: Group): void {
   const { consumers: group } = offsetsGroup;

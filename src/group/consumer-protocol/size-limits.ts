@@ -16,10 +16,9 @@ import type { Profile } from './consumer-offsets-record-codec.ts';
  */
 const BATCH_BYTES_PER_PARTITION = 128;
 /**
- * The fraction of the maximum batch size that each of these may use:
- * - the record keys of all members together
- * - one member's subscription and settings
- * - the topics that match one regex
+ * The fraction of the maximum batch size that one kind of data can take up. This limit applies
+ * separately to the record keys of all members combined, to one member's subscription and settings,
+ * and to the list of topics that match one regex.
  */
 const BATCH_PART = 1 / 16;
 /**

@@ -68,8 +68,8 @@ export function keyBytesOf(groupId: string, memberId: string, { regex = '' }: Pr
 }
 
 /**
- * Adds a member without writing a record: either it is being restored from the log, or this is the
- * first step of `addMember`.
+ * Adds a member to the in-memory state only, without writing a record. Used when a member is
+ * restored from the log, and by `addMember`, which then writes the records.
  */
 export function enter(group: ConsumerGroup, member: ConsumerMember): void {
   const { memberId, profile, progress } = member;

@@ -168,14 +168,14 @@ function subscribe(share: ShareStep, request: HeartbeatRequest): void {
     );
   }
   requireCapacityFor(share, memberId, member);
-  // Skip the check of the coordinator's size limit when an existing group is empty. The group's
-  // stored state shrinks only as its records are processed, so the group must be able to get at
-  // least one member.
+  // Always let the first member join an existing group, even if the coordinator has reached its
+  // state size limit. The group's stored state shrinks only as members process its records, so
+  // without a member the group could never free any space.
   if (!share.exists || share.all('member').size > 0) share.requireCapacity();
-  // The order of these two calls matters. If a topic was created after another member subscribed to
-  // it, the group must read it from the beginning. `findAwaitedTopics` records such topics first.
-  // Otherwise, `findTopics` would treat them as older than the subscription, and the group could
-  // skip their first records.
+  // Call `findAwaitedTopics` first. Suppose that another member subscribed to a topic before the
+  // topic was created. The group must then read that topic from the beginning, and
+  // `findAwaitedTopics` records this. If `findTopics` ran first, it would treat the topic as one
+  // that existed before the subscription, and the group could skip its first records.
   findAwaitedTopics(share, member.topics);
   findTopics(share, member, true);
   share.write('member', memberId, member);
@@ -212,10 +212,11 @@ function isSame(a: StoredMember, b: StoredMember): boolean {
 }
 
 /**
- * Adds newly created topics to the group's stored state. This is needed because a member can
- * subscribe to a topic before it exists.
+ * A member can subscribe to a topic before it exists. This function finds the subscribed topics
+ * that have since been created, and adds them to the group's stored state.
  *
- * If `among` is given, the function returns early unless that list names a newly created topic.
+ * If `among` is given, the function does nothing unless at least one of those topics exists and is
+ * not stored yet.
  */
 export function findAwaitedTopics(share: ShareStep, among?: readonly string[]): void {
   const isNew = (name: string): boolean => {

@@ -67,8 +67,8 @@ export class ShareGroups implements OtherGroups {
    * Decodes one request to the share group coordinator, handles it, and returns the encoded
    * response. The encoding is defined in share/coordinator-rpc-codec.ts.
    *
-   * A request can be rejected after it has written records, but the rejection never depends on
-   * those records.
+   * A request can write records and then be rejected. Those records are not rolled back, but they
+   * are never the reason for the rejection.
    */
   answer(step: CoordinatorStep, groupId: string, call: Uint8Array): Uint8Array {
     return encodeAnswer(this.decide(this.shareStepOf(step, groupId), decodeCall(call)));
@@ -180,8 +180,8 @@ export class ShareGroups implements OtherGroups {
       case 'delete-offsets':
         return deleteShareOffsets(share, call);
       case 'open':
-        // Record the topic now if the group does not know it yet. A member may fetch from a new
-        // topic before its next heartbeat makes the coordinator discover that topic.
+        // A member can fetch from a newly created topic before its next heartbeat adds that topic
+        // to the group's state. So add the topic here if it is missing.
         if (!share.all('topic').has(call.topicId)) findAwaitedTopics(share);
         return openPartition(share, call);
       case 'write':

@@ -1,6 +1,6 @@
 /**
- * The state of share groups in __consumer_offsets. It is part of the replayed state (image) of all
- * groups (../consumer-offsets-image.ts).
+ * The in-memory state of all share groups, which is built by replaying __consumer_offsets. It is
+ * one part of the state in ../consumer-offsets-image.ts.
  */
 import type { GroupRecord } from '../consumer-offsets-record-codec.ts';
 import {
@@ -13,7 +13,10 @@ import {
   type ShareValues,
 } from './share-group-record-codec.ts';
 
-/** `size` is the size of the entry's record in bytes. */
+/**
+ * A group's stored values of one kind. Each value includes `size`, the size in bytes of the log
+ * record that stores it.
+ */
 type Entries<Kind extends ShareKind> = Map<string, ShareValues[Kind] & { readonly size: number }>;
 type OfGroup = { readonly [Kind in ShareKind]: Entries<Kind> };
 

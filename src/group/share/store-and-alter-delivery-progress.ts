@@ -116,8 +116,9 @@ export function setOffsets(
   request: ShareRequestOf<'set-offsets'>,
 ): ShareResponseOf<'set-offsets'> {
   share.requireEmpty();
-  // Skip the coordinator's state size limit if the group already tracks all of these topics.
-  // Resetting an offset discards the partition's list of unfinished records, so it can free space.
+  // If the group already tracks all of these topics, allow the reset even when the coordinator has
+  // reached its state size limit. A reset discards the partition's list of unfinished records, so
+  // it can free space.
   const isKnown = share.exists && request.partitions.every(({ topic }) => hasTopic(share, topic));
   if (!isKnown) share.requireCapacity();
   const topicCount = new Set(request.partitions.map(({ topic }) => topic)).size;
@@ -178,11 +179,11 @@ export function deleteShareOffsets(
 }
 
 /**
- * Removes the share group's state for deleted topics called `name`. A recreated topic with the same
- * name keeps its state.
+ * Removes the share group's state for a deleted topic. If a new topic has been created with the
+ * same name, the new topic's state is kept.
  *
- * The coordinator limits how many records it writes at a time. If that limit is reached, this
- * returns false and must be called again later.
+ * Returns false if it had to stop early, because the coordinator limits how many records it writes
+ * at a time. The caller must then call it again later.
  */
 export function dropDeletedTopic(share: ShareStep, name: string): boolean {
   const present = share.clusterContext.topic(name)?.topicId;

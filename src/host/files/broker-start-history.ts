@@ -27,8 +27,8 @@ import { isOutOfSpace } from '../../storage/disk/free-space-waiter.ts';
 import { StorageRefused } from '../../storage/unusable-directory-error.ts';
 
 /**
- * Identifies a version of a data directory. `start` and `startId` identify the last run of the
- * broker on that directory. `mark` tells earlier and later versions within that run apart.
+ * Identifies a version of a data directory. `start` and `startId` identify the broker run that
+ * wrote the version. `mark` is a counter that orders the versions within that run.
  */
 export interface StartMark {
   /**
@@ -39,9 +39,11 @@ export interface StartMark {
   readonly start: number;
   readonly startId: Uuid;
   /**
-   * A counter that the broker increments periodically while it is writing data. It reveals a copy
-   * of the directory that was taken earlier in the same broker run, because that copy has a lower
-   * count.
+   * A counter that the broker increments periodically while it is writing data.
+   *
+   * Suppose that the directory is backed up while the broker is running, and the backup is later
+   * restored. The backup has the same `start` and `startId`, but its lower `mark` shows that it is
+   * outdated.
    */
   readonly mark: number;
 }
@@ -57,11 +59,11 @@ export interface SeenStart extends StartMark {
 
 export interface StartsFile {
   /**
-   * The latest version of the data directory from each run of this broker, oldest first. No run is
-   * skipped, so the `start` numbers are consecutive.
+   * One entry for each time that this broker has started, oldest first and without gaps. Each entry
+   * is the last version that the data directory reached during that run.
    */
   readonly own: readonly StartMark[];
-  /** The newest mark that this broker has received from each of the other brokers. */
+  /** The latest version of each other broker's data directory, as reported by that broker. */
   readonly seen: ReadonlyMap<NodeId, SeenStart>;
   /**
    * Set if this data directory is an outdated copy: the id of the broker that has seen a newer
@@ -74,9 +76,8 @@ export const STARTS = 'starts';
 const HEADER = 'flotilla-starts 1';
 const COUNT_MAX = 0xffff_ffff;
 /**
- * The number of broker starts that the history keeps. If a peer last saw this broker before the
- * oldest of these starts, the check for an outdated directory is not possible and passes by
- * default.
+ * The number of broker starts that the history keeps. If the version that a peer remembers is older
+ * than all of them, the broker cannot compare it and assumes that its data directory is current.
  */
 const STARTS_MAX = 256;
 
@@ -114,8 +115,9 @@ export class StartHistory {
   }
 
   /**
-   * Returns the newest mark that is stored on disk, which is safe to send to other brokers. The
-   * first call after startup writes a new mark. If that write fails, the next call tries again.
+   * Returns the data directory's current version. That version is already on disk, so it is safe to
+   * send to other brokers. The first call after startup writes a new version. If that write fails,
+   * the next call tries again.
    */
   now(): Promise<StartMark> {
     if (this.present !== undefined) return Promise.resolve(this.present);
@@ -124,9 +126,9 @@ export class StartHistory {
   }
 
   /**
-   * Creates a new version of the data directory by incrementing the counter `mark`, so that earlier
-   * copies of the directory can be recognized as outdated. Resolves with the new version once it is
-   * on disk.
+   * Increments the data directory's version number (`mark`), so that copies of the directory that
+   * were taken earlier can be recognized as outdated. Resolves with the new version once it is on
+   * disk.
    */
   async markTime(): Promise<StartMark> {
     const { start, startId, mark } = await this.now();
@@ -150,13 +152,12 @@ export class StartHistory {
   }
 
   /**
-   * Stores the newest mark received from a peer, and resolves when the mark is durable. A mark
-   * identifies how recent the peer's data directory is.
+   * Stores the latest version of a peer's data directory, and resolves when that version is on
+   * disk.
    *
-   * If the disk is full, this resolves anyway, and the mark is saved with the next successful
-   * write. A restart before then loses the mark, so an old copy of the peer's directory could go
-   * undetected. That risk is accepted, because an error here would keep this broker from connecting
-   * to any peer.
+   * If the disk is full, this resolves anyway, because an error would keep this broker from
+   * connecting to any peer. The version is then saved with the next successful write. If this
+   * broker restarts before that write, it might fail to detect an old copy of the peer's directory.
    */
   async remember(peer: NodeId, { formatId, start, startId, mark }: SeenStart): Promise<void> {
     const before = this.seen.get(peer);

@@ -107,9 +107,11 @@ export class ThreadJournals {
   }
 
   /**
-   * True if the journal might still be needed for recovery. Also true if its files have been lost.
-   * The journal then stays listed in `meta.properties`, so that every later startup detects the
-   * loss and fails.
+   * True if the journal must stay listed in `meta.properties`. There are two cases:
+   *
+   * - The journal might still be needed for recovery.
+   * - Its files have been lost. Keeping it listed makes every later startup detect the loss and
+   * fail.
    */
   private async isNeeded(name: string): Promise<boolean> {
     const bounds = await readBounds(this.disk, journalDirectory(this.data, name).directory);

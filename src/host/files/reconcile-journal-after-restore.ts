@@ -84,8 +84,8 @@ async function endOf(
   identity: Uint8Array,
 ): Promise<FilesEnd | undefined> {
   const names = (await disk.list(directory)).map(({ name }) => name);
-  // If the backup was taken while the log was being created or reset, there is no log to which the
-  // partition's journal entries could be appended.
+  // The backup was taken while this log was being created or reset. Treat the log as missing,
+  // because the partition's journal entries cannot be appended to it.
   if (!names.includes(LOG_START) || names.includes(RESET)) return NOTHING;
   try {
     const { start, segments, outline } = await recoverDirectory({

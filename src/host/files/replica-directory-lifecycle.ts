@@ -147,10 +147,11 @@ export class ReplicaFiles {
       metadataPartition !== undefined && partitionKey(metadataPartition) === key;
     const disk = isMetadataPartition ? reserve.priorityDisk : this.modules.disk;
     const generation = this.generationOf(spec);
-    // Each time a replica is recreated on this broker, it gets a higher generation number. Before
-    // creating the new replica, the broker records the removal of the old one in a marker file
-    // (removed-replica-marker-files.ts). So if the partition directory has a generation above 0 but
-    // there is no marker file, the file was lost. In that case, write it again.
+    // Restore the replica's marker file if it was lost (removed-replica-marker-files.ts).
+    //
+    // A replica's generation increases each time the replica is recreated on this broker, and the
+    // broker writes a marker file before it does that. So a partition directory with a generation
+    // above 0 should always have a marker file.
     const mayLackMark = !marks.has(key) && hardState.read(key) !== undefined;
     if (mayLackMark && generation > 0) {
       const lies = await this.directories.generationOf(spec.topic, spec.id);
@@ -176,9 +177,8 @@ export class ReplicaFiles {
   }
 
   /**
-   * Writes a marker file (removed-replica-marker-files.ts) that says which generation of the
-   * replica is on this broker. Used when a new replica replaces an earlier replica of the same
-   * partition.
+   * Records this replica's generation number in a marker file (removed-replica-marker-files.ts).
+   * The number increases each time that the partition's replica is recreated on this broker.
    */
   private mark(spec: ReplicaName): Promise<void> {
     return this.modules.marks.set(spec.id, { generation: this.generationOf(spec), isHere: true });
@@ -241,10 +241,9 @@ export class ReplicaFiles {
     const { nodeId } = this.options.self;
     const isKnown = (id: PartitionId): boolean =>
       wanted.has(partitionKey(id)) || here.isKnown(partitionKey(id));
-    // `names` lists the directories that the search for stray files skips. Include only the
-    // partitions that are open. Suppose that a topic was deleted and recreated, and its new
-    // partition is not open yet. The directory with that name might still hold the old topic's
-    // files, so it must be searched.
+    // The search for stray files skips the directories in `names`, so list only open partitions.
+    // Suppose that a topic was deleted and recreated, and its new partition is not open yet. Its
+    // directory might still hold the old topic's files, which the search must find.
     const opened = [...wanted.values()].filter(({ id }) => here.isOpen(partitionKey(id)));
     const names = opened.map(({ topic, id }) => `${topic}-${id.partition}`);
     const { leftovers } = this;

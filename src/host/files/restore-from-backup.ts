@@ -1,10 +1,11 @@
 /**
- * Prepares a data directory that was restored from a backup of the whole cluster. It runs while the
- * broker is stopped.
+ * Prepares a data directory that was restored from a backup of the whole cluster. This runs while
+ * the broker is stopped.
  *
- * Each broker records the restarts of its peers, and rejects a peer whose directory predates the
- * last recorded restart. A backup copies the directories at different times, so restored brokers
- * could reject each other as outdated. This module therefore clears those records.
+ * Each broker remembers the latest restart of every peer. It treats a peer's data directory as
+ * outdated if the directory is older than that restart. A backup copies the directories at
+ * different times, so restored brokers could reject each other as outdated. To prevent that, this
+ * module clears the remembered restarts.
  */
 import { TERM_MAX, term } from '../../model/branded-id-and-offset-types.ts';
 import type { Disk } from '../../platform/disk.ts';
@@ -31,9 +32,11 @@ const TERMS_BETWEEN_PARTS = 1000;
 
 /**
  * Makes a restored data directory usable, and raises the Raft term of every partition to one that
- * no broker has seen. The terms must be raised because the backup lacks the votes that the broker
- * cast after it was taken. The broker could otherwise vote twice in a term, so that the term gets
- * two leaders that write different entries at the same position.
+ * no broker has seen.
+ *
+ * The backup lacks any votes that the broker cast after the backup was taken. Without a new term,
+ * the broker could vote twice in the same term. That term could then have two leaders, which could
+ * write different entries at the same position.
  */
 export async function acceptBackup(disk: Disk, directory: string): Promise<void> {
   const path = `${directory}/${HARD_STATE}`;

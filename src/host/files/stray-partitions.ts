@@ -1,16 +1,15 @@
 /**
- * Finds the files of partitions that the metadata does not assign to this broker, so that they can
- * be deleted. Such files remain if the broker was killed while deleting them, or was down when the
- * topic was deleted or the partition was moved.
+ * Finds stray partitions, so that their files can be deleted. A stray partition is on this broker's
+ * disk, but the metadata does not assign it to this broker. For example, the broker was down when
+ * the topic was deleted or the partition was moved, or it was killed while deleting the files.
  *
- * After a restore from backup, the metadata can be older than the files, so a partition that is
- * missing from the metadata might still hold needed data. For that reason, the first scan after a
- * restore deletes nothing. It writes the names of all such partitions to a file called `unclaimed`,
- * and their files are kept forever. The same happens after the data directory is upgraded from an
- * older format.
+ * The first scan after a restore from backup, or after an upgrade from an older directory format,
+ * deletes nothing. The reason is that restored metadata can be older than the files, so a stray
+ * partition might hold data that is still needed. That scan lists the stray partitions in the file
+ * `unclaimed`, and they are kept forever.
  *
- * From then on, the broker only creates partitions that are in the metadata. If a later scan finds
- * that one of them is missing from the metadata, the cluster has removed it from this broker.
+ * A partition that becomes stray later is safe to delete. It was once assigned to this broker, so
+ * the cluster must have removed it.
  */
 import { partitionKey, type PartitionId, type PartitionKey } from '../../model/topic-partition.ts';
 import type { Disk } from '../../platform/disk.ts';
@@ -110,12 +109,12 @@ export class Leftovers {
    * Finds the directories of partitions that are not assigned to this broker, according to
    * `isKnown`. The metadata must be up to date.
    *
-   * `namesInUse` holds the directory names of the assigned partitions. Those directories are
-   * skipped, except in the first scan, which creates the `unclaimed` file.
+   * `namesInUse` holds the directory names of the assigned partitions. A scan normally skips those
+   * directories, but the first scan checks them too, for this reason:
    *
-   * Suppose that `orders-0` still holds the log of another topic that was also named `orders`. The
-   * first scan must list that log in `unclaimed`, so that it is kept. Otherwise the broker would
-   * move the log aside when it opens the assigned partition, and delete it at the next startup.
+   * Suppose that `orders-0` still holds the log of an earlier topic that was also named `orders`.
+   * Opening the new partition moves that log aside, and the next startup would delete it. To
+   * protect the log, the first scan lists it in the `unclaimed` file.
    */
   async find(
     isKnown: (id: PartitionId) => boolean,

@@ -34,8 +34,9 @@ export interface UnknownPeersModules {
 
 const UNKNOWN_PEERS_MAX = 8;
 /**
- * How long an unknown peer may stay connected, which is long enough for an election. If it is the
- * metadata leader, it may stay until it appears in the metadata.
+ * How long an unknown peer is allowed to stay connected. This is long enough for an election. The
+ * limit does not apply to the metadata leader, which stays connected until this broker's metadata
+ * lists it.
  */
 const CONNECTED_MS_MAX = 10_000;
 

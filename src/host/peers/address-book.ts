@@ -7,8 +7,8 @@ import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import type { Address } from '../../platform/network.ts';
 
 /**
- * The maximum number of addresses that are kept per broker. Beyond that, the address that failed
- * most recently is dropped.
+ * The maximum number of addresses that are kept per broker. When the list is full, adding an
+ * address drops the one that would be tried last.
  */
 const ADDRESSES_MAX = 8;
 

@@ -1,10 +1,12 @@
 /**
- * The startup identity check. Before a broker joins the cluster, it asks the other brokers what
- * they know about it. It also probes its own address, where another process may be listening. This
- * reveals whether its data directory was restored from an outdated copy (broker-start-history.ts),
- * or whether another process is already running under its identity. In either case, the starting
- * broker exits before it has voted. It does not wait for brokers that do not respond, because the
- * handshake repeats the check later.
+ * Checks a starting broker's identity before the broker joins the cluster. The broker exits without
+ * voting in two cases:
+ *
+ * - Its data directory was restored from an outdated copy (broker-start-history.ts).
+ * - Another process is already running with the same identity.
+ *
+ * To find out, it queries the other brokers, and any process that is listening at its own address.
+ * It skips brokers that do not respond, because the handshake repeats the check later.
  */
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -134,7 +136,10 @@ function connectTo(
   });
 }
 
-/** Returns undefined if there is no valid response. */
+/**
+ * Sends this broker's handshake as an identity check, and returns the peer's response. Returns
+ * undefined if no valid response arrives in time.
+ */
 function ask(connection: Connection, self: Hello, clock: Clock): Promise<Opening | undefined> {
   return new Promise((resolve) => {
     const end = (opening?: Opening): void => {

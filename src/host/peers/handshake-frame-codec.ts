@@ -28,16 +28,17 @@ export interface Hello extends PeerIdentity {
    * regular connection between brokers.
    */
   readonly client?: PassedClient;
-  // Identifies the sender's current startup and how recent its data directory is
-  // (broker-start-history.ts).
+  // The current version of the sender's data directory. The receiver uses it to detect a directory
+  // that was restored from an old copy (broker-start-history.ts).
   //
-  // Brokers that run Flotilla's first release do not know this field or the ones below.
+  // The first Flotilla release does not support this field or the ones below.
   readonly start?: StartMark;
   /** When the sender's process started, according to the sender's clock. */
   readonly sinceMs?: number;
   /**
-   * The receiver's most recent startup that the sender knows of. It lets the receiver detect that
-   * its data directory is an older copy (broker-start-history.ts).
+   * The last startup of the receiving broker that the sender has seen. The receiver compares it
+   * with its own startup history to detect that it is running on an old copy of its data directory
+   * (broker-start-history.ts).
    */
   readonly seen?: SeenStart;
   /**

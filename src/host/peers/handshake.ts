@@ -4,13 +4,13 @@
  *
  *   dialer: hello -> listener: hello or refusal -> dialer: welcome or refusal
  *
- * Neither side reads anything else until the handshake has succeeded. So the listener waits for
- * `welcome`, or it could mistake a `refusal` for a normal message. Each side saves the peer's
- * identity to disk before it processes the first message.
+ * Neither side reads normal messages until the handshake has succeeded. The listener must wait for
+ * the third frame, because it could otherwise mistake a `refusal` for a normal message. Each side
+ * saves the peer's identity to disk before it processes the first message.
  *
- * The handshake also detects a data directory that was restored from an old copy. Each hello states
- * the latest version of the other broker's directory that the sender has seen. A broker whose
- * directory is older than that rejects the connection (broker-start-history.ts).
+ * The handshake also detects a data directory that was restored from an old copy. Broker A's hello
+ * includes the latest version of broker B's directory that A has seen. If B's directory is older
+ * than that version, B rejects the connection (broker-start-history.ts).
  */
 import { messageOf } from '../../base/error-message.ts';
 import type { NodeId, Uuid } from '../../model/branded-id-and-offset-types.ts';
@@ -33,7 +33,10 @@ import type { SeenStart, StartHistory } from '../files/broker-start-history.ts';
  * own traffic with the peer (a link) or a proxied client connection (a tunnel).
  */
 export interface HandshakeTarget {
-  /** The handshake succeeded. The target now owns the connection and its handlers. */
+  /**
+   * Called when the handshake succeeds. From then on, this object owns the connection and handles
+   * its events.
+   */
   attach(connection: Connection, hello: Hello, isDialedHere: boolean): void;
   /** The handshake failed, so `attach` will not be called. */
   disconnected(connection: Connection, reason: string): void;

@@ -166,8 +166,8 @@ export class Peers {
   }
 
   /**
-   * The reason that other brokers gave for rejecting this broker. Undefined if it is connected to
-   * more than half of them.
+   * The most recent reason that a peer gave for rejecting this broker's connection. Undefined if
+   * this broker is connected to more than half of its peers.
    */
   get refusal(): string | undefined {
     return this.connected().size * 2 > this.links.size ? undefined : this.theirReason;
@@ -230,8 +230,8 @@ export class Peers {
   }
 
   /**
-   * The registered addresses that do not respond, by broker id. These brokers are still connected,
-   * but a new connection to the registered address fails.
+   * Maps broker ids to registered addresses that cannot be connected to. An existing connection to
+   * such a broker still works, but new connections fail.
    */
   get unanswered(): ReadonlyMap<NodeId, Address> {
     return this.discovery.unanswered;
@@ -459,9 +459,9 @@ export class Peers {
     const { from, reason, cause } = error.theirs;
     if (cause === undefined) this.theirReason = reason;
     else if (cause !== 'outdated') this.exclude({ reason, cause });
-    // The peer has reported that its own data directory is outdated, so mark the peer as absent.
-    // But ignore the report if the peer is connected. A connected peer has passed the check for an
-    // outdated directory, so the report must have come from an earlier process of that broker.
+    // The peer has reported that its own data directory is outdated, so mark the peer as absent. If
+    // the peer is connected, the report is stale and is ignored: that broker has since restarted
+    // and passed the handshake's check for an outdated directory.
     else if (from !== undefined && !this.isConnected(from)) this.absent.set(from, reason);
   }
 
@@ -497,11 +497,10 @@ export class Peers {
     const link = this.links.get(hello.nodeId);
     const known = link?.openTo;
     if (link === undefined || known === undefined) return undefined;
-    // If the handshake has the same `startId` as the existing connection, the same process is
-    // reconnecting, so accept it.
+    // A matching `startId` means that the same process is reconnecting, so it is not a duplicate.
     //
-    // A broker that is still starting up has no `startId` when it sends its identity check. That is
-    // always a new process, so it must be checked for being a duplicate.
+    // The exception is an identity check without a `startId`. It always comes from a process that
+    // is just starting, even if the connected peer has no `startId` either.
     const isNew = hello.isIdentityCheck === true && hello.start === undefined;
     if (!isNew && known.start?.startId === hello.start?.startId) return undefined;
     const { connectionNumber } = link;

@@ -1,7 +1,9 @@
 /**
- * Persists which data directory belongs to each node id. Formatting a directory generates a new
- * format id, so a broker whose disk was wiped and reformatted is detected even if its other ids are
- * the same. Such a broker is rejected, because it has lost its votes and could vote twice.
+ * Stores the identity of each peer broker's data directory, to detect a peer whose disk was wiped.
+ * Such a peer is rejected, because it has lost its votes and could vote twice in one term.
+ *
+ * The identity includes a format id, which changes whenever the directory is formatted. So a wipe
+ * is detected even if the peer reuses its node id and directory id.
  */
 import { isUuidText } from '../../base/kafka-uuid-base64url.ts';
 import {

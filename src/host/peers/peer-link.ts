@@ -1,12 +1,14 @@
 /**
  * The single connection between this broker and a peer, shared by all partitions. Everything sent
- * in one turn of the event loop goes out as one frame. If the connection is closed or its buffer is
- * full, Raft messages are dropped, because Raft resends them, and requests fail immediately.
+ * in one turn of the event loop goes out as one frame.
+ *
+ * If the connection is closed or its buffer is full, requests fail immediately and Raft messages
+ * are dropped. Dropping them is safe because Raft resends them.
  *
  *   idle -> connecting -> handshake -> open -> idle (after a close, with backoff)
  *
- * The broker with the lower node id dials. The other one waits, but eventually dials too, because
- * it may have a new address that its peers do not know yet.
+ * The broker with the lower node id opens the connection. The other broker waits for a while and
+ * then tries to connect too, because it might have a new address that its peers do not know yet.
  */
 import { messageOf } from '../../base/error-message.ts';
 import type { QueueLength } from '../../base/queue-length.ts';
@@ -96,7 +98,7 @@ function isSentOnce({ kind }: PeerItem): boolean {
 export class PeerLink {
   readonly peer: NodeId;
   readonly liveness: LivenessCheck;
-  /** The pieces of a long frame received so far. */
+  /** Reassembles a large frame that the peer sends in several pieces. */
   readonly pieces = new Pieces();
   private readonly options: PeerLinkOptions;
   private readonly modules: PeerLinkModules;

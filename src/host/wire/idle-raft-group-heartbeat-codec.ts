@@ -1,4 +1,7 @@
-/** Encodes and decodes idle heartbeats. The format is `Beats` in peer.proto. */
+/**
+ * Encodes and decodes the heartbeats of idle Raft groups. Their format is described under `Beats`
+ * in peer.proto.
+ */
 import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';
 import { TERM_MAX } from '../../model/branded-id-and-offset-types.ts';
@@ -47,7 +50,7 @@ export function checkIdleHeartbeats(beats: Uint8Array): void {
   }
 }
 
-/** True if two encoded lists of heartbeats have the same bytes at index `place`. */
+/** True if the heartbeat at index `place` is byte for byte the same in both encoded lists. */
 export function isSameHeartbeat(before: DataView, now: DataView, place: number): boolean {
   const start = place * IDLE_HEARTBEAT_BYTES;
   for (let at = start; at < start + IDLE_HEARTBEAT_BYTES; at += 4) {
@@ -56,7 +59,10 @@ export function isSameHeartbeat(before: DataView, now: DataView, place: number):
   return true;
 }
 
-/** An all-zero topic id marks a free slot, since no partition has that id. */
+/**
+ * True if the encoded list of heartbeats has no heartbeat at index `place`. An unused entry is
+ * marked by an all-zero topic id, which no real topic has.
+ */
 export function isEmptySlot(beats: DataView, place: number): boolean {
   const at = place * IDLE_HEARTBEAT_BYTES;
   return [0, 4, 8, 12].every((offset) => beats.getUint32(at + offset) === 0);

@@ -29,7 +29,10 @@ const NOT_FAST_PATH = new Error('an unusual item');
 
 export interface FastPathItems {
   readonly items: RaftItem[];
-  /** How many bytes of the header and of the payload the items occupy. */
+  /**
+   * The number of bytes that the decoded items took from the frame's header. `payloadBytes` is the
+   * same count for the frame's payload.
+   */
   readonly headerBytes: number;
   readonly payloadBytes: number;
 }
@@ -128,7 +131,7 @@ function readPosition(fields: Fields, tag: number): Position {
 class Fields {
   private readonly bytes: Uint8Array;
   private at = 0;
-  /** The end of the message that is being read. */
+  /** The index in `bytes` at which the current nested message ends. */
   private end: number;
 
   constructor(bytes: Uint8Array) {

@@ -13,12 +13,13 @@ import { bytesOfUuid, encodeGroupMessage } from './raft-message-codec.ts';
 
 const { GroupMessage } = flotilla.peer.v1;
 
-/** EntryKind of peer.proto. */
+/** The numeric values of the `EntryKind` enum in peer.proto. */
 const KINDS = { batch: 0, 'term-start': 1, configuration: 2, gap: 3 } as const;
 
 /**
- * A Raft message that is still to be encoded by hand, or the bytes of one that the generated
- * protobuf code has already encoded.
+ * A Raft message that is ready for `writeMessages`. It is either a message object, which this
+ * file's handwritten encoder will encode, or bytes that the generated protobuf code has already
+ * encoded.
  */
 export type WrittenMessage = RaftItem | Uint8Array;
 

@@ -22,7 +22,10 @@ import { NodeDisk } from '../disk.ts';
 
 const TIMEOUT_MS = 60_000;
 const PAGE_KEYS = 1000;
-/** These file names start with a dot, so they are never treated as stored objects. */
+/**
+ * The names of the temporary directory and the lock. They start with a dot, because object listings
+ * skip such names.
+ */
 const TEMPORARY = '.tmp';
 const LOCK = '.lock';
 /** A temporary file older than this is assumed to be left over from a crash, and is deleted. */

@@ -112,10 +112,10 @@ export class CompactionPass {
     const newest = new NewestOffsets(Math.min(keysMax, keysWanted), this.modules.hash);
     const before = await this.findNewest(newest, from, end);
     if (before === undefined) return false;
-    // These two values decide which transaction markers can be removed. Every replica is compacted
-    // up to the offset in `cleanEverywhere`, so markers below it can normally be removed. But a
-    // marker must stay if some replica's producer state snapshot still lists its transaction as
-    // open. `openInBases` identifies those transactions.
+    // Compaction can remove a transaction marker only if both of these conditions hold:
+    //
+    // - The marker is below `cleanEverywhere`, the offset up to which all replicas are compacted.
+    // - No replica's producer state snapshot lists the transaction as open (`openInBases`).
     //
     // Read both values before the `await`, so that they are consistent with each other.
     const { cleanEverywhere, openInBases } = this.replica.compaction;
@@ -215,7 +215,8 @@ export class CompactionPass {
       left.horizonMs = Math.max(left.horizonMs, horizonMs ?? 0);
       return bytes;
     };
-    // Segments that start at or after the offset `rules.before` are not rewritten.
+    // Compaction leaves the records from offset `rules.before` onward unchanged. So stop at the end
+    // of the first segment that reaches that offset.
     const last = rewriter.closed.find(({ to }) => to.nextOffset >= rules.before)?.to ?? end;
     const limit = earlier(last, end);
     let outOfSpaceError: unknown;

@@ -67,8 +67,8 @@ export function needOf(
   const dirtyRatio = bytes === 0 ? 0 : dirtyBytes / bytes;
   const oldestMs = dirty[0]?.createdMs;
   const isTooOld = oldestMs !== undefined && nowMs - oldestMs > settings.maxCompactionLagMs;
-  // A compaction pass is also due when all tombstones have expired and can be removed. Waiting for
-  // the last one lets a single pass remove them all.
+  // A compaction pass is also due once all tombstones have expired. It waits for the last tombstone
+  // to expire, so that one pass can remove them all.
   const areDeletionsOver =
     lastDeletion >= 0 &&
     lastDeletion < Math.min(cleanEverywhere, ripe.at(-1)?.to.nextOffset ?? 0) &&

@@ -1,11 +1,11 @@
 /**
- * Throttles compaction, which shares its thread with client requests. Compaction works in short
- * time slices, and for at most a quarter of the total time. Waiting for the disk does not count as
- * work. The bytes read and written per second are limited too.
+ * Throttles compaction, because it shares its thread with client requests. Compaction works in
+ * short time slices, and uses the thread for at most a quarter of the time. Its disk throughput is
+ * limited too.
  *
- * A synced append needs up to ten turns of the event loop, and compaction could delay each of them
- * by one slice. Compaction therefore prefers to pause while appends are in flight, and to work when
- * there are none.
+ * Compaction also tries to pause while appends are in flight. Writing and syncing an append takes
+ * up to ten turns of the event loop, so compaction could otherwise delay one append by ten time
+ * slices.
  */
 import { sleep } from '../../platform/sleep-timeout-backoff.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -29,8 +29,8 @@ const PAUSE_MS_MAX = 100;
  */
 const CREDIT_MS_MAX = 20;
 /**
- * If compaction has been idle for at least this long, assume that the event loop has run in the
- * meantime, and start a new time slice.
+ * The minimum idle time after which compaction starts a new time slice. After a break this long,
+ * the event loop is assumed to have had a chance to run other work.
  */
 const TURN_MS = 0.1;
 

@@ -64,8 +64,8 @@ export class AbortedTransactions {
   }
 
   /**
-   * Records that aborted transactions that ended before `offset` might be missing from the list.
-   * Returns false if that was already recorded.
+   * Marks the list as incomplete below `offset`: a transaction that was aborted before that offset
+   * might be missing. Returns false if the list was already marked that way.
    */
   distrustBefore(offset: number): boolean {
     const { before, spanMax } = this.forgotten;

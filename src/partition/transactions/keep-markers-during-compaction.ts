@@ -2,16 +2,15 @@
  * Determines which transaction markers compaction must keep.
  *
  * A replica rebuilds its transaction state by loading a snapshot and replaying the log after it.
- * Suppose that the snapshot shows an open transaction of producer P. If compaction had removed all
- * of P's later markers, that transaction would stay open forever. So compaction keeps P's first
- * remaining marker after the snapshot.
+ * Suppose that the snapshot shows an open transaction of producer P. Only a later marker of P can
+ * end that transaction. So compaction keeps the first marker of P that still follows the snapshot.
  *
- * That marker might belong to a later transaction with a different outcome, which is harmless.
- * Compaction removes a transaction's own marker only after every replica has rewritten the
- * transaction's batches as non-transactional. From then on, no marker affects those batches.
+ * The transaction's own marker might already be gone, and the kept marker might have a different
+ * outcome. That is harmless. A transaction's marker is removed only after every replica has
+ * rewritten its batches as non-transactional, and markers have no effect on such batches.
  *
- * A new replica can get its snapshot from one leader and its log from another. So each replica
- * keeps the markers that any replica's snapshot needs
+ * Each replica also keeps the markers that the other replicas' snapshots need, because a new
+ * replica can get its snapshot from one leader and its log from another
  * (host/poll-replica-compaction-progress.ts).
  */
 import type { ProducerTable } from '../idempotent-producer-state-table.ts';
@@ -40,8 +39,8 @@ export function openIn({ transactions, committedTo }: ProducerTable): OpenInBase
 }
 
 /**
- * Returns a function that decides whether a transaction marker must be kept. Call it for the
- * markers in log order.
+ * Returns a function that decides whether a transaction marker must be kept. That function is
+ * stateful, so pass it the markers in log order.
  */
 export function neededMarkers(
   current: TransactionTable,

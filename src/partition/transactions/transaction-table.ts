@@ -42,7 +42,7 @@ interface Change {
   readonly isAbort: boolean;
 }
 
-/** The uncommitted changes of one producer. */
+/** The changes to one producer's transaction state from batches that Raft has not committed yet. */
 interface Changes {
   /**
    * The producer's changes in log order. Only the last `left` of them are uncommitted. Removing

@@ -83,7 +83,10 @@ type FieldOf<Value, Draft, Options> = Field<
 
 type Simplify<T> = { readonly [K in keyof T]: T[K] };
 
-/** A decoded message. It has all fields, and those that its version lacks hold their defaults. */
+/**
+ * A decoded message. Every field is present. A field that does not exist in the message's version
+ * has its default value.
+ */
 export type ValueOf<F extends Fields> = {
   readonly [K in keyof F]: NonNullable<F[K]['inferred']>['value'];
 };

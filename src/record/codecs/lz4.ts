@@ -18,7 +18,10 @@ interface Block {
   readonly plainBytesMax: number;
 }
 
-/** Returns at most `bytesMax` bytes, and allocates little more than the result. */
+/**
+ * Decompresses LZ4 frames. The output size is computed first, so that oversized data throws
+ * TooManyBytes before the output buffer is allocated.
+ */
 export function decompressLz4(bytes: Uint8Array, bytesMax: number): Uint8Array {
   const blocks = [...blocksOf(bytes)];
   let total = 0;

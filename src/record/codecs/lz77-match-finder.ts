@@ -1,6 +1,7 @@
 /**
- * The match finder for LZ4 and snappy, which encode literals and references up to 64 KiB back. It
- * favors speed over compression ratio.
+ * Finds repeated byte sequences for the LZ4 and snappy compressors. They replace each repeat with a
+ * reference to an earlier occurrence, at most 64 KiB back. The search favors speed over compression
+ * ratio.
  */
 
 const HASH_BITS = 14;
@@ -12,7 +13,10 @@ const DISTANCE_MAX = 0xffff;
  */
 const LAST_MATCH_BYTES = 12;
 const LAST_PLAIN_BYTES = 5;
-/** The step size grows by one after every 2^SKIP_SHIFT_BITS positions without a match. */
+/**
+ * Makes the search skip faster through incompressible data. The search starts by advancing one byte
+ * at a time. After every 64 (2^6) consecutive attempts without a match, its step grows by one byte.
+ */
 const SKIP_SHIFT_BITS = 6;
 
 export interface Match {

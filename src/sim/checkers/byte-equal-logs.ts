@@ -1,8 +1,10 @@
 /**
- * Checks that caught-up replicas are identical: between the highest log start and the lowest commit
- * position, the synced entries of all replicas of a partition must match byte for byte. Runs once
- * the cluster is healthy again, on every partition that is hosted then. Skips replicas whose files
- * were corrupted by their disk.
+ * Checks that the replicas of a partition are identical, byte for byte, once they have caught up.
+ * It compares the synced entries in the range that all replicas have, from the highest log start to
+ * the lowest commit position.
+ *
+ * The check runs on every remaining partition when the cluster is healthy again. It skips replicas
+ * that had disk corruption.
  */
 import { isAtOrBefore, isBefore, showPosition, type Position } from '../../model/log-position.ts';
 import { Checker, type Tally } from './checker-base-class.ts';

@@ -1,12 +1,12 @@
 /**
- * Checks that a broker reports disk corruption. There are two checks.
+ * Checks that a broker reports disk corruption.
  *
- * At each startup, the broker must refuse to start if the files that store its votes, its identity
- * or its peers' identities are corrupted, because it could otherwise vote twice. The error must say
- * that the files are damaged.
+ * A broker must refuse to start if the files that store its votes, its identity or its peers'
+ * identities are corrupted, because it could otherwise vote twice. The error must say that the
+ * files are damaged.
  *
- * At the end of the simulation, the broker must have reported every feature that the corruption has
- * disabled.
+ * If the corruption has made a replica fail, the broker must report that failure at the end of the
+ * simulation.
  */
 import { Checker } from './checker-base-class.ts';
 
@@ -36,8 +36,8 @@ export class DamageIsReported extends Checker {
   }
 
   /**
-   * Called at the end of the run. `problems` is the number of problems that the damaged broker
-   * reported correctly, and each counts as one completed check.
+   * Adds to this checker's count of completed checks at the end of the run. `problems` is the
+   * number of problems that the damaged broker reported correctly.
    */
   ended(problems: number): void {
     this.countCheck(problems);

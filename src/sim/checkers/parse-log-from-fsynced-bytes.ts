@@ -1,10 +1,9 @@
 /**
- * Parses one partition's log from the synced bytes of one disk, using the storage layer's own
- * readers. The result is the part of the log that would survive a power failure at this moment.
+ * Reads one partition's log as it would be after a power failure right now. It parses only the
+ * synced bytes of the disk, using the storage layer's own readers.
  *
- * Each entry is parsed on first use after its sync, and is parsed again only if its file is
- * rewritten. Injected bit flips do not cause a file to be reread, because the broker did sync those
- * entries and is not responsible for the damage.
+ * Parsed entries are cached until their file is rewritten. An injected bit flip does not invalidate
+ * the cache, because the broker did sync those entries and is not responsible for the damage.
  */
 import {
   comparePositions,

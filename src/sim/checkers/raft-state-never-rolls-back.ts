@@ -31,7 +31,8 @@ interface Remembered {
   durableTerm: number;
   hardState: HardState;
   /**
-   * Set while a log reset is in progress, to the position that was durable when the reset began.
+   * The durable log position at the time when the current log reset began. Undefined if no reset is
+   * in progress.
    */
   resettingFrom?: Position | undefined;
 }

@@ -23,8 +23,8 @@ interface CommittedRun {
 }
 
 /**
- * Records that all entries up to `end` were committed by servers whose current term was `term` or
- * lower.
+ * How far the log was committed in a given term. `end` is a server's commit index, and `term` is
+ * that server's current term at the time. The entries themselves can be from earlier terms.
  */
 interface Stage {
   readonly term: number;
@@ -42,8 +42,9 @@ export class CommittedRuns {
   }
 
   /**
-   * Extends the known committed range to the commit index of `log`. Call this only if `log` has
-   * committed beyond `end`, and its terms up to `end` match the known committed terms.
+   * Advances `this.end`, the highest position known to be committed, to the commit index of `log`.
+   * The caller must have checked that this commit index is beyond `this.end`, and that `log` agrees
+   * with the terms recorded so far.
    */
   extend(log: LogView): void {
     const { commitIndex } = log;

@@ -251,9 +251,9 @@ export class Fleet {
   }
 
   /**
-   * Brings back the brokers that `takeOffline` powered off or isolated: either all of them, or only
-   * those whose offline period has ended. Their network links are restored, and `startDown` may
-   * start them again.
+   * Ends the outages that `takeOffline` started. With 'due', it ends only those whose time is up.
+   * Isolated brokers get their network links back, and powered-off brokers can be restarted by
+   * `startDown`.
    */
   callBack(all: 'all' | 'due' = 'due'): void {
     if (all === 'all') for (const id of this.suspended) this.resume(id);

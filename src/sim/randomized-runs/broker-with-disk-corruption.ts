@@ -86,10 +86,11 @@ export class DamagedBroker {
   }
 
   /**
-   * True if the broker is expected to refuse to start because of this corruption. All of these must
-   * hold:
+   * True if this corruption should prevent the broker from starting. That is the case if all of
+   * these are true:
    * - The corrupted bytes are still on disk.
-   * - The file belongs to the whole broker, and the broker does not recreate it.
+   * - The file is at the top level of the data directory, rather than in a partition's directory.
+   * - The broker does not recreate the file.
    * - The broker uses the corrupted part of the file.
    */
   private isFatal({ path, node, at, bytes }: Hit): boolean {

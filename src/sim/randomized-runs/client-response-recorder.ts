@@ -44,9 +44,9 @@ export class PartitionHistory {
   }
 
   /**
-   * Records an acks=all acknowledgment. `endWhenSent` is one past the highest offset that had
-   * already been acknowledged when these records were sent. `baseOffset` must not be lower than
-   * that.
+   * Records an acks=all acknowledgment. `endWhenSent` is the value that `acknowledgedEnd` had when
+   * the records were sent. It is used to check that these records were written after all previously
+   * acknowledged records.
    */
   acknowledged(baseOffset: number, values: readonly string[], endWhenSent: number): void {
     this.checkers.ackedNeverLost.acknowledged(baseOffset, values, endWhenSent);
@@ -81,7 +81,7 @@ export class PartitionHistory {
     return this.checkers.groupDeliversAll.deliveredEnd;
   }
 
-  /** A member of the group got this record in its handler. */
+  /** Records that a consumer group member received this record in its message handler. */
   delivered({ offset, value }: ReadRecord): void {
     this.checkers.groupDeliversAll.delivered(offset);
     this.checkers.noPhantomRead.read(offset, value);

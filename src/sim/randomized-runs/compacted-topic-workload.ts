@@ -19,15 +19,16 @@ const PRODUCE_TIMEOUT_MS = 2000;
 const ANSWER_MS_MAX = 3000;
 const VALUE_BYTES_MAX = 150;
 /**
- * The range of segment sizes in the bad-blocks scenario. A segment must span several disk blocks,
- * and still fill up within a short run.
+ * The minimum and maximum segment size for the `bad-blocks` scenario, which corrupts disk blocks. A
+ * segment must be large enough to span several blocks, but small enough to fill up during a short
+ * run.
  */
 const LARGE_SEGMENT_BYTES = [10_000, 24_000] as const;
 const LARGE_VALUE_BYTES_MAX = 1600;
 /**
- * The factor by which this producer's pauses are multiplied in the `bad-blocks` scenario. Other
- * clients are slowed down by `world.pace`. This producer has its own factor because it must keep
- * filling segments, so that the scenario has closed segments to corrupt.
+ * In the `bad-blocks` scenario, this producer's pauses are multiplied by this factor rather than by
+ * `world.pace`, which slows down the other clients. The producer must keep filling segments, so
+ * that there are closed segments to corrupt.
  */
 const BAD_BLOCKS_PACE = 2;
 

@@ -12,9 +12,10 @@ import type { FaultContext } from './fault-injection-context-type.ts';
 /** The maximum number of attempts to find a corruption that changes anything. */
 const DRAWS = 20;
 /**
- * The kinds of files to corrupt, each with a name pattern and a weight for the random choice.
- * Corrupting `hard-state`, `meta.properties` or `peers` can permanently prevent the broker from
- * starting.
+ * The kinds of files to corrupt. One kind is picked at random, in proportion to its `weight`.
+ *
+ * A broker might never start again after its `hard-state`, `meta.properties` or `peers` file has
+ * been corrupted.
  */
 const KINDS: readonly { readonly names: RegExp; readonly weight: number }[] = [
   { names: /\.log$/, weight: 12 },
@@ -120,7 +121,10 @@ function changesAnything({ node }: DamageTarget, { at, bytes }: Corruption): boo
   return node.readDurable(at, bytes.length).some((byte, i) => byte !== bytes[i]);
 }
 
-/** Kills the damaged broker immediately, kills it soon, or leaves that to another fault. */
+/**
+ * Chooses at random whether to kill the broker with the corrupted disk immediately, within two
+ * seconds, or not at all.
+ */
 function maybeKillDamaged({ world, random }: FaultContext, { id }: DamagedBroker): void {
   const { fleet, simulation } = world;
   const kind = random.chance(0.5) ? 'power' : 'process';

@@ -8,7 +8,7 @@ import { SCENARIOS, type ScenarioName } from './scenarios/fault-scenario-interfa
 
 /** The main topic, to which every run writes records. */
 export const TOPIC = 'orders';
-/** A keyed topic whose replicas are compacted (replication-with-compaction-workload.ts). */
+/** A compacted topic (replication-with-compaction-workload.ts). */
 export const TABLE = 'table';
 /** The topics that only transactions write to (transactions/topic-and-broker-setup.ts). `BALANCES` is compacted. */
 export const OUTPUTS = 'outputs';
@@ -155,7 +155,10 @@ const FIRST_WITH_CHANGES = 10_000;
  * (see `shortened`).
  */
 const FIRST_SHORT = 20_000;
-/** The first seed of the short runs with a compacted topic. */
+/**
+ * Seeds from this number until the start of the next range produce short runs that include a
+ * compacted topic.
+ */
 const FIRST_WITH_TABLE = 30_000;
 /**
  * The first seed of the short runs that cover every combination of compaction and transactions,
@@ -181,9 +184,8 @@ const RANDOM_DAMAGE = ['bit-flip', 'misdirected-write', 'lost-write'];
  */
 export function drawPlan(seed: number, random: SimRandom, kinds: readonly string[]): SwarmPlan {
   const usual = drawUsualPlan(seed, random, kinds);
-  // Two brokers whose addresses have both changed can only find each other through a third broker.
-  // So addresses change only in runs where the other brokers are available: no broker is damaged,
-  // and none is kept down while the majority recovers.
+  // If two brokers both get new addresses, they need a third broker to find each other. So do not
+  // change addresses in runs that damage a broker or keep one down while the majority recovers.
   const hasOthers = usual.damagedBroker === undefined && !usual.healsMajorityFirst;
   const plan = {
     ...usual,
@@ -278,8 +280,9 @@ function withGroups(plan: SwarmPlan): SwarmPlan {
 }
 
 /**
- * Adds a fault scenario to a plan. The scenario changes only every fourth seed, because `seed % 4`
- * selects the journal size. Each scenario therefore runs with every journal size.
+ * Adds a fault scenario to a plan. Four consecutive seeds get the same scenario. Those four seeds
+ * have different journal sizes (chosen by `seed % 4`), so each scenario runs with every journal
+ * size.
  */
 function withScenario(short: SwarmPlan, random: SimRandom): SwarmPlan {
   const scenario = SCENARIOS[Math.floor(short.seed / 4) % SCENARIOS.length]!;
@@ -319,8 +322,8 @@ function withScenario(short: SwarmPlan, random: SimRandom): SwarmPlan {
 }
 
 /**
- * True if the run has consumer groups, share groups or a scenario. These generate their own load,
- * so the main topic (`TOPIC`) gets only one slow writer.
+ * True if the run includes consumer groups, share groups or a fault scenario such as a rack outage.
+ * Each of these generates its own load, so the main topic (`TOPIC`) gets only one slow producer.
  */
 export function hasOwnLoad(plan: SwarmPlan): boolean {
   return hasGroups(plan) || plan.scenario !== undefined;

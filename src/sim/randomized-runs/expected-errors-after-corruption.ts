@@ -12,7 +12,10 @@ import type { SwarmWorld } from './shared-simulation-state.ts';
 export interface ToleratedProblems {
   /** The brokers that are fully healthy. */
   readonly healthy: readonly number[];
-  /** Whether the injected damage explains this problem reported by broker `by`. */
+  /**
+   * True if `problem` is an expected result of the injected corruption. `by` is the broker that
+   * reported the problem.
+   */
   isTolerated(by: number, problem: string): boolean;
   /**
    * True if this replica is known to have failed because of the injected damage. Problems with
@@ -89,8 +92,8 @@ function lacksOne(problem: string): boolean {
 }
 
 /**
- * True if the health message `problem` reports only this: a partition's corrupt replica on `broker`
- * cannot be rebuilt yet, because that broker is down.
+ * True if the health message `problem` says that a partition is one in-sync replica short, because
+ * its replica on `broker` cannot be rebuilt while that broker is down.
  */
 function awaitsRepairOn(broker: number, problem: string): boolean {
   const [inSync = '', why = ''] = problem.split(', because it is moving ');

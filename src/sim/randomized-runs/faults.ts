@@ -153,10 +153,9 @@ function killLeader(context: FaultContext): boolean {
 /**
  * Tests that a leader counts itself toward a majority only for records that it has synced.
  *
- * The leader's disk is stalled while the followers keep writing. Then the leader loses power, and
- * with it all unsynced data. It restarts while another broker is down. If a record was committed
- * with only the leader's unsynced copy and that other broker's copy, no running broker has it
- * anymore.
+ * This fault stalls the leader's disk, and then cuts the leader's power while it takes one other
+ * broker offline. Suppose that the leader had wrongly committed a record that only that other
+ * broker had synced. When the leader restarts, no running broker has the record.
  */
 function loseSlowLeader(context: FaultContext): boolean {
   const { world, random } = context;
@@ -282,8 +281,8 @@ function cutAllLinks({ world, random }: FaultContext): boolean {
 
 function heal({ world }: FaultContext): boolean {
   world.fleet.heal();
-  // In a run with retention, do not free space on full disks. Retention must free it, and the rest
-  // of the broker must handle the full disk until then.
+  // If this run has size-based retention, leave full disks full. The broker must keep running on a
+  // full disk until retention deletes data and frees some space.
   if (world.plan.retentionBytes !== undefined) return true;
   for (const id of world.fleet.ids) world.simulation.disk(hostOf(id)).isFull = false;
   return true;

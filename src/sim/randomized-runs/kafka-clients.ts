@@ -24,8 +24,8 @@ const HOST = 'kafka-client';
 const WRITER = 50;
 const ANSWER_MS_MAX = 9000;
 /**
- * The request versions that kafkajs uses. The broker recognizes kafkajs by them, and then forwards
- * its fetches to the leader.
+ * These are the request versions that kafkajs uses, so the broker treats this client as kafkajs. If
+ * a fetch reaches a broker that is not the leader, that broker forwards it to the leader.
  */
 const PRODUCE_VERSION = 7;
 const FETCH_VERSION = 11;

@@ -25,7 +25,8 @@ export async function commitForEver(world: SwarmWorld, number: number): Promise<
   while (!world.isOver) {
     await commit(world, ledger);
     await pause(world, world.pace * random.integer(10, 300));
-    // Sometimes read the offset back now, because the next commit would hide the loss of this one.
+    // Sometimes verify the committed offset before committing again. If the broker lost this
+    // commit, the next commit would overwrite the offset and hide the loss.
     if (random.chance(0.3)) await fetchCommitted(world, ledger);
   }
 }

@@ -1,7 +1,7 @@
 /**
- * An operator that keeps changing the cluster's membership while faults are being injected. Brokers
- * join, are drained and are removed. Partitions move, are retargeted mid-move, or move back. Disks
- * lose the logs of individual replicas.
+ * Simulates an administrator who keeps changing the cluster while faults are being injected. It
+ * adds, drains and removes brokers. It starts partition reassignments, and changes or cancels some
+ * of them before they finish. It also simulates the loss of a single replica's log.
  */
 import type { BrokerApi } from '../../api/broker-api.ts';
 import type { BrokerEntry } from '../../api/views/broker-status-and-traffic-types.ts';
@@ -30,7 +30,7 @@ import {
 const REPLICAS = 3;
 const ANSWER_MS_MAX = 5000;
 const SETTLED_MS_MAX = 60_000;
-/** Rejections that concurrent changes may cause. */
+/** The errors that are expected when a request conflicts with a concurrent membership change. */
 const REFUSALS = [
   'INVALID_REQUEST',
   'INVALID_REPLICA_ASSIGNMENT',
@@ -64,7 +64,10 @@ export async function changeMembers(world: SwarmWorld): Promise<void> {
   }
 }
 
-/** Returns false if the request was rejected or got no response. */
+/**
+ * Waits for the admin request `work`. Returns true if it succeeded, and false if it was rejected or
+ * timed out.
+ */
 async function ask(world: SwarmWorld, work: Promise<MemberChange | undefined>): Promise<boolean> {
   let isDone = false;
   const answered = work

@@ -25,8 +25,9 @@ const ANSWER_MS_MAX = 9000;
 const ACKS_1_CHANCE = 0.1;
 const ACKS_0_CHANCE = 0.03;
 /**
- * If a run also has consumer groups, a share group or a fault scenario, these writers pause this
- * many times as long. That leaves more CPU time for the other workloads.
+ * The factor by which the pause between two writes is multiplied if the run also has consumer
+ * groups, a share group or a fault scenario. The longer pause leaves more CPU time for those
+ * workloads.
  */
 const BACKGROUND_PACE = 8;
 

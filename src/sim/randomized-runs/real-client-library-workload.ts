@@ -19,8 +19,8 @@ const GROUP = 'crowd';
 const UNANSWERED_MAX = 10;
 const DELIVERY_MS = [2000, 60_000] as const;
 /**
- * How long to wait for a producer's last sends. When the run ends, the cluster has been healthy for
- * seconds, but a client may still back off for up to 20 s before it reconnects and sends.
+ * How long to wait for a producer's last sends at the end of the run. The cluster is healthy by
+ * then, but a client might still be in a reconnect backoff of up to 20 s.
  */
 const LAST_ANSWERS_MS_MAX = 25_000;
 const SESSION_MS = 2000;

@@ -94,8 +94,9 @@ const SCENARIO_HEALTHY_LOAD_MS = 200;
 const QUIET_PACE = 40;
 
 /**
- * Runs one seed. Never rejects because of a broker's behavior. Instead, `failure` says in one line
- * what went wrong, when, and under which plan.
+ * Runs the simulation for one seed. If a broker misbehaves, the promise still resolves. The
+ * result's `outcome.failure` then says in one line what went wrong, when it happened, and which
+ * scenario and features the seed had selected.
  */
 export async function runSwarm(options: SwarmOptions): Promise<SwarmRun> {
   const simulation = new Simulation(options);

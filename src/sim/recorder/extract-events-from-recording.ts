@@ -54,8 +54,10 @@ export function remarkable(events: readonly RecordedEvent[]): readonly number[] 
 }
 
 /**
- * Returns the events that `isKept` selects, and all notes. If a server's state changed during
- * omitted events, its latest state is inserted before the next selected event.
+ * Filters a recording down to the events that `isKept` selects. Free-text notes are always kept.
+ *
+ * If a server's state changed in a skipped part, its latest state is inserted where the selected
+ * events resume.
  */
 function partOf(
   events: readonly RecordedEvent[],

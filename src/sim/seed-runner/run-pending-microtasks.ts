@@ -1,7 +1,10 @@
 /**
- * Steps a simulation in Node. All pending promise reactions must run between two simulated events.
- * V8 can be asked to run them directly, which costs a fifth as much as a turn of the event loop.
- * That works only outside a promise reaction, so it is done in a setImmediate callback.
+ * Runs the events of a simulation in Node. All pending microtasks must run between two simulated
+ * events.
+ *
+ * Waiting for a turn of the event loop would run them, but asking V8 to run them directly is five
+ * times faster. That V8 call does not work from inside a microtask, so it is made from a
+ * setImmediate callback.
  */
 import { setFlagsFromString } from 'node:v8';
 import { compileFunction } from 'node:vm';

@@ -7,8 +7,8 @@ import type { SeedResult } from './seed-results-file.ts';
 import { runSeed } from './run-one-seed.ts';
 
 /**
- * A wall-clock limit, because a run in which virtual time stands still would never end. On a busy
- * machine, a seed may take minutes.
+ * The real-time limit for one seed. It stops a simulation that is stuck at one point in virtual
+ * time. The limit is generous, because a seed can take minutes on a busy machine.
  */
 const SEED_MS_MAX = 1_800_000;
 const WORKER_ARGUMENT = '--worker';

@@ -34,9 +34,8 @@ export interface PriorityReserve {
 
 export interface SpaceReserve extends PriorityReserve {
   /**
-   * The `Disk` to use for operations that are needed to free disk space. If such an operation fails
-   * because the disk is full, the reserve file is emptied to make room, and the operation is
-   * retried once.
+   * The `Disk` for operations that free disk space. If such an operation fails because the disk is
+   * full, the broker releases its reserved space and retries the operation once.
    */
   readonly priorityDisk: Disk;
 }
@@ -47,8 +46,8 @@ interface SpaceWaiterModules {
   /** Called after each attempt that ran out of space. */
   readonly lacking?: () => void;
   /**
-   * The disk space reserved for priority operations. Without it, all writes compete for the
-   * remaining space.
+   * The disk space that is reserved for priority operations, such as those that free space. If this
+   * is undefined, all writes compete for the remaining space.
    */
   readonly reserve?: PriorityReserve | undefined;
 }
@@ -99,9 +98,9 @@ export class SpaceWaiter {
   }
 
   /**
-   * True if a non-priority write of this size is allowed to proceed. When the disk is nearly full,
-   * the remaining space is reserved for priority operations. The write is then allowed only if it
-   * leaves at least half of the reserved space free.
+   * True if an ordinary write of this size can proceed. On a nearly full disk, the remaining space
+   * is reserved for priority operations. An ordinary write is allowed to use some of that reserve,
+   * as long as at least half of it stays free.
    */
   async canBorrow(bytes: number): Promise<boolean> {
     return this.reserve === undefined || this.reserve.canBorrow(bytes);
@@ -120,9 +119,8 @@ export class SpaceWaiter {
    * `betweenAttempts` runs before each retry. Rejects if `step` fails for another reason, or after
    * `giveUp` is called.
    *
-   * When the disk is nearly full, the remaining space is reserved for priority operations. Any
-   * other operation then waits, unless half of the reserved space would still be free after it has
-   * written its `bytes`.
+   * When the disk is nearly full, the remaining space is reserved for priority operations. Other
+   * operations then run only if writing `bytes` would leave at least half of that space free.
    */
   async find<T>(
     step: () => Promise<T>,

@@ -138,8 +138,9 @@ export class Reserve implements PriorityReserve {
     } catch (error) {
       if (!isOutOfSpace(error)) throw error;
       await this.giveUp();
-      // Retry only if the reserve file has been emptied since the step began, whether by this call
-      // or by a concurrent one.
+      // A retry can help only if space has been freed since `step` began. So retry only if the
+      // reserve file was emptied in that time, either by the `giveUp` call above or by a concurrent
+      // operation.
       if (timesReleased === this.timesReleased) throw error;
       return step();
     }

@@ -245,8 +245,9 @@ function dumpCompacted(bytes: Uint8Array, output: DumpOutput): void {
 }
 
 /**
- * Prints only the first three fields of the producer state. The full decoder is in
- * partition/producer-table-codec.ts, which the storage layer must not import.
+ * Prints only the header of the producer state: its version, offset and producer count. Printing
+ * the rest would require the decoder in partition/producer-table-codec.ts, and the storage layer is
+ * not allowed to import that file.
  */
 function dumpProducerState(bytes: Uint8Array, output: DumpOutput): void {
   const state = new ByteReader(decodeProducerState(identityIn(bytes), bytes));

@@ -28,7 +28,10 @@ export interface SegmentDumpOptions {
   readonly fromOffset: number;
 }
 
-/** The layout of a segment, against which its index files are checked. */
+/**
+ * What `dumpSegment` found in a segment file. The dump uses this to verify the segment's index
+ * files.
+ */
 export interface DumpedSegment {
   /** For each valid group of entries (a run), maps its file position to its first offset. */
   readonly runs: ReadonlyMap<number, number>;

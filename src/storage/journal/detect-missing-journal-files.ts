@@ -1,10 +1,11 @@
 /**
- * Maintains the file `journal-files`, which lets a restarted broker detect that journal files are
- * missing. It is stored next to the journal directory, and records the range of journal writes that
+ * Maintains the file `journal-files`, which lets a restarted broker detect missing journal files.
+ * The file is stored next to the journal directory, and records the range of journal writes that
  * must exist.
  *
- * Older Flotilla versions would not update this file. So it is used only once the data directory
- * has a format that those versions reject (data-directory-format-version.ts).
+ * An older Flotilla version would write to the journal without updating this file. So the file is
+ * used only after the data directory has been upgraded to a format that older versions cannot open
+ * (data-directory-format-version.ts).
  *
  * The order of updates matters. A new journal file is added to the range after its first write is
  * durable, and before that write is acknowledged. An old journal file is removed from the range

@@ -91,8 +91,8 @@ export class JournalFiles {
   private bounds: BoundsFile | undefined;
   private readonly needed = new NeededWrites();
   /**
-   * Each journal write stores the sequence number of the oldest write that crash recovery still
-   * needs. This is the number that the latest write stored.
+   * The sequence number of the oldest journal write that crash recovery still needs, as last
+   * recorded on disk. Every journal write records this number.
    */
   private lastNeeded = 0;
   private retry: Timer | undefined;
@@ -141,9 +141,9 @@ export class JournalFiles {
   }
 
   /**
-   * True if all entries have reached their partitions' own files, but the journal's last frame
-   * still marks some of them as needed for recovery. The caller then writes an empty frame to
-   * record that none are needed.
+   * True if the journal should write an empty frame to record that recovery no longer needs any of
+   * its entries. That is the case when all entries have been copied to their partitions' own files,
+   * but the last frame on disk still lists some of them as needed.
    */
   get isIdleAndUnrecorded(): boolean {
     const isAtRest = this.open !== undefined && this.needed.oldest === undefined;
@@ -235,8 +235,8 @@ export class JournalFiles {
     const data = directory.slice(0, directory.lastIndexOf('/'));
     const hasWrite = ({ first }: JournalFile): boolean => first < this.nextSequence;
     const to = this.files.findLast(hasWrite)?.first ?? 0;
-    // If the oldest journal file is no longer needed, start the recorded range at the second file.
-    // The oldest one may be deleted at any moment, and a restart must not report it as missing.
+    // Record the range of journal files that must exist after a restart. If the oldest file is no
+    // longer needed, leave it out of the range, because it might be deleted at any moment.
     const from = this.unused === undefined ? this.oldest : this.secondFirst;
     this.bounds ??= new BoundsFile(disk, data, { from, to });
     await this.bounds.set();
@@ -267,9 +267,9 @@ export class JournalFiles {
     this.next ??= { first: this.nextSequence, salt: drawSalt() };
     const path = this.pathOf(journalFileName(this.next));
     const size = this.spareBytes;
-    // If an old journal file was kept as a spare, reuse it. Set `spareBytes` to 0 only after the
-    // rename has finished. Otherwise, `releaseFile` could conclude that there is no spare, and
-    // overwrite the spare before it has been renamed.
+    // Reuse the spare journal file, if there is one. `spareBytes` must stay above 0 until the
+    // rename has finished. Otherwise, `releaseFile` could save another file as the spare, and
+    // overwrite the one that is being renamed.
     if (size > 0) await disk.rename(this.pathOf(SPARE), path).finally(() => (this.spareBytes = 0));
     const file = await disk.open(path, 'write-through');
     this.files.push({ ...this.next });
@@ -283,8 +283,9 @@ export class JournalFiles {
   }
 
   /**
-   * Closes the current journal file and truncates the unused, preallocated space at its end. An
-   * older release would report that space as corruption once this file is no longer the newest one.
+   * Closes the current journal file and truncates the unused, preallocated space at its end. Older
+   * Flotilla releases accept such space only in the newest journal file, and report it as
+   * corruption in any other.
    */
   private async closeFile(): Promise<void> {
     const { open } = this;

@@ -46,8 +46,8 @@ export class JournaledPart {
   take(item: JournalItem, frame: number): void {
     if (item.kind === 'cut') return this.cut(item.to);
     const { prev } = item.entries[0]!;
-    // A run (a group of entries written together) can appear twice, because it was copied to a
-    // later journal file. The later copy replaces the earlier one.
+    // The same entries can appear twice in the journal, because entries are sometimes copied to a
+    // newer journal file. Drop the earlier copy, so that the later one replaces it.
     this.cut(prev);
     const end = this.entries.at(-1)?.end;
     if (end === undefined || !isSamePosition(end, prev) || item.replica !== this.replica) {
@@ -226,9 +226,9 @@ class Reading {
   }
 
   /**
-   * Continues reading at frame `sequence`, after a gap of missing or unreadable frames. All entries
-   * read before the gap are discarded. If recovery turns out to need any frame before `sequence`,
-   * `check` throws.
+   * Skips over missing or unreadable frames to frame number `sequence`, and discards all entries
+   * that were read so far. If it later turns out that recovery needs an earlier frame, `check`
+   * throws.
    */
   private skipTo(sequence: number, place: string): void {
     if (sequence === this.nextSequence) return;

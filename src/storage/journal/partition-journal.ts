@@ -46,9 +46,11 @@ export interface JournalWrite extends WriteObserver {
  */
 export interface EntrySource {
   /**
-   * Returns the entries to write: as many as fit under one journal header, and at least one.
-   * Returns undefined if there is nothing left to write. In that case, the journal calls neither
-   * `started` nor `ended`.
+   * Returns the next entries to write to the journal. It returns at least one entry, and no more
+   * than one journal header can describe.
+   *
+   * If there is nothing left to write, it returns undefined, and the journal does not call
+   * `started` or `ended`.
    */
   take(): readonly LogEntry[] | undefined;
   termAt(position: Position): Term;
@@ -89,7 +91,7 @@ export interface FoundPart extends Pick<
   readonly newest: number;
 }
 
-/** Where the files of a log end, and the term of the last entry. */
+/** The end position of a log's segment files, and the term of the last entry in them. */
 export interface FilesEnd {
   readonly end: Position;
   readonly term: Term;
@@ -192,7 +194,10 @@ export class JournalMember {
     return this.place.takesMore;
   }
 
-  /** The position up to which the journal is synced. The last few `entries` may lie beyond it. */
+  /**
+   * The end position of this partition's last entry that is synced in the journal. Any later
+   * `entries` are not durable yet.
+   */
   get syncedTo(): Position {
     const last = this.writes.findLastIndex((write) => write !== undefined);
     return this.entries[last]?.end ?? ORIGIN;
@@ -232,7 +237,7 @@ export class JournalMember {
   }
 
   /**
-   * True if the journal has every entry from the end of the log's own files up to the position
+   * True if the journal has all entries between the end of the partition's segment files and
    * `upTo`.
    */
   continues(files: FilesEnd, upTo: Position): boolean {
@@ -289,9 +294,8 @@ export class JournalMember {
   }
 
   /**
-   * Adds entries to the list of those that still have to be written to the log's segment files.
-   * Unlike the rest of that list, these entries have no durable copy in the journal, because they
-   * bypassed it or their journal write failed.
+   * Queues entries that are not in the journal, so that they are written to the log's segment
+   * files. These entries either bypassed the journal, or their journal write failed.
    */
   addUnwritten(entries: readonly LogEntry[]): void {
     this.add(entries, undefined);

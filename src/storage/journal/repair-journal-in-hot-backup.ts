@@ -58,9 +58,9 @@ function shouldContinue({ entries, prevTerm }: JournaledPart, files: FilesEnd): 
 
 async function append(disk: Disk, found: FoundJournal, cuts: readonly Uint8Array[]): Promise<void> {
   const { path, at, bytes } = found.lastFrame!;
-  // Remove the last journal file if it has no valid frame. Each file is named after the sequence
-  // number of its first frame, so this file's name contains the next sequence number. That would
-  // conflict with the frame below, which gets the same number but is appended to the previous file.
+  // If the last journal file has no valid frame, remove it. Each file is named after the sequence
+  // number of its first frame. Suppose that the last file is named 42. The code below appends frame
+  // 42 to the previous file, so two files would claim the same sequence number.
   if (found.rest?.from === 0) await disk.remove(found.rest.path);
   const header = encodeFrameHeader({
     sequence: found.nextSequence,

@@ -246,8 +246,8 @@ export class Journal implements JournalLink {
   }
 
   /**
-   * Call this after all logs are closed. Leaves no files behind unless a log needs them at the next
-   * start.
+   * Call this after all logs are closed. Deletes the journal files, except those that a log needs
+   * for recovery at the next start.
    */
   async close(): Promise<void> {
     this.timer?.cancel();
@@ -367,9 +367,10 @@ export class Journal implements JournalLink {
     const due = waiting.filter(({ isAttached, sinceMs }) => isAttached && sinceMs <= before);
     const atOnce = Math.max(SETTLE_LOGS_MIN, Math.ceil(waiting.length * SETTLE_SHARE));
     for (const member of due.slice(0, atOnce)) member.askToSettle();
-    // Copy the entries of unopened logs to the newest journal file, so that the old files can be
-    // removed. This normally happens whenever a new file is started. But with more than FILES_MAX
-    // files, the journal stops accepting appends, so no new file would ever be started.
+    // An old journal file cannot be removed while it holds entries of a log that is not open. Such
+    // entries are normally copied forward whenever a new journal file is started. But with more
+    // than FILES_MAX files, the journal rejects appends and never starts a new file. So copy the
+    // entries here.
     if (this.files.count > FILES_MAX) this.copyUnopened(this.files.newest!);
     if (waiting.length > 0) this.settleLater();
     // All entries have reached their partitions' own files. Record that fact by writing an empty

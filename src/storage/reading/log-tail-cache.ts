@@ -14,9 +14,9 @@ import type { LogEntry } from '../../model/log-entry.ts';
 import { isAtOrBefore, isBefore, isSamePosition, type Position } from '../../model/log-position.ts';
 
 /**
- * A log is assumed to have no readers once this many times the cache size has been appended since
- * the last read. For example, with a 1 MiB cache, the threshold is 16 MiB. Even a slow follower
- * reads more often than that.
+ * Used to decide whether a log still has readers. If the bytes appended since the last read exceed
+ * the cache size times this factor, the log is assumed to have none. For example, with a 1 MiB
+ * cache, the threshold is 16 MiB. Even a slow follower reads more often than that.
  */
 const MISSED_CACHES_MAX = 16;
 
@@ -36,7 +36,10 @@ export class RecentEntries {
    * `totals`, or `droppedBytes` if `totals` is empty.
    */
   private totalBytes = 0;
-  /** The bytes added since the log was last read, from memory or from its files. */
+  /**
+   * The number of bytes appended since the last read of the log. Both cache reads and disk reads
+   * reset it.
+   */
   private unreadBytes = 0;
   private wasRead = false;
 
@@ -69,9 +72,9 @@ export class RecentEntries {
   }
 
   /**
-   * True if the log seems to have a reader, which makes its newest entries worth caching. The log
-   * is assumed to have none if too much has been appended since the last read, relative to the
-   * cache size `cacheBytes`. That is typical of a follower.
+   * True if the log seems to have a reader, so that its newest entries are worth caching. False
+   * once too many bytes have been appended without a read, which is typical on a follower. The
+   * limit is `cacheBytes` if the log has never been read, and a multiple of `cacheBytes` otherwise.
    */
   hasReader(cacheBytes: number): boolean {
     return this.unreadBytes <= cacheBytes * (this.wasRead ? MISSED_CACHES_MAX : 1);

@@ -55,8 +55,8 @@ export class LogView {
   }
 
   /**
-   * Returns the log entries between `from` and `upTo`. Neither position may point into the middle
-   * of an entry, but it may point into an offset gap left by compaction.
+   * Returns the log entries between `from` and `upTo`. Each position must be either a boundary
+   * between two entries or inside an offset gap left by compaction.
    */
   entries(from: Position, upTo: Position): readonly LogEntry[] | Promise<readonly LogEntry[]> {
     // Tell the cache that this log has a reader. Without readers, the cache stops keeping entries
@@ -73,10 +73,10 @@ export class LogView {
   }
 
   /**
-   * Returns the batches in `range`, first from disk and then from memory.
+   * Returns the batches in `range`. Older batches are read from disk, and newer ones from memory.
    *
-   * `resets` returns how many times the log has been emptied. If that count changes during the disk
-   * read, the batches in memory are left out.
+   * `resets` returns how many times the log has been reset. If the log is reset during the disk
+   * read, only the batches from disk are returned.
    */
   batches(
     range: BatchRange,

@@ -1,6 +1,6 @@
 /**
- * Synchronizes reads of a log's files with the changes that remove bytes from them. One change runs
- * at a time.
+ * A read-write lock for a log's files. It coordinates reads with changes that remove data from the
+ * files, such as a truncation. Only one such change runs at a time.
  */
 
 export class ReadGate {

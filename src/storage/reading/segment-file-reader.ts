@@ -40,8 +40,8 @@ import type { Segment } from '../segments/segment.ts';
  */
 const SLACK_BYTES = 64 * 1024;
 /**
- * A fetch that already has a batch does another file read only if its response has at least this
- * much room left. Otherwise some of the bytes read would not fit in the response.
+ * Once a fetch has collected at least one batch, it stops reading when its response has less than
+ * this much room left. This avoids reading bytes from disk that would not fit in the response.
  */
 const REMAINING_BYTES_MIN = READ_BYTES;
 const ATTEMPTS = 3;

@@ -116,12 +116,12 @@ export async function recoverDirectory(options: RecoveryOptions): Promise<Recove
 }
 
 /**
- * Returns the position that compaction had reached. The segment files are known to be durable up to
- * that position.
+ * Returns the position up to which the saved compaction progress proves that the segment files are
+ * durable.
  *
- * Returns position 0 if compaction had not gone past the log start. A pass that finds no records
- * still saves the log start as its progress. That proves nothing about the segment files, because
- * the entries before the log start might be durable only in the shared write-ahead journal.
+ * Progress at or before the log start proves nothing, so the result is then position 0. A
+ * compaction pass saves the log start as its progress even if it finds no records. At that time,
+ * the earlier entries might be durable only in the shared write-ahead journal.
  */
 function passedWithin({ passedTo }: Compacted, { logStartOffset }: LogStart): Position {
   return position(passedTo > logStartOffset ? passedTo : 0, 0);

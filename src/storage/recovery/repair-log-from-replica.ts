@@ -38,8 +38,9 @@ export interface RepairModules {
 }
 
 /**
- * The result of an in-place repair if the fetched entries do not have the same length as the
- * damaged range. This happens when the other replica has compacted them differently.
+ * Signals that a damaged range cannot be overwritten in place, because the entries fetched from the
+ * other replica have a different size. This happens when the two replicas have compacted that range
+ * differently.
  */
 const OTHER_LENGTH = Symbol('other length');
 /** The smallest unit of data that a disk loses. */
@@ -239,9 +240,9 @@ export class LogRepairer implements Repairer {
   private encode(entries: readonly LogEntry[], place: LocatedRange): Uint8Array | undefined {
     const sizes = entries.map((entry) => entryBytes(entry).length);
     const runs = (place.bytes - sizes.reduce((sum, size) => sum + size, 0)) / SEAL_BYTES;
-    // The space that the entries leave over must be filled with exactly `runs` group headers. That
-    // is impossible if `runs` is a fraction. This can happen because replicas compact
-    // independently, so the fetched entries can differ in size from the damaged ones.
+    // The entries and their headers must fill the damaged range exactly. `runs` is the number of
+    // headers that this takes, so it must be a whole number. It can be a fraction if the other
+    // replica has compacted these entries differently.
     if (!Number.isInteger(runs)) return undefined;
     const bytes = new Uint8Array(place.bytes);
     let at = 0;
@@ -249,8 +250,8 @@ export class LogRepairer implements Repairer {
     for (let runsLeft = runs; runsLeft > 0 && first < entries.length; runsLeft -= 1) {
       let next = first + 1;
       let size = sizes[first]!;
-      // Add entries to the current group, but stop early enough that each remaining group gets at
-      // least one entry.
+      // The entries must be split into exactly `runs` groups. Fill the current group, but leave at
+      // least one entry for each group that follows.
       while (entries.length - next >= runsLeft && size + sizes[next]! <= RUN_BYTES_MAX) {
         size += sizes[next]!;
         next += 1;
@@ -260,9 +261,8 @@ export class LogRepairer implements Repairer {
         identity: this.modules.identity,
         filePosition: place.filePosition + at,
         prevTerm: this.modules.files.termAt(prev)!,
-        // Record in the header that everything before this group of entries was synced, as a
-        // segment copy does. If the repaired range is at the end of the log, recovery relies on
-        // this field to tell damage from a torn write.
+        // Record in the header that all earlier entries are synced. If the repaired range is at the
+        // end of the log, recovery needs this field to distinguish corruption from a torn write.
         synced: prev,
         writtenMs: place.segment.createdMs,
       });

@@ -1,6 +1,6 @@
 /**
- * Reads a segment file from start to end, verifies everything and returns a summary. Whether a fault is a torn write or
- * damage is decided in verify-segment-sequence.ts.
+ * Reads and verifies a whole segment file, and returns a summary of it. If the file has invalid
+ * data, verify-segment-sequence.ts decides whether that is a torn write or corruption.
  */
 import type { Term } from '../../model/branded-id-and-offset-types.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
@@ -54,10 +54,7 @@ export interface ScanOptions {
    * from the header of the first write in its file.
    */
   readonly start: Position | undefined;
-  /**
-   * The start position to assume if the segment file has no valid data. `prevTermIfEmpty` is then
-   * assumed to be the term of the entry before the segment.
-   */
+  /** The position at which the segment is assumed to start if its file has no valid data. */
   readonly startIfEmpty: Position;
   /**
    * The position up to which the log is already known to be synced before this file is scanned. It

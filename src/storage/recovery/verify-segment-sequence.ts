@@ -76,7 +76,7 @@ interface FoundDirectory {
 
 export interface Leftover {
   readonly name: string;
-  /** Why the segment is unreadable, if it is. */
+  /** Why the segment could not be read, or undefined if it is readable. */
   readonly reason: string | undefined;
 }
 

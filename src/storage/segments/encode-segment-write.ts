@@ -1,8 +1,9 @@
 /**
- * Encodes entries as the chunks of one segment write. The write is a sequence of runs. A run is a
- * header, called a seal, followed by a group of entries (docs/internals/formats/segment.md). Runs
- * are kept small, because a read has to begin at the header of a run and would otherwise fetch a
- * lot of data that it does not need.
+ * Encodes log entries for one write to a segment file (docs/internals/formats/segment.md).
+ *
+ * The entries are split into groups that each have a header. The code calls such a group a "run"
+ * and its header a "seal". A read always starts at a header, so the groups are kept small to avoid
+ * reading unneeded data.
  */
 import { smallBytes } from '../../base/small-buffer-pool.ts';
 import type { Term } from '../../model/branded-id-and-offset-types.ts';
@@ -44,9 +45,9 @@ export interface RunContext {
    * The position up to which the log is already durable in the journal (the broker's shared
    * write-ahead log).
    *
-   * If this is set, the last entry of the write gets its own header. A header can mark only the
-   * entries before it as durable. So without this extra header, the segment could not record that
-   * the other entries of the write are already durable.
+   * If this is set, an extra header is written before the last entry. A header can only vouch for
+   * earlier entries, so the extra header is needed to record that the entries before the last one
+   * are durable.
    */
   readonly journaledTo?: Position | undefined;
   readonly writtenMs: number;

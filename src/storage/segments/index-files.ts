@@ -32,7 +32,8 @@ export interface SegmentSummary {
   /** The term of the entry before the segment. */
   readonly prevTerm: Term;
   /**
-   * The stretches of entries that have the same term. They cover the whole segment without a gap.
+   * The segment's entries, grouped into consecutive ranges by Raft term. Every entry is in exactly
+   * one range.
    */
   readonly runs: readonly TermRun[];
   readonly configurations: readonly PlacedConfiguration[];

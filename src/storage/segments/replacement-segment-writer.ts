@@ -21,8 +21,8 @@ export interface SegmentCopyModules {
 }
 
 /**
- * The copy is synced each time this many bytes have been written, because one large sync at the end
- * would delay the syncs of producers.
+ * The new segment file is synced each time this many bytes have been written. One large sync at the
+ * end would delay the syncs that produce requests are waiting for.
  */
 const SYNC_BYTES = 1024 * 1024;
 /**

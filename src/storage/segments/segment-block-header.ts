@@ -1,17 +1,18 @@
 /**
- * The header that precedes each group of entries in a segment file (byte table in
- * docs/internals/formats/segment.md). The code calls the group a "run" and its header a "seal". The
- * header is local to this broker: it is neither replicated nor sent to clients.
+ * The header that precedes each group of entries in a segment file (see
+ * docs/internals/formats/segment.md for the layout). The code calls the group a "run" and its
+ * header a "seal". The header is neither replicated nor sent to clients.
  *
  * The header has three purposes:
  * - Its checksum covers the fields that a batch's CRC leaves out (offset, length and term).
  * - It names the partition, so that bytes written to the wrong file are detected.
- * - It records how far the log was synced when the write started (the "durable mark").
+ * - Its `synced` field (the "durable mark") records how far the log was synced when the write
+ * started.
  *
- * Each write waits until the previous one is synced, so the durable mark is normally the position
- * at which the write starts. The mark can be further ahead if the entries being written were
- * already synced to the journal, the broker's shared write-ahead log. Even then, it is never past
- * the position at which the header's own group starts.
+ * `synced` is normally the position at which the write starts, because each write waits for the
+ * previous sync. One write can contain several groups. If the earlier groups were already synced to
+ * the broker's write-ahead log, `synced` can include them. It never includes the header's own
+ * group.
  */
 import { crc32c, crc32cOfFew } from '../../base/crc32c.ts';
 import { uuidToBytes, uuidToText } from '../../base/kafka-uuid-base64url.ts';
@@ -28,9 +29,8 @@ export const SEAL_BYTES = 80;
 export const SEAL_MAGIC = 0x464c5347;
 export const SEAL_VERSION = 1;
 /**
- * The checksum in this header covers this many bytes at the start of each batch. Those bytes hold
- * the batch's offset, length, term and CRC. The first three need this checksum, because the batch's
- * own CRC does not cover them.
+ * The size of the batch prefix that `headersCrc` covers. The prefix holds the batch's offset,
+ * length, term and CRC. The batch's own CRC does not protect the offset, length or term.
  */
 export const SEALED_HEADER_BYTES = 21;
 
@@ -70,9 +70,9 @@ export interface Seal {
    */
   readonly headersCrc: number;
   /**
-   * A tag for the replica that wrote these entries (see `sealedReplica`). If the partition moves
-   * off this broker and back, the new replica has a different tag. It is set only in the journal,
-   * the broker's shared write-ahead log. It is 0 or absent if the replica is unknown.
+   * Identifies the replica that wrote these entries, in case the partition later moves off this
+   * broker and back (see `sealedReplica`). Only headers in the journal (the shared write-ahead log)
+   * have this tag. It is 0 or absent if the replica is unknown.
    */
   readonly replica?: number;
 }
@@ -149,8 +149,8 @@ export function decodeSeal(bytes: Uint8Array, at: number, identity: Uint8Array):
   if (view.getUint32(0) !== SEAL_MAGIC) return 'has no seal';
   const sealed = bytes.subarray(at, at + CRC_AT);
   if (view.getUint32(CRC_AT) !== crc32c(sealed)) return 'has a seal that fails its checksum';
-  // An unknown version is a real format mismatch, not a torn write, because the checksum above has
-  // passed. That check works for every format version, because the checksum is always at the same
+  // The checksum is valid, so an unknown version means a different format rather than a torn write.
+  // It is safe to verify the checksum first, because every format version stores it at the same
   // position.
   const version = view.getUint16(4);
   if (version !== SEAL_VERSION) {

@@ -241,7 +241,8 @@ export class SegmentFiles {
     this.isRolled = true;
     last.isIndexed = false;
     const index = async (): Promise<void> => {
-      // Another change may have replaced, deleted or reopened the segment meanwhile.
+      // Check that this is still one of the closed segments. It might have been replaced, deleted
+      // or reopened while this task waited for the lock.
       if (this.closed.includes(last)) await this.writeIndexFiles(last);
     };
     // Write the index files in the background. A rejection is safe to ignore: it happens only if
@@ -311,8 +312,8 @@ export class SegmentFiles {
       }
       await this.removeSegment(last);
       await this.modules.disk.syncDirectory(this.options.directory);
-      // The previous segment already has index files, so treat it as closed. It is not written to
-      // again unless it is truncated.
+      // The previous segment is the last one again. Keep it closed, because its index files are
+      // already written. It accepts appends again only if it is truncated too.
       this.isRolled = this.segments.length > 0;
     }
     this.outline.truncate(to);
@@ -455,12 +456,9 @@ export class SegmentFiles {
   }
 
   /**
-   * True if replacing these segments could race with an append. There are two such cases:
-   *
-   * One of the segments is the last one, to which appends are written.
-   *
-   * One of the segments might be named in the marker file that records the log's newest segment. An
-   * append can update that marker.
+   * True if replacing these segments could race with an append. That is the case if one of them is
+   * the active segment. It is also the case if the newest-segment marker file might point to one of
+   * them, because an append can update that file.
    */
   concernsAppends(sources: readonly SwapSource[]): boolean {
     return sources.some(

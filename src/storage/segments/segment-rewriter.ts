@@ -65,7 +65,9 @@ export interface RewritingModules extends SegmentCopyModules {
   readonly compacted: Compacted;
 }
 
-/** Returns at least one entry, beginning at `from`. */
+/**
+ * A function that reads log entries, starting at position `from`. It returns at least one entry.
+ */
 export type EntriesFrom = (from: Position) => Promise<readonly LogEntry[]>;
 
 /**
@@ -74,8 +76,8 @@ export type EntriesFrom = (from: Position) => Promise<readonly LogEntry[]>;
  */
 export const COPY_BYTES = 64 * 1024;
 /**
- * The number of entries to aim for in each read. The cost of verification depends mostly on the
- * number of entries, so larger entries are read in larger chunks.
+ * The target number of entries per read. The read size in bytes is adjusted to match, because the
+ * time needed to verify a read depends mostly on its number of entries.
  */
 const ENTRIES_PER_READ = 200;
 const READ_BYTES_MAX = 512 * 1024;
@@ -320,9 +322,9 @@ export class SegmentRewriter implements Rewriter {
     const holdsAppends = files.concernsAppends(copy.sources);
     let isSwapped = false;
     await (holdsAppends ? runExclusive : runOutsideQueue)(async () => {
-      // Suppose that no source segment was the active segment, so this swap did not block appends.
-      // While the swap was waiting to run, a truncation could have made one of them the active
-      // segment. The swap would then race with appends, so check again and skip it in that case.
+      // Skip the swap if it could race with appends. A swap that involves only closed segments does
+      // not block appends. But while the swap was queued, a truncation might have made one of those
+      // segments the active segment again.
       if (this.isStopped || (!holdsAppends && files.concernsAppends(copy.sources))) return;
       isSwapped = await files.swap(copy);
       if (isSwapped) swapped(copy.segment.end);

@@ -1,8 +1,11 @@
 /**
- * The `swap` intent file (its byte layout is in docs/internals/formats/files.md) records that
- * several consecutive segments are being replaced by one new segment. The new segment is durable
- * before the intent file is, so recovery can finish the change after a crash at any point. A swap
- * during normal operation takes the same steps as recovery.
+ * Replaces several consecutive segments with one new segment, in a crash-safe way.
+ *
+ * The new segment is made durable first. Then an intent file named `swap` is written, which records
+ * the planned replacement. After a crash at any later point, recovery uses that file to finish the
+ * replacement. Normal operation takes the same steps as recovery.
+ *
+ * The file's byte layout is in docs/internals/formats/files.md.
  */
 import { ByteWriter } from '../../base/byte-writer.ts';
 import { MalformedBytes } from '../../base/byte-reader.ts';
@@ -132,10 +135,11 @@ export async function removeReplacedSegments(
 }
 
 /**
- * Returns a function that pauses briefly after a segment is deleted. Deleting a file can stall the
- * whole device, for example on a file system mounted with `discard`. The pause gives the broker
- * time to sync produced records to disk, and it lasts a little longer if such a sync is still
- * running.
+ * Returns a function that pauses briefly. Call it after each segment deletion.
+ *
+ * Deleting a file can stall the whole device, for example on a file system mounted with `discard`.
+ * The pause lets the broker sync newly produced records between deletions. It is extended slightly
+ * if a sync is still running.
  */
 export function pauseBetweenDeletions(
   clock: Clock,

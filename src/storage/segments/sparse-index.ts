@@ -31,10 +31,11 @@ export class SparseIndex {
   }
 
   /**
-   * Adds an index entry for the run of log entries that starts at `prev`. The run is skipped if its
-   * ordinal is not 0, or if it is within `intervalBytes` of the last indexed run.
+   * Adds an index entry for the log entries that start at position `prev`. Does nothing if `prev`
+   * directly follows a Raft control entry, or if the previous index entry is less than
+   * `intervalBytes` away.
    *
-   * `maxTimestampMs` is the highest timestamp in the segment before this run.
+   * `maxTimestampMs` is the highest timestamp in the segment before `prev`.
    */
   add(prev: Position, filePosition: number, maxTimestampMs: number): void {
     if (prev.ordinal !== 0) return;

@@ -1,7 +1,10 @@
 /**
- * Checks that a group's committed offset never decreases: a fetch returns at least any offset that
- * was acknowledged or returned before it started. Also checks that a group commits only offsets
- * that one of its members has polled.
+ * Checks two rules for a group's committed offsets.
+ *
+ * First, a committed offset never decreases. Once a commit has been acknowledged or an offset fetch
+ * has returned an offset, every later offset fetch must return at least that offset.
+ *
+ * Second, a group never commits an offset beyond the records that its members have polled.
  */
 import type { Event } from '../history.ts';
 import type { Violation } from './violation.ts';

@@ -14,7 +14,10 @@ export class RecordOffsets {
   highestPolled = -1;
 }
 
-/** Returns the record offsets by log, and any contradictions. */
+/**
+ * Collects the record offsets that the clients saw in each log. Also returns a violation for each
+ * conflict, such as two records at the same offset.
+ */
 export function placesOf(history: readonly Event[]): {
   readonly places: ReadonlyMap<string, RecordOffsets>;
   readonly violations: readonly Violation[];

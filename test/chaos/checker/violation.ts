@@ -1,4 +1,7 @@
-/** The names follow Jepsen's Kafka workload where possible. */
+/**
+ * The kinds of violations that the chaos test checker reports. Where possible, they have the same
+ * names as in Jepsen's Kafka tests.
+ */
 export type ViolationKind =
   | 'lost-write'
   | 'unseen'

@@ -96,7 +96,7 @@ async function failSync(world: World, victim: number, nth: number): Promise<bool
   while (!isInjected() && strace.exitCode === null && performance.now() < deadlineMs) {
     await sleep(POLL_MS);
   }
-  // strace detaches, and the broker keeps running.
+  // SIGTERM makes strace detach from the broker, which keeps running.
   strace.kill('SIGTERM');
   await exit;
   return isInjected();

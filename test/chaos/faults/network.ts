@@ -8,7 +8,10 @@ import { anyOf, shuffled, type Fault, type Turn } from './fault.ts';
 const SLOW_MS = { least: 5, most: 400 };
 const TEAR_EVERY_MS = { least: 300, most: 1200 };
 
-/** Heals the links. Held data either arrives late or is lost with its connection. */
+/**
+ * Returns a function that removes all faults from the links. If `isLost` is true, it first resets
+ * the connections, so the data in flight is lost. Otherwise that data arrives late.
+ */
 function healing(links: readonly Link[], isLost: boolean): () => void {
   return () => {
     if (isLost) for (const link of links) link.cut();

@@ -1,6 +1,6 @@
 /**
- * Consumer group members over both protocols, and a client that continuously fetches a group's
- * committed offsets.
+ * The consumer group clients of the chaos test. One group member uses Flotilla's client, and
+ * another uses kafkajs. A third client continuously fetches a group's committed offsets.
  */
 import { Kafka as KafkaJS, logLevel as kafkaLogLevel } from 'kafkajs';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -118,9 +118,11 @@ export class OurProducer implements Client {
 }
 
 /**
- * The kafkajs producer, with one call at a time. It is replaced after a failure: kafkajs advances
- * its sequence number only on an acknowledgement, so it would reuse the number for another batch,
- * which the broker would treat as a retry.
+ * A kafkajs producer that sends one request at a time.
+ *
+ * After a failed send, a new producer is created. kafkajs advances its sequence number only when a
+ * batch is acknowledged. The old producer would reuse the number for its next batch, and the broker
+ * would mistake that batch for a retry.
  */
 export class KafkaJSProducer implements Client {
   private readonly running: Promise<void>;

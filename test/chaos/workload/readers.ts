@@ -74,7 +74,7 @@ export class Rereader implements Client {
   private readonly name: string;
   private readonly random: SimRandom;
   private readonly logs: readonly TopicPartition[];
-  /** The exclusive end of the offsets seen so far, by log. */
+  /** For each partition, the highest offset that has been read so far, plus one. */
   private readonly ends = new Map<string, number>();
   private readonly running: Promise<void>;
   private isStopping = false;

@@ -17,7 +17,10 @@ export function valueOf(id: number): string {
   return `${id} ${'x'.repeat(id % PADDING_MAX)}`;
 }
 
-/** Returns -1, which is never sent, for a value that does not belong to this run. */
+/**
+ * Returns the id in a record's value. Returns -1, which is not a valid id, if `valueOf` could not
+ * have produced the value.
+ */
 export function idOf(value: { toString(): string } | null): number {
   const text = value === null ? '' : value.toString();
   const id = Number.parseInt(text, 10);

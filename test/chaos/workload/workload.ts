@@ -1,6 +1,6 @@
 /**
- * All clients of a run and their topics: one topic for the Flotilla client and one for kafkajs.
- * Readers without a group read both.
+ * Runs all clients of a chaos test. The Flotilla clients use one topic, and the kafkajs clients use
+ * another. Consumers that are not in a group read both topics.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { showTopicPartition, type TopicPartition } from '../../../src/model/topic-partition.ts';
@@ -73,8 +73,8 @@ export class Workload {
   }
 
   /**
-   * Once the cluster is healthy, waits for all pending sends, and then reads every replica to its
-   * end.
+   * Stops the producers, waits for their pending sends, and then reads every replica up to its end
+   * offset. Call this once the cluster is healthy again.
    */
   async finish(): Promise<void> {
     await Promise.all(this.producers.map((producer) => producer.stop()));
@@ -111,7 +111,10 @@ export class Workload {
     return values.length;
   }
 
-  /** If a reader does not catch up in time, the checker reports the records that it missed. */
+  /**
+   * Waits until every reader has reached the end offsets in `ends`. It does not throw on a timeout,
+   * because the history checker later reports any records that a reader missed.
+   */
   private async readersCatchUp(ends: ReadonlyMap<string, number>): Promise<void> {
     const { history } = this.around;
     const readers = [

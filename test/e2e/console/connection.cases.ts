@@ -1,5 +1,6 @@
-// Goal: the page keeps reconnecting for as long as it is open. Method: a proxy that drops
-// connections, and the test's own gateways in front of the shared cluster.
+// Goal: the console keeps reconnecting for as long as its page is open.
+// Method: connects the console to the shared test cluster through a proxy that drops connections,
+// or through a gateway that the test starts.
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { systemClock } from '../../../src/client/system-clock.ts';

@@ -83,7 +83,7 @@ export const cases: ConsoleCases = (rig) => {
     await rig().check(page);
   });
 
-  it('reports that a group does not exist', async () => {
+  it('the group page shows a not-found message for an unknown group id', async () => {
     const page = await open('nobody');
     await page.getByText('There is no group with this id.').waitFor();
     expect(await page.getByRole('link', { name: 'See all groups' }).count()).toBe(1);

@@ -18,7 +18,7 @@ export const cases: ConsoleCases = (rig) => {
     await rig().check(page);
   });
 
-  it('finds a page by its name, with the keyboard alone', async () => {
+  it("the console's search box finds a page by name using only the keyboard", async () => {
     const page = await rig().open('/');
     await page.getByRole('button', { name: 'Search' }).waitFor();
     await page.keyboard.press('/');

@@ -1,4 +1,4 @@
-// Goal: the partition page tracks its Raft group through failures.
+// Goal: the console's partition page shows the current leader and replicas as brokers fail.
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { startCluster, type TestCluster } from '../../../src/testing/index.ts';

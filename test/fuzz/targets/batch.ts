@@ -141,7 +141,10 @@ function headered(records: Parameters<BatchBuilder['append']>[0][]): Uint8Array 
   return builder.finish();
 }
 
-/** Raft's control entries, which also arrive from other brokers and from files. */
+/**
+ * Fuzzes the decoder of Raft control entries. A broker reads these entries from its log files and
+ * receives them from other brokers.
+ */
 export const marker: Target = {
   name: 'marker',
   what: 'decodeMarker, with a round trip',

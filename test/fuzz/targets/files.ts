@@ -47,7 +47,10 @@ const FRAME_BYTES_MIN = 16;
 const INDEX_INTERVAL_BYTES = 200;
 const ID = uuid('AAAAAAAAAAAAAAAAAAAABA');
 
-/** Fixes the length and checksum of a framed file (storage/disk/checksummed-binary-file.ts). */
+/**
+ * Recomputes the length field and the checksum of a fuzzed file, so that both match its mutated
+ * content. The file format is defined in storage/disk/checksummed-binary-file.ts.
+ */
 export function repairFrame(frame: Uint8Array): void {
   if (frame.length < FRAME_BYTES_MIN) return;
   const view = new DataView(frame.buffer, frame.byteOffset);
@@ -56,9 +59,9 @@ export function repairFrame(frame: Uint8Array): void {
 }
 
 /**
- * Builds a seed input for the fuzzer from `prefix` and a file. The file's first 32 bytes hold the
- * frame header and the partition's identity. Every later position is marked as the possible start
- * of a 4-byte integer that the fuzzer can mutate.
+ * Builds a seed input for the fuzzer that consists of `prefix` followed by `file`. The fuzzer is
+ * allowed to mutate a 4-byte integer at any position after the file's first 32 bytes. Those 32
+ * bytes hold the frame header and the partition's identity.
  */
 function framedSeed(prefix: readonly number[], file: Uint8Array): Seed {
   const marks = Array.from({ length: Math.max(0, file.length - 32) }, (_, i): Mark => {

@@ -52,7 +52,7 @@ interface ArchivedFile {
    */
   readonly name: string;
   readonly number: number;
-  /** The file's content. It shares memory with the archive that it was parsed from. */
+  /** The file's content, as a view of the fuzzer's input rather than a copy. */
   readonly bytes: Uint8Array;
 }
 
@@ -111,8 +111,8 @@ async function write(log: SegmentedLog, recorder: LogRecorder, entries: LogEntry
 }
 
 /**
- * The seeds: one segment after a crash, several indexed segments after a clean stop, and a log
- * trimmed by retention.
+ * Builds the fuzzer's three initial inputs: a single segment left by a crash, several indexed
+ * segments left by a clean shutdown, and a log that retention has trimmed.
  */
 async function seeds(): Promise<Seed[]> {
   const found: Seed[] = [];

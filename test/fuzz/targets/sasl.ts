@@ -86,8 +86,9 @@ export const saslMessages: Target = {
 };
 
 /**
- * An unauthenticated request must never reach the broker. The exception is the API versions, which
- * clients read before login and which depend on the upgrade state.
+ * A fake broker that throws when it is called, because unauthenticated requests must never reach
+ * the broker. Only the feature checks are allowed. ApiVersions needs them, and clients send that
+ * request before they log in.
  */
 const UNTOUCHED = new Proxy({} as LocalBroker, {
   get: (_, part) => {

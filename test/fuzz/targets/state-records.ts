@@ -62,8 +62,8 @@ export const producerTable: Target = {
     seedOf(stateWithTransactions()),
   ],
   run: roundTrip({
-    // Re-encode the decoded producer table, so that the round-trip check compares bytes instead of
-    // objects.
+    // `roundTrip` compares the values that `decode` returns. Return the table in its encoded form,
+    // so that the comparison is between bytes instead of table objects.
     decode: (bytes) => encodeProducerTable(decodeProducerTable(bytes, EXPIRATION_MS)),
     encode: (bytes) => bytes,
   }),

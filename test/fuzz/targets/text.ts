@@ -136,7 +136,10 @@ const PARSERS: readonly ((text: string) => unknown)[] = [
   parseId,
 ];
 
-/** The first character selects the parser. */
+/**
+ * Fuzzes the parsers of command-line option values. The first character of the input selects a
+ * parser, and the rest is the text to parse.
+ */
 export const commandArguments: Target = {
   name: 'cli-arguments',
   what: 'the parsers of the command-line options',

@@ -5,7 +5,10 @@ import type { Side } from '../side.ts';
 
 const METADATA = 3;
 const API_VERSIONS = 18;
-/** The headers of newer versions end in a list of tagged fields. */
+/**
+ * An empty list of tagged fields. Newer request versions require such a list at the end of the
+ * header.
+ */
 const NO_TAGS = [0];
 const HEADER = { key: 0, version: 2, correlationId: 4, clientId: 8 };
 

@@ -56,7 +56,10 @@ export class KillRounds implements AsyncDisposable {
     return `${KILLS} kills (${KILLS / VICTIMS.length} each of ${VICTIMS.join(', ')})`;
   }
 
-  /** The sum of the group's offsets in the input. */
+  /**
+   * Returns how many input records the application has consumed, by summing its group's committed
+   * offsets for the input topic.
+   */
   async consumed(): Promise<number> {
     const { group: groupId, input } = this.application;
     const { offsets } = await this.cluster.ask((broker) =>

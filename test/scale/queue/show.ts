@@ -22,8 +22,10 @@ const WORKER_KILL_MS = 2000;
 const BROKER_DOWN_MS = 2000;
 const BROKER_UP_MS = 5000;
 /**
- * The test fails if the group's lag does not decrease for this long. The limit is much shorter than
- * a record lock, so the test also fails if a job is redelivered only when its lock expires.
+ * The test fails if the group's lag does not decrease for this long.
+ *
+ * A record lock lasts much longer than this. So a killed worker's jobs must be redelivered
+ * promptly, without waiting for their locks to expire.
  */
 const STANDSTILL_MS_MAX = 60_000;
 

@@ -52,7 +52,7 @@ describe('a frame assembler', () => {
     expect((assembler as unknown as { pieces: unknown[] }).pieces.length).toBeLessThan(8);
   });
 
-  it("returns the frames that were sent, even if the socket reads large frames directly into the assembler's buffer", () => {
+  it('reassembles the original frames when some socket reads write directly into its buffer', () => {
     const frames = fc.array(
       fc.oneof(fc.nat(2000), fc.integer({ min: 127 * KIB, max: 129 * KIB }), fc.nat(700 * KIB)),
       { minLength: 1, maxLength: 6 },
@@ -144,7 +144,7 @@ describe('a frame assembler', () => {
       expect(send(MIB)).toBe(200 * KIB);
     });
 
-    it('is available for direct socket reads only until that frame is complete', () => {
+    it('can be filled directly from the socket only while the frame is incomplete', () => {
       const assembler = new FrameAssembler(64 * MIB, allocate);
       expect(assembler.room()).toBeUndefined();
       assembler.push(frameHeader(1000));

@@ -20,7 +20,7 @@ class Sender implements BudgetHolder {
 }
 
 describe('the memory budget for frames', () => {
-  it('stays within a bounded overshoot and lets every frame complete, in any arrival order', () => {
+  it('is exceeded by only a limited amount and never deadlocks, whatever the order in which bytes arrive', () => {
     const [bytesMax, frameBytes, step] = [100, 60, 10];
     fc.assert(
       fc.property(
@@ -104,7 +104,7 @@ describe('an incomplete frame', () => {
     expect(next.receive(new Uint8Array(3 * MIB))).toBe(false);
   });
 
-  it('times out only when its data arrives too slowly', () => {
+  it('times out only if too few bytes arrive within one timeout period', () => {
     const { receive, reasons, timeOut } = watched();
     receive(frameHeader(MIB));
     receive(new Uint8Array(PROGRESS_BYTES_MIN));

@@ -65,7 +65,7 @@ describe('a bounded queue', () => {
 });
 
 describe('a seeded random generator', () => {
-  it('always produces the same numbers, because test traces and seeds depend on them', () => {
+  it('always produces the same numbers for a given seed', () => {
     const random = new SeededRandom(42);
     const draws = Array.from({ length: 4 }, () => random.uint32());
     expect(draws).toMatchInlineSnapshot(`

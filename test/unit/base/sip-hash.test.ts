@@ -1,5 +1,5 @@
-// Goal: the hash is exactly SipHash-2-4 with 128-bit output, and therefore as secure. Method: the
-// reference test vectors.
+// Goal: the implementation computes standard SipHash-2-4 with 128-bit output.
+// Method: compares its results with the reference test vectors.
 import { expect, it } from 'vitest';
 import { SipHash } from '../../../src/base/sip-hash.ts';
 

@@ -33,7 +33,7 @@ test('a rate argument must be a decimal number within the allowed range', () => 
   }
 });
 
-test('the default number of batches in flight adds up to 8 MiB, with a minimum of 4 batches and a maximum of 256', () => {
+test('by default, the benchmark keeps 8 MiB in flight, but always between 4 and 256 batches', () => {
   expect([100, 16_384, 65_536, 1_048_576, 8_388_608].map(defaultInFlight)).toEqual([
     256, 256, 128, 8, 4,
   ]);

@@ -1,4 +1,5 @@
-// Goal: CPU time is attributed to the right processes and threads. Method: lines as /proc and V8 print them.
+// Goal: CPU time is attributed to the right processes and threads.
+// Method: parse sample /proc lines and V8 trace events.
 import { describe, expect, it } from 'vitest';
 import { parseJvmCompilerMs, parseTimes, treeOf } from '../../../bench/run/processes.ts';
 import { parseV8CompilerMs } from '../../../bench/systems/v8-compiler.ts';

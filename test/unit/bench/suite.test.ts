@@ -9,7 +9,7 @@ import { warmUp } from '../../../bench/run/warm-up.ts';
 import { CPU, measured, resultsOf } from './results.ts';
 
 describe('selecting benchmarks by name', () => {
-  it('accepts full names and prefixes, and runs a shared workload only once', () => {
+  it('selects each benchmark that matches a full name or a prefix, and lists a workload once even if two benchmarks use it', () => {
     const rows = selectRows(['produce-1', 'latency-*']);
     expect(rows.map(({ name }) => name)).toEqual(['produce-1', 'latency-p50', 'latency-p99']);
     expect(loadsOf(rows).map(({ name }) => name)).toEqual(['produce-1', 'latency']);

@@ -41,7 +41,10 @@ function accessTo(allowed: AllowedKeys): Access {
   };
 }
 
-/** Builds a batch with one record per client. */
+/**
+ * Builds a gzip batch with one record for each of the test's clients. The record for client N has
+ * the key `customer-N/order`.
+ */
 function batchAt(offset: number, valueBytes = 10): Uint8Array {
   const compress = (bytes: Uint8Array): Uint8Array => gzipSync(bytes);
   installCodec(GZIP, { compress, decompress: (bytes) => gunzipSync(bytes) });

@@ -1,5 +1,6 @@
-// Goal: no operation bypasses `authorize`, and a denied client learns nothing.
-// Method: a broker that records its calls, behind an authorizer that denies requests.
+// Goal: no operation bypasses authorization, and a denied client gets no information.
+// Method: wraps a fake broker in the authorization layer, and records which calls reach the broker
+// when permissions are denied.
 import { describe, expect, it } from 'vitest';
 import { InvariantViolation } from '../../../src/base/invariant.ts';
 import type { Access, Resource } from '../../../src/broker/access-control/authorizer-types.ts';

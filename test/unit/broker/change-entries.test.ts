@@ -1,6 +1,6 @@
-// Goal: a committed change of permissions, users or quotas never gets an error response.
-// Method: the metadata partition loses its leader after the commit, before this broker learns of
-// it.
+// Goal: once a change to ACLs, users or quotas is committed, the request must not return an error.
+// Method: the change commits, and the metadata partition then loses its leader before this broker
+// has caught up with the change.
 import { expect, test } from 'vitest';
 import { changeAcls } from '../../../src/broker/admin-operations/shared-acl-functions.ts';
 import type { OperationContext } from '../../../src/broker/admin-operations/operation-context.ts';
@@ -33,7 +33,7 @@ function losingItsLeader() {
   } satisfies Partial<OperationContext>;
 }
 
-test('a committed change of users or quotas succeeds even if the broker then fails to catch up with the metadata log', async () => {
+test('a user or quota change reports success once it is committed, even if the broker then cannot catch up with the metadata log', async () => {
   await expect(changeEntries(losingItsLeader(), () => NOTHING)).resolves.toBeUndefined();
 });
 

@@ -53,7 +53,7 @@ class Machine {
   }
 }
 
-test('the time skipped by a forward clock jump does not count toward the age of any data', async () => {
+test('data does not become older when the wall clock jumps forward', async () => {
   const machine = await new Machine().start();
   await machine.run(HOUR);
   machine.wallMs += WEEKS;
@@ -75,7 +75,7 @@ test('the computed age of data is correct after the wall clock jumps forward and
   expect(machine.ageOf(START)).toBe(26 * HOUR);
 });
 
-test('after weeks of broker downtime, retention counts the downtime only once the broker has run for another 24 hours in total', async () => {
+test('after a broker is down for weeks, retention excludes the downtime from record age until the broker has run for another 24 hours', async () => {
   const machine = await new Machine().start();
   await machine.run(HOUR);
   machine.wallMs += WEEKS;
@@ -99,7 +99,7 @@ test('ordinary restarts, clock corrections and the first start are not treated a
   expect(machine.warnings).toEqual([]);
 });
 
-test('the file that records clock jumps has a bounded size, and is replaced if it is unreadable', async () => {
+test('the file that records clock jumps stays small after 100 jumps, and is replaced at startup if it is corrupt', async () => {
   const machine = await new Machine().start();
   for (let n = 0; n < 100; n += 1) {
     machine.wallMs += HOUR;

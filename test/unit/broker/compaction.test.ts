@@ -93,7 +93,7 @@ test('the cleaner compacts the dirtiest log first, skips clean logs, and pauses 
   expect([await pass(1), await pass(1), await pass(1)]).toEqual([round, [], round]);
 });
 
-test('a compaction pass does not compact records that were committed while it was confirming the topic config with the controller', async () => {
+test('a compaction pass skips records that are committed while it waits for up-to-date metadata', async () => {
   const replica = fakeReplica('a');
   replica.commitIndex = position(20, 0);
   const { metadataCaughtUp, pass } = start(replica);

@@ -10,7 +10,7 @@ import { uuid } from '../../../src/model/branded-id-and-offset-types.ts';
 const BEFORE = uuid('A'.repeat(22));
 const AFTER = uuid('Q'.repeat(22));
 
-it('a request to delete records skips the remaining partitions and reports why if the topic is recreated partway through', async () => {
+it('if a topic is recreated while its records are being deleted, the remaining partitions are skipped and the reason is reported', async () => {
   let topicId = BEFORE;
   const emptied: number[] = [];
   const broker: Partial<OperationContext> = {

@@ -1,5 +1,6 @@
-// Goal: the packed index of scheduled records behaves like a map that is sorted by due time.
-// Method: random operations on both, with enough keys to make the index grow, and to empty it again.
+// Goal: the index of scheduled records behaves like a map that is sorted by due time.
+// Method: apply the same random operations to the index and to a Map, and compare the results. The
+// test adds enough keys to make the index grow, and periodically removes all of them.
 import { expect, test } from 'vitest';
 import { SipHash } from '../../../src/base/sip-hash.ts';
 import { DueHeap, DueIndex } from '../../../src/broker/scheduled-records/pending-record-index.ts';

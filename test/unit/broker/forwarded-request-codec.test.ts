@@ -35,7 +35,10 @@ async function refuse(): Promise<never> {
   throw new BrokerError('NOT_LEADER_OR_FOLLOWER', 'This is not the leader.');
 }
 
-/** Sets up `remote` to forward requests to broker 2, which executes them with `operations`. */
+/**
+ * Starts two simulated brokers and runs `script`. The script's `remote` argument forwards requests
+ * from broker 1 to broker 2, which handles them with `operations`.
+ */
 async function play(
   operations: Partial<ForwardedOperations>,
   script: (remote: RemoteBroker, cut: () => Promise<void>) => Promise<void>,

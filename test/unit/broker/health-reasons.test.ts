@@ -1,11 +1,12 @@
-// Goal: operators learn why a broker is unreachable or has the wrong time, and how to fix it.
-// Method: handwritten state about the other brokers.
+// Goal: the health report explains why a broker is unreachable or has the wrong time, and how to
+// fix it.
+// Method: calls the health checks directly, with made-up data about the other brokers.
 import { expect, it } from 'vitest';
 import { absenceReasons } from '../../../src/broker/diagnostics/health/unreachable-brokers.ts';
 import { clockReasons } from '../../../src/broker/diagnostics/health/clock-skew.ts';
 import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
 
-it('a broker that is down is reported with its host and start command, and a broker that responds without TLS is reported as a TLS mismatch', () => {
+it('the health report lists each unavailable broker, with either the cause or a command that starts the broker', () => {
   const noTls = 'The broker at 10.0.0.3:9090 does not answer with TLS; set peer.ssl there too.';
   const peers = {
     absences: new Map([[nodeId(4), 'broker 4 has an older copy']]),

@@ -118,7 +118,7 @@ describe('the cluster health report', () => {
     });
   });
 
-  test('asks a broker only once why its replicas are out of sync, and includes the reason', async () => {
+  test("includes a broker's reason for being out of sync, and requests it only once for all of that broker's partitions", async () => {
     await play(async (host) => {
       learn(host, 0, [1]);
       learn(host, 1, [1]);

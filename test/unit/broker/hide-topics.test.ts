@@ -49,7 +49,7 @@ test.each<[string, Partial<GroupMemberDescription>]>([
   ['assignment', { details: { ...DETAILS, assigned: [OPEN, SECRET], regex: 'secret|open' } }],
   ['target assignment', { details: { ...DETAILS, target: [SECRET, OPEN] } }],
 ])(
-  "a group description omits a topic that the client may not see from a member's %s",
+  "a group description hides an unauthorized topic that appears in a member's %s",
   (_where, fields) => {
     const other = { ...MEMBER, memberId: 'other', details: { ...DETAILS, regex: 'op.*' } };
     expect(withoutHiddenTopics(groupOf(other, { ...MEMBER, ...fields }), isShown)).toEqual({

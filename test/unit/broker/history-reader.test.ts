@@ -1,4 +1,5 @@
-// Goal: a broker returns its recorded events for one subject, around the requested time.
+// Goal: a history query returns the events that the broker recorded for one partition, around the
+// requested time.
 import { expect, test } from 'vitest';
 import type { HistoryEvent } from '../../../src/api/views/partition-and-group-history.ts';
 import { encodeEvent } from '../../../src/broker/diagnostics/history/history-event-codec.ts';

@@ -73,7 +73,7 @@ describe("an idempotent producer's retry", () => {
     expect(await again).toEqual(await first);
   });
 
-  test('of a committed batch is answered immediately with the original response, and is not written again', async () => {
+  test('of a committed batch immediately gets the original response, and is not written again', async () => {
     const rig = await makeRig();
     const first = rig.send({ sequence: 0, count: 2 });
     await rig.sync();
@@ -132,7 +132,7 @@ describe("an idempotent producer's retry", () => {
     expect([await first, await again]).toEqual(['REQUEST_TIMED_OUT', 'REQUEST_TIMED_OUT']);
   });
 
-  test('is rejected like any other batch while too few replicas are in sync', async () => {
+  test('is rejected with NOT_ENOUGH_REPLICAS while too few replicas are in sync, even if the original batch was written', async () => {
     const rig = await makeRig();
     const first = rig.send({ sequence: 0 });
     await rig.sync();
@@ -234,7 +234,7 @@ describe('a producer whose topic may have been deleted and re-created', () => {
   const again = 'NOT_ENOUGH_REPLICAS';
   const gap = 'OUT_OF_ORDER_SEQUENCE_NUMBER';
 
-  test('can start at a nonzero sequence number, but only after its first batch is rejected and resent', async () => {
+  test('has its first batch rejected if the sequence number is nonzero, and accepted when it resends that batch', async () => {
     const { send } = await makeRounds();
     expect(await send(90, 91)).toEqual([again, gap]);
     expect(await send(90, 91)).toEqual([0, 1]);
@@ -243,20 +243,21 @@ describe('a producer whose topic may have been deleted and re-created', () => {
 
   test('gets its batches appended in order, even if its first batch is lost and resent', async () => {
     const { send } = await makeRounds();
-    // Sequence 91 arrives first, as if the batch with sequence 90 had been lost in a leader change.
+    // Simulate the loss of the batch with sequence 90 in a leader change, by sending sequence 91
+    // first.
     expect(await send(91)).toEqual([again]);
     expect(await send(90, 91)).toEqual([again, gap]);
     expect(await send(90, 91)).toEqual([0, 1]);
   });
 
-  test('gets OUT_OF_ORDER_SEQUENCE_NUMBER for sequence 89 if its first accepted batch had sequence 90', async () => {
+  test('gets OUT_OF_ORDER_SEQUENCE_NUMBER for a sequence number below that of its first accepted batch', async () => {
     const { send } = await makeRounds();
     expect(await send(90)).toEqual([again]);
     expect(await send(90, 91, 92, 93, 94, 95)).toEqual([0, 1, 2, 3, 4, 5]);
     expect(await send(89)).toEqual([gap]);
   });
 
-  test('must restart at sequence 0 if 1,000 other producers have already written to the partition', async () => {
+  test('cannot start at a nonzero sequence number if the partition already tracks 1,000 other producers', async () => {
     const rig = await makeRounds();
     const others = Array.from({ length: 1000 }, (_, at) => rig.sendAs(2000 + at));
     await rig.sync();

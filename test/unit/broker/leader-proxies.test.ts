@@ -28,7 +28,7 @@ it('a broker asks each newly connected peer whether it proxies Kafka requests to
   expect(proxies.has(PEER)).toBeUndefined();
   await settle();
   expect(proxies.has(PEER)).toBe(true);
-  // The broker was downgraded to the older build.
+  // The peer reconnects after a downgrade to a version that cannot forward Kafka requests.
   opened(PEER);
   expect(proxies.has(PEER)).toBeUndefined();
   await settle();

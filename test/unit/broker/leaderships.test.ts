@@ -42,7 +42,7 @@ test('the leadership history of a partition shows the most recently elected lead
   expect(leadershipAt(leaderships, 1000)).toBe(leaderships[0]);
 });
 
-test('the leadership of an unresponsive leader is shown as ending when its successor started the election', () => {
+test('the history shows that an unresponsive leader lost leadership when the next leader started its election', () => {
   expect(endOfFirst([...LED, ...OTHER_ELECTED])).toEqual({
     untilMs: 50,
     reason: 'Broker 2 stopped hearing from broker 1.',
@@ -57,8 +57,8 @@ test('the leadership history distinguishes a leader that closed its connections 
   });
   const reason = 'Broker 1 closed its connections.';
   expect(endOfFirst([...LED, missed(49, 'closed'), ...OTHER_ELECTED])).toMatchObject({ reason });
-  // Broker 1 closed a connection at 20 ms, but was connected again by the election. The earlier
-  // close must not be reported as the reason.
+  // Broker 1 closed a connection at 20 ms, but had reconnected before the election started. So the
+  // closed connection must not be reported as the reason for the election.
   const silent = [missed(20, 'closed'), missed(49, 'open')];
   expect(endOfFirst([...LED, ...silent, ...OTHER_ELECTED])).toMatchObject({
     reason: 'Broker 2 stopped hearing from broker 1.',

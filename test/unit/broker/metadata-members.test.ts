@@ -1,5 +1,6 @@
-// Goal: the right brokers vote on the metadata as brokers join and leave.
-// Method: apply the proposed changes until there are no more.
+// Goal: the metadata partition gets the right Raft voters and learners as brokers join and leave.
+// Method: call `nextMetadataMembers` repeatedly, and apply each result, until it proposes no more
+// changes.
 import { describe, expect, test } from 'vitest';
 import { nextMetadataMembers } from '../../../src/broker/metadata/raft-membership-reconciler.ts';
 import type { Configuration } from '../../../src/model/log-entry.ts';
@@ -16,7 +17,10 @@ interface World {
    * and broker 3 in rack b.
    */
   readonly racks?: string;
-  /** The host of each broker. By default, every broker has its own host. */
+  /**
+   * One character per broker, naming its host, in the same format as `racks`. By default, every
+   * broker has its own host.
+   */
   readonly hosts?: string;
 }
 
@@ -87,7 +91,7 @@ describe('the members of the metadata partition', () => {
     expect(steps({ ...world, racks: 'abcabc', lost: [2] })).toEqual(['1 5 3 + 2 4 6']);
   });
 
-  test('get their new voters first from racks that have no voter yet', () => {
+  test('are promoted to voters first in the racks that have no voter yet', () => {
     const brokers = [1, 2, 3, 4, 5, 6, 7];
     const learners = [4, 5, 6, 7];
     expect(steps({ voters: [1, 2, 3], learners, brokers, racks: 'abcabcd' })).toEqual([

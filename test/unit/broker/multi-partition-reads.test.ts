@@ -21,7 +21,7 @@ const WAIT_MS = 5000;
 const BATCH_BYTES = batchOf('value 0').length;
 
 interface Rig {
-  /** An empty partition that is read first. */
+  /** The first partition in the fetch request. It starts out empty. */
   readonly empty: SingleReplica;
   /** A partition whose record is still being read from disk. */
   readonly cold: SingleReplica;
@@ -30,8 +30,9 @@ interface Rig {
 }
 
 /**
- * Starts a fetch whose minimum exceeds the available data. It has read the first partition and is
- * waiting for the second.
+ * Starts a fetch of two partitions that together hold less than its min_bytes. When this function
+ * returns, the fetch has read the first partition, and its disk read of the second is still
+ * pending.
  */
 async function rigInRead(): Promise<Rig> {
   const world = simulatedWorld();
@@ -171,7 +172,7 @@ describe('a fetch with size limits', () => {
     expect(readFrom).toEqual([1, 2]);
   });
 
-  test('returns without waiting for min_bytes if more records are available than partition_max_bytes or max_bytes allows', async () => {
+  test('does not wait for min_bytes if it has already hit partition_max_bytes or max_bytes and more records are available', async () => {
     const limits = { of: 2 * BATCH_BYTES, min: 10 * BATCH_BYTES };
     expect(await play([1, 5], limits)).toMatchObject({ hasWaited: false, given: [1, 2] });
     expect(await play([1, 2], limits)).toMatchObject({ hasWaited: true, given: [1, 2] });

@@ -1,5 +1,6 @@
-// Goal: a broker with many topics starts quickly, however many metadata changes it replays.
-// Method: an image that counts how often its topics are scanned.
+// Goal: a broker does not scan all topics for reassignments after every metadata change, because
+// that would slow down its startup.
+// Method: use a `MetadataImage` that counts how often its topic list is read.
 import { expect, test } from 'vitest';
 import { PartitionMoves } from '../../../src/broker/reassignments/reassignment-executor.ts';
 import type { Host } from '../../../src/host/multi-raft-host.ts';

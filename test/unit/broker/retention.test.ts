@@ -95,7 +95,7 @@ test('the retention check does not contact the controller if no topic has a rete
   expect(metadataCaughtUp).not.toHaveBeenCalled();
 });
 
-test('retention applies a config change that arrives while it waits for current metadata, but uses the time and commit index from before the wait', async () => {
+test('a retention check uses the latest topic config, but the time and commit index from when the check started', async () => {
   const [replica, deleted] = [fakeReplica(), fakeReplica()];
   const { clock, metadataCaughtUp, pass } = start(deleted, replica);
   const settings = { retentionMs: 9000, retentionBytes: -1 };

@@ -72,7 +72,7 @@ describe('a damaged replica', () => {
     ['has not replicated the last record', { match: [9, 1] }],
     ['has not replicated the last Raft control entry', { match: [10, 0] }],
     ['is a learner', { isLearner: true }],
-  ] as const)('cannot be discarded if the other follower %s', (_, changes) => {
+  ] as const)("must be kept if the partition's other follower %s", (_, changes) => {
     const others = [follower(2, changes)];
     if ('isLearner' in changes) others.push(follower(4, { lastContactMs: 60_000 }));
     expect(canSpare(DAMAGED, described([damaged, ...others]))).toBe(false);

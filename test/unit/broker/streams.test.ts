@@ -171,7 +171,7 @@ describe('the stream table (one row of state per stream)', () => {
       }),
     ));
 
-  test("is restored correctly even if some rows in the checkpoint are newer than the checkpoint's offset", () =>
+  test("is restored correctly from a checkpoint whose rows already include some changes made after the checkpoint's offset", () =>
     fc.assert(
       fc.property(randomLog, fc.nat(), fc.infiniteStream(fc.nat()), (log, at, ahead) => {
         const { batches } = log;
@@ -187,7 +187,7 @@ describe('the stream table (one row of state per stream)', () => {
       }),
     ));
 
-  test('reads the stored record format, and skips records that it does not understand', () => {
+  test('is built from records in the stored format, and ignores unknown or malformed records', () => {
     const builder = new BatchBuilder();
     const add = (header: string, value: string | null = null): void =>
       builder.append({

@@ -1,7 +1,8 @@
-// Goal: a broker keeps the tombstone of a deleted Raft group for as long as replaying the metadata
-// on its disk could recreate that group.
-// Method: a simulated host with its metadata replica. After each change to the disk, the test
-// checks what a power failure would leave.
+// Goal: a broker keeps a deleted partition's Raft term and vote on disk until the deletion is
+// durable in its metadata. Until then, a restart could replay the old metadata and recreate the
+// partition.
+// Method: a simulated broker with a metadata replica. After each disk operation, the test checks
+// what would survive a power failure.
 import { expect, test } from 'vitest';
 import { Assignment } from '../../../src/broker/replicas/replica-reconciler.ts';
 import {
@@ -108,18 +109,18 @@ test('a broker keeps its Raft vote for a deleted partition until it has stored a
           state: new MetadataImage().snapshot(),
         },
       });
-      // Reconcile the replicas while the snapshot is still being stored. In a real broker, this can
-      // happen if a reconciliation is already running, or if metadata records that were read
-      // earlier are applied at this moment.
+      // Call `assignment.update()` while the snapshot is still being stored. A real broker can
+      // update its replicas at this moment too, because an update is already running or because it
+      // is applying metadata records that it read earlier.
       await Promise.resolve();
       assignment.update();
       await sleep(clock, 500);
       await Promise.all(looks);
       expect(looks.length).toBeGreaterThan(3);
       expect(metadata.span.start).toBe(100);
-      // `seen` lists the unsafe crash points. After a power failure at such a point, the broker
-      // would reopen the partition from the old metadata, but would have lost the partition's Raft
-      // vote.
+      // There must be no moment at which the disk still has the old metadata but has already lost
+      // the partition's Raft vote. After a power failure at such a moment, the broker would reopen
+      // the partition without its vote.
       expect(seen).toEqual([]);
       await assignment.stop();
       await host.stop();

@@ -1,5 +1,5 @@
-// Goal: a small metadata change is cheap, however many partitions there are.
-// Method: the image of a real metadata partition. The test counts the topics that are recomputed.
+// Goal: a small metadata change is cheap, regardless of the number of partitions.
+// Method: changes one topic in a real metadata image, and checks which topics are recomputed.
 import { expect, it } from 'vitest';
 import { WantedPartitions } from '../../../src/broker/replicas/assigned-partitions.ts';
 import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';

@@ -125,14 +125,14 @@ describe('the checker accepts', () => {
     expect(found(...happenings, polled('final', run(0, 1, 2)))).toEqual([]);
   });
 
-  it('a stale committed offset if it was requested before the latest commit', () => {
+  it('an outdated committed offset in the response to a fetch that began before the latest commit', () => {
     const happenings = [groupPolled('member', run(0, 10, 11)), committed(1), asked, committed(2)];
     expect(found(...SOUND, ...happenings, told(1), asked, told(2))).toEqual([]);
   });
 });
 
 describe('the checker reports a lost write for', () => {
-  it('an acknowledged record that consumers skip while they receive a later record', () => {
+  it('an acknowledged record that no consumer received, although a later record was consumed', () => {
     const happenings = [sent(1), acknowledged(1, 0), sent(2), polled('final', run(1, 2))];
     expect(found(...happenings)).toEqual(['lost-write']);
   });
@@ -149,7 +149,7 @@ describe('the checker reports a lost write for', () => {
 });
 
 describe('the checker reports missing data for', () => {
-  it('an acknowledged record whose offset is beyond the log end that the final read reached', () => {
+  it('an acknowledged record that lies past the end of the final read', () => {
     expect(found(...SOUND, sent(12), acknowledged(12, 2), readToEnd('final', 2))).toEqual([
       'unseen',
     ]);
@@ -185,7 +185,7 @@ describe('the checker also detects', () => {
     expect(found(sent(12), ...SOUND, acknowledged(12, 1))).toContain('inconsistent-offset');
   });
 
-  it('an aborted read, in which a consumer receives a record whose send was rejected', () => {
+  it('that a consumer received a record whose send was rejected (an aborted read)', () => {
     expect(found(...SOUND, sent(12), refused(12), polled('final', run(2, 12)))).toEqual([
       'aborted-read',
     ]);
@@ -194,7 +194,7 @@ describe('the checker also detects', () => {
     ]);
   });
 
-  it('a consumed record that no producer had sent to that partition before it was read', () => {
+  it('a record that was consumed from a partition before any producer had sent it there', () => {
     expect(found(...SOUND, polled('final', run(2, 99)))).toEqual(['aborted-read']);
     expect(found(...SOUND, polled('final', run(2, 12)), sent(12))).toEqual(['aborted-read']);
     const elsewhere = sent(12, 1, 'producer', OTHER_LOG);

@@ -50,7 +50,7 @@ it('the cert command prints valid broker settings, with which a broker can load 
   tls!.close();
 });
 
-it('the cert command issues later user certificates from the same CA, and overwrites no existing file', () => {
+it('running the cert command again signs new user certificates with the existing CA and overwrites no files', () => {
   makeDevCertificates({ directory, days: 5 });
   const before = read('ca.pem');
   expect(makeDevCertificates({ directory, days: 5 })).toEqual([]);

@@ -80,7 +80,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-test('every start offset yields exactly the records from there to the end, even within a batch', async () => {
+test('consuming from any start offset prints exactly the records from that offset onward, even if the offset is in the middle of a batch', async () => {
   const broker = await filled(50);
   for (let start = 0; start <= 50; start += 1) {
     const reading = read(broker, { start, end: 50 });
@@ -89,7 +89,7 @@ test('every start offset yields exactly the records from there to the end, even 
   }
 });
 
-test('the reader stops at an end offset within a batch, and after the requested number of records', async () => {
+test('the reader stops in the middle of a batch when it reaches the end offset or the record limit', async () => {
   const broker = await filled(50);
   const toEnd = read(broker, { start: 0, end: 10 });
   await toEnd.done;

@@ -84,7 +84,7 @@ test('a running dev cluster is found only while its process is alive', () => {
   const brokers = [{ nodeId: 1, url: 'ws://127.0.0.1:8081' }];
   writeRunningDev(directory, { pid: process.pid, controlPath: '/x', brokers });
   expect(readRunningDev(directory)?.brokers).toEqual(brokers);
-  // No process has a pid beyond the system's limit.
+  // Simulate a dead process by using a pid that is too large to exist.
   writeRunningDev(directory, { pid: 2 ** 30, controlPath: '/x', brokers });
   expect(readRunningDev(directory)).toBeUndefined();
   removeRunningDev(directory);

@@ -99,7 +99,7 @@ test('doctor reports brokers that differ in version or in cluster-wide settings,
   );
 });
 
-test('during an upgrade, doctor reports the brokers that run an older version, but does not report that they lack newer settings', () => {
+test('during an upgrade, doctor reports that some brokers run an older version, without also reporting their missing settings', () => {
   const members = [1, 2, 3].map((id) => ({ nodeId: id, level: id === 3 ? 3 : 2 }));
   const newer = brokerOf(3, { 'restart.command': 'systemctl start flotilla' });
   const all = [brokerOf(1), brokerOf(2), newer];

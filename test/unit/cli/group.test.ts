@@ -1,6 +1,6 @@
-// Goal: `group` shows a group's progress, and moves its offsets only on request and while it is
-// empty. Method: calls the commands' functions against a test cluster, with members that join and
-// leave.
+// Goal: the `flotilla group` commands show a group's progress. They change its offsets only if the
+// user asks for that and the group has no members.
+// Method: call the commands' functions against a test cluster, while members join and leave.
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { encodeMemberAssignment } from '../../../src/client/consumer/member-metadata-and-assignment-codec.ts';
 import type { FlotillaConnection } from '../../../src/client/connection/connect-from-nodejs.ts';

@@ -66,7 +66,7 @@ describe('a handwritten JSON input line', () => {
     expect(parse(' { "value": "v" } \r').record.value).toEqual(Buffer.from('v'));
   });
 
-  it('may give its headers as an object, and may use null instead of omitting a field', () => {
+  it('is accepted with its headers as an object, and with null in place of an omitted field', () => {
     const { record } = parse({ value: 'v', headers: { a: 'b', c: null }, timestampMs: null });
     expect(record.headers).toEqual([
       { key: 'a', value: Buffer.from('b') },

@@ -81,14 +81,14 @@ describe('the configuration of the brokers on one machine', () => {
     },
   );
 
-  it('includes a suggested restart command that keeps the --brokers option', async () => {
+  it('keeps the --brokers option in the restart command that is suggested to the user', async () => {
     const { restartCommand } = await readBrokerConfig({ data: '/a b', brokers: 4 });
     expect(restartCommand).toMatch(/^npx flotilla broker start --data .\/a b. --brokers 4$/);
   });
 });
 
 describe('the files that --brokers keeps in the data directory', () => {
-  it('store the host name as the default rack, which then stays the same if the host is renamed', async () => {
+  it('store the first host name as the default rack, so renaming the host does not change the rack', async () => {
     const data = join(root, 'rack');
     mkdirSync(join(data, 'brokers'), { recursive: true });
     await expect(defaultRack(data, 'localhost.localdomain')).rejects.toThrow('cannot serve');
@@ -96,7 +96,7 @@ describe('the files that --brokers keeps in the data directory', () => {
     expect(await defaultRack(data, 'second')).toBe('first');
   });
 
-  it('cause an error that suggests `broker remove` if the broker count is lowered to exclude an existing broker', async () => {
+  it('cause an error that suggests `broker remove` when --brokers is lower than the number of existing brokers', async () => {
     const data = join(root, 'fewer');
     const third = join(data, 'brokers/3');
     const voters = [{ nodeId: 8, host: 'a', port: 1, directoryId: undefined }];
@@ -127,7 +127,7 @@ describe('the safety checks for running several brokers on one machine', () => {
       defaultReplicationFactor: 3,
     });
 
-  it('let a broker with a rack join even if the brokers on other machines have no rack yet', () => {
+  it('allow a new broker that has a rack to join while brokers on other machines have none', () => {
     expect(joining([inRackA(1), entry(2), entry(3)])).toBeUndefined();
   });
 
@@ -137,12 +137,12 @@ describe('the safety checks for running several brokers on one machine', () => {
     expect(joining([entry(1), entry(2), entry(3)])).toMatch('has not registered its rack');
   });
 
-  it('reject two machines in one rack if the cluster would have fewer racks than the default replication factor', () => {
+  it('reject two machines in the same rack if that leaves fewer racks than the default replication factor', () => {
     expect(joining([inRackA(1), inRackA(2), entry(3)])).toMatch('Broker 2 at host-2 is also in');
     expect(joining([inRackA(1), inRackA(2), entry(3), entry(4)])).toBeUndefined();
   });
 
-  it('reject a new broker that uses the address of a registered broker, unless that broker has been removed', () => {
+  it('reject a new broker whose address belongs to another broker, unless the other broker has been removed', () => {
     const lost = entry(4);
     const at = (owner: BrokerEntry, directoryId?: BrokerEntry['directoryId']) =>
       addressBlocker(
@@ -154,7 +154,7 @@ describe('the safety checks for running several brokers on one machine', () => {
     expect(at({ ...lost, state: 'removed' })).toBeUndefined();
   });
 
-  it("let a new broker reuse a registered broker's address only if that broker is listed as replaceable", () => {
+  it('reject a new broker at the address of a registered broker, unless the registered broker is marked as replaceable', () => {
     const list = { level: METADATA_LEVEL, brokers: [entry(4)] };
     const joining = {
       host: 'host-4',

@@ -1,4 +1,5 @@
-// Goal: move plans are complete and minimal. Method: small handwritten clusters, and random ones.
+// Goal: a reassignment plan moves every replica that has to move, and no others.
+// Method: compute plans for small handwritten clusters and for random clusters.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
@@ -44,7 +45,7 @@ function after(
 }
 
 describe('the reassignment plan for removing a broker', () => {
-  it('gives each replica to the least loaded broker, at the same position in the replica list', () => {
+  it('moves each of its replicas to the least loaded broker and keeps the order of the replica list', () => {
     const placements = placesOf([1, 2], [2, 3], [1, 3]);
     expect(
       after(placements, planToLeave(placements, nodeId(1), eligibleBrokers(1, 2, 3, 4))),
@@ -105,7 +106,7 @@ it('the balance plan spreads replicas so evenly that a second plan has nothing t
   );
 });
 
-it('the balance plan spreads leaders evenly over brokers that each have a replica of every partition', () => {
+it('the balance plan spreads leaders evenly when every broker has a replica of every partition', () => {
   const placements = placesOf(...Array.from({ length: 9 }, () => [1, 2, 3]));
   const balanced = after(placements, planBalance(placements, eligibleBrokers(1, 2, 3)));
   for (const id of [1, 2, 3]) expect(balanced.filter(([first]) => first === id)).toHaveLength(3);
@@ -133,7 +134,7 @@ describe('with racks', () => {
     expect(plan(4)).toEqual([[1, 2, 3, 5]]);
   });
 
-  it('the balance plan spreads replicas over racks, and does not move replicas that have to share a rack', () => {
+  it('the balance plan moves replicas to separate racks, unless there are too few racks to separate them', () => {
     const all = inRacks(racks, 1, 2, 3, 4, 5);
     const placements = placesOf([1, 2], [3, 5], [1, 3, 5, 2]);
     expect(crowdedPlacements(placements, all)).toEqual([placements[0]]);
@@ -142,7 +143,7 @@ describe('with racks', () => {
     expect(crowdedPlacements(placements, inRacks(racks, 1, 2))).toEqual([]);
   });
 
-  it('the balance plan spreads replicas as evenly as equal-sized racks allow, and leaves nothing for a second run to move', () => {
+  it('the balance plan gives every broker the same number of replicas, within one, if the racks have equal sizes', () => {
     const anySize = fc.integer({ min: 1, max: 3 });
     const anyRacks = fc.tuple(fc.integer({ min: 2, max: 4 }), anySize).chain(([count, size]) => {
       const numbers = Array.from({ length: count * size }, (_, at) => at + 1);

@@ -172,7 +172,7 @@ test('a batch that was queued for a long time still gets all its retries', async
   expect(exitCode).toBe(0);
 });
 
-test('flotilla produce writes 500 identical lines as exactly 500 records, even if a response and a request are lost', async () => {
+test('flotilla produce writes each of 500 identical lines exactly once, even if one response and one request are lost', async () => {
   const broker = new MemoryBroker({
     steps: [{ kind: 'write' }, { kind: 'write-and-lose-answer' }, { kind: 'lose-request' }],
   });

@@ -124,7 +124,7 @@ describe('errors', () => {
     expect(error).toMatchObject({ name: 'KafkaJSConnectionClosedError', broker: 'ws://b1' });
   });
 
-  it('an error that does not come from a broker or connection, such as a TypeError, is passed through unchanged', () => {
+  it('a TypeError is passed through unchanged instead of being converted to a KafkaJSError', () => {
     const bug = new TypeError('a bug');
     expect(toKafkaJSError(bug)).toBe(bug);
     expect(toKafkaJSError('text')).toBeInstanceOf(errors.KafkaJSError);

@@ -11,8 +11,9 @@ const KIB = 1024;
  * The size limit of each build. The project guarantees the limit for `core`. The other two limits
  * only catch accidental growth.
  *
- * Every build includes the authentication and authorization errors, but loads the login code on
- * demand. The `core` and `light` builds also load the group protocol messages on demand.
+ * Some code is loaded on demand: the login code in all builds, and the group protocol messages in
+ * the `core` and `light` builds. The error classes for authentication and authorization are always
+ * included.
  */
 const BYTES_MAX: Record<BrowserEntry, number> = {
   core: 25 * KIB,

@@ -1,6 +1,5 @@
-// The client as it runs in a browser. Method: the real gateway, with the standard WebSocket
-// interface of `ws` as the global. The modules that a bundler would include must not import
-// anything from Node.
+// Goal: the client works in a browser, and its browser modules import nothing from Node.
+// Method: connect to the real gateway, with the `ws` package installed as the global `WebSocket`.
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -86,7 +85,7 @@ describe('the client in a browser', () => {
     expect(await client.closed).toContain('closed by the client');
   });
 
-  it('counts a draining WebSocket send buffer, but not a call to send(), as progress on the connection', async () => {
+  it('considers a connection active when buffered bytes leave the WebSocket, but not when send() is merely called', async () => {
     let buffered = 0;
     class Socket extends EventTarget {
       binaryType = '';

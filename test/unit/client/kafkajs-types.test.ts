@@ -1,5 +1,6 @@
-// Goal: a program that is typed against kafkajs compiles against this client. Method: the assignments below are checked by
-// `npm run check`; the test run only shows that the values are there.
+// Goal: a program that is written for kafkajs's types also compiles with this client.
+// Method: `npm run check` type-checks the assignments below. The tests themselves only check at run
+// time that the exports and methods exist.
 import { describe, expect, it } from 'vitest';
 import type * as kafkajs from 'kafkajs';
 import * as flotilla from '../../../src/client/index.ts';
@@ -69,7 +70,7 @@ describe('the kafkajs exports', () => {
     );
   });
 
-  it('for the producer, consumer and admin have no method or event name that this client lacks', async () => {
+  it('have a counterpart in this client for every producer, consumer and admin method and event name', async () => {
     const theirs = await import('kafkajs');
     const config = { brokers: ['localhost:1'], logLevel: 0 };
     const [one, other] = [new flotilla.Kafka(config as never), new theirs.Kafka(config)];

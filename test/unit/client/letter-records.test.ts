@@ -74,7 +74,7 @@ test('the original records of several dead letters are read with a single fetch 
 });
 
 test.each(['UNKNOWN_TOPIC_OR_PARTITION', 'TOPIC_AUTHORIZATION_FAILED'] as const)(
-  'the original record of a dead letter is reported as gone if reading its topic fails with %s',
+  "looking up a dead letter's original record returns \"gone\" if the fetch from the source topic fails with %s",
   async (error) => {
     expect(await source(error).find(letterOf(recordAt(6)))).toBe('gone');
   },
@@ -84,7 +84,7 @@ test.each([
   ['REQUEST_TIMED_OUT', true],
   ['TOPIC_AUTHORIZATION_FAILED', false],
 ] as const)(
-  "the lookup of a dead letter's original record rethrows the broker error %s (dead letter includes a copy: %s)",
+  "error %s is rethrown if it occurs while fetching a dead letter's original record (the dead letter contains a copy of the record: %s)",
   async (errorName, hasRecord) => {
     await expect(source(errorName).find(letterOf(recordAt(6), hasRecord))).rejects.toMatchObject({
       errorName,

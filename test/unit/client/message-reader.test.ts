@@ -115,7 +115,7 @@ describe('a message reader', () => {
     ['a new binary message in the middle of a fragmented message', [answer], [start], [start]],
     ['a text frame in the middle of a fragmented message', [answer], [frame(TEXT, some)], [start]],
   ])(
-    'passes any input that is not a valid binary message on to the ws library (case: %s)',
+    'leaves input that is not a valid binary WebSocket message for the ws library to handle (case: %s)',
     (_, before, bad, taken) => {
       const sent = [...before, ...taken, ...bad, later];
       const { messages, passed } = read(Buffer.concat(sent));

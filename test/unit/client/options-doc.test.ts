@@ -1,6 +1,6 @@
-// Goal: the manual and the types state the client's real defaults. Method: regenerate the tables
-// and compare them, and compare the defaults in the comments with the settings of a client without
-// options.
+// Goal: the documentation and the type declarations state the client's actual defaults.
+// Method: regenerate the option tables and compare them with those in the documentation. Then
+// create a client without options, and compare its settings with the documented defaults.
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { optionsOf, PAGES, withOptions } from '../../../config/tooling/client-options.ts';

@@ -62,7 +62,7 @@ describe('an option', () => {
     expect(read(Infinity)).toBe(Number.MAX_SAFE_INTEGER);
   });
 
-  it('falls back to the general retry settings if a more specific setting is null or undefined', () => {
+  it('that is null or undefined in a specific retry config is taken from the general retry config', () => {
     const special = loose({ retries: null, factor: '0.5', maxRetryTime: undefined });
     const general = { retries: 3, factor: 0, maxRetryTime: 10 };
     expect(retryOptions(general, null, special)).toEqual({
@@ -73,7 +73,7 @@ describe('an option', () => {
   });
 });
 
-describe('numeric options', () => {
+describe('client options', () => {
   const config: KafkaConfig = { brokers: ['ws://127.0.0.1:1'], logLevel: 0 };
   const kafka = new Kafka(config, nodePlatform);
   const names = {
@@ -106,7 +106,7 @@ describe('numeric options', () => {
   );
 
   it.each(cases)(
-    'are rejected if they are an empty string, but may be null (%s option %s)',
+    'accept null but reject an empty string (%s option %s)',
     (kind, name) => {
       expect(() => make[kind]({ [name]: '' })).toThrow(`Invalid ${name}`);
       expect(() => make[kind]({ [name]: null })).not.toThrow();
@@ -121,7 +121,7 @@ describe('numeric options', () => {
     },
   );
 
-  it('do not cause an error when the ssl, sasl or socketFactory option is null or undefined', () => {
+  it('accept null or undefined for ssl, sasl and socketFactory', () => {
     expect(() => make.Kafka({ ssl: null, sasl: null, socketFactory: undefined })).not.toThrow();
   });
 });

@@ -1,4 +1,5 @@
-// A subscription that starts after the client has timed out must not keep running on the broker.
+// Goal: if a subscribe request times out on the client but later succeeds on the broker, the
+// broker's subscription is closed.
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { deferred } from '../../../src/client/deferred.ts';
 import { connect } from '../../../src/client/connection/connect-from-nodejs.ts';

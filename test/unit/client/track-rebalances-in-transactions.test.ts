@@ -1,5 +1,6 @@
-// Goal: after a rebalance, a partition's new owner waits for the message handlers that its group is
-// still running on that partition, but only if the client uses transactions.
+// Goal: if the client uses transactions, a consumer that is assigned a partition first waits for
+// the previous owner's message handlers to finish. This applies to consumers in the same client and
+// the same group.
 import { expect, test } from 'vitest';
 import {
   handlersInGroup,
@@ -23,7 +24,7 @@ test.each([
   [true, 'billing', 1, 0],
   [false, 'billing', 0, 0],
 ])(
-  "a partition's new owner waits for the group's running handlers only if the client uses transactions (uses transactions: %s, group %s, partition %d: waits for %d handlers)",
+  'if the use of transactions is %s, a consumer in group "%s" that takes over partition %d waits for %d running handlers',
   (hasTransactions, groupId, partition, count) => {
     expect(
       handlersInGroup(membersOf(hasTransactions), groupId, { topic: 't', partition }),

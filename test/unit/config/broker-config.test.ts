@@ -1,6 +1,7 @@
-// Goal: a configuration is either fully parsed and typed, or rejected with one sentence that gives
-// the location and the fix. Method: small files with one error each, and every setting at and
-// beyond its bounds.
+// Goal: a configuration is either parsed into typed values, or rejected with one sentence that says
+// where the error is and how to fix it.
+// Method: parses small files with one error each, and tries each setting with values at its limits
+// and beyond them.
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
@@ -189,7 +190,7 @@ describe('a broker configuration is rejected', () => {
     );
   });
 
-  it('with a ConfigError and never with another kind of error, whatever text the config file contains', () => {
+  it('only with a ConfigError, even if the config file contains random text', () => {
     fc.assert(
       fc.property(
         fc.string({ unit: 'binary' }),

@@ -23,7 +23,7 @@ function configOf(variables: Variables, file = ''): BrokerConfig {
   return parseBrokerConfig(file, 'broker.yaml', layers, defaults);
 }
 
-it('the Docker image is a single-broker cluster, and requires opting in to unauthenticated access', () => {
+it('the Docker image runs a single broker, whose config is rejected unless unauthenticated access is explicitly allowed', () => {
   const { env, command } = readImage();
   const config = configOf({ ...env, ...OPEN });
   expect(() => configOf(env)).toThrow('set allow.unauthenticated: true');
@@ -71,7 +71,8 @@ it.each(Object.entries(readServices()))(
     const config = configOf({ ...readImage().env, ...environment });
     expect(environment['FLOTILLA_SEEDS']!.split(',')).toContain(`${name}:${config.peerPort}`);
     expect([hostname, config.advertisedHost, config.nodeId]).toEqual([name, name, undefined]);
-    // The README's program creates its topic by writing to it.
+    // Automatic topic creation must be enabled, because the example in the README produces to a
+    // topic without creating it first.
     expect(config).toMatchObject({ autoCreateTopicsEnable: true, consoleWrites: true });
     const outside = (['kafka', 'http'] as const).flatMap((gateway) =>
       listenersOf(config, gateway).filter((listener) => listener.name === 'EXTERNAL'),
@@ -93,6 +94,6 @@ it('the example settings in the systemd unit are valid', () => {
 });
 
 // Compose builds the services at the same time, and fails if two of them produce the same image name.
-it('the services in the Docker Compose file do not have an "image" property', () => {
+it('no service in the Docker Compose file specifies an image name', () => {
   for (const service of Object.values(readServices())) expect(service).not.toHaveProperty('image');
 });

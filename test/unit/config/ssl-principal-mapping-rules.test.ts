@@ -1,5 +1,5 @@
-// Goal: the mapping rules give the same users as Kafka's own examples. Method: applies the
-// documented rules to names.
+// Goal: `ssl.principal.mapping.rules` maps distinguished names to users in the same way as Kafka.
+// Method: apply the example rules from Kafka's documentation.
 import { expect, it } from 'vitest';
 import { parseNameMapping } from '../../../src/config/ssl-principal-mapping-rules.ts';
 

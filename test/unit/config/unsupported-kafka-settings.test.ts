@@ -48,7 +48,7 @@ it('a Kafka server.properties file is rejected with an error that names the wron
   );
 });
 
-it('the error for a long server.properties file has advice for every setting in the file', () => {
+it('the error for a server.properties file with many unsupported settings is not cut off before the last setting', () => {
   const names = Array.from({ length: 80 }, (_, at) => `zookeeper.n${at}`);
   const text = ['# A comment \\', ...['num.partitions', ...names].map((name) => `${name}=1`)];
   expect(parse(text.join('\n'))).toThrow(/same name: num\.partitions\..*zookeeper\.n79 \(f:82\)/);
@@ -81,7 +81,7 @@ it.each([
   ['User:a, User:b;User:c', 1],
   ['User:CN=a,O=b;User:c', 0],
 ])(
-  'super.users causes a warning only if its users are separated by commas (value: %s, warnings: %d)',
+  'a warning is logged if super.users separates users with commas instead of semicolons (value: %s, warnings: %d)',
   (users, count) => {
     const warnings: unknown[] = [];
     warnOfJoinedSuperUsers(users, { ...SILENT_LOGGER, warn: (event) => warnings.push(event) });

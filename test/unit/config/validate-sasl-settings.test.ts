@@ -36,7 +36,7 @@ describe('the OAUTHBEARER settings', () => {
     );
   });
 
-  it('reject a password in the JWKS URL', () => {
+  it('are rejected if the JWKS URL contains a password', () => {
     const url = 'https://keys:secret@login.example.org/keys';
     const settings = { ...TOKENS, 'sasl.oauthbearer.jwks.endpoint.url': url };
     expect(() => read(settings)).toThrow(/has a user or a password in it(?!.*secret)/);

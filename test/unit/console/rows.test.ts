@@ -60,7 +60,7 @@ it.each([
   ['/', '/', {}],
   ['/groups/:id', '/groups/%', { id: '%' }],
 ])(
-  'matching a route against a path yields the path parameters, or undefined if they do not match (%s against %s gives %j)',
+  'matching the route %s against the path %s returns the path parameters, or undefined for a mismatch (expected: %j)',
   (pattern, path, names) => {
     expect(namesIn(pattern, path)).toEqual(names);
   },

@@ -58,7 +58,7 @@ describe('a fuzzing run', () => {
     ]);
   });
 
-  it('reports an unexpected error from an async function, but not an error that rejects malformed input', async () => {
+  it('reports an unexpected error from an async target as a finding, but does not report the rejection of malformed input', async () => {
     const target = targetOf(async (input) => {
       if (input.length > 4) throw new RangeError('long');
       if (input.length < 4) throw new MalformedBytes('short');

@@ -63,7 +63,7 @@ describe('a mutation', () => {
     expect(inputs.filter((input) => input.at(-1) === 0xaa).length).toBeGreaterThan(50);
   });
 
-  it('changes the bytes of a marked field more often than the other bytes of the input', () => {
+  it("changes the input's length, count and tag fields more often than its other bytes", () => {
     const touched = (at: number) =>
       inputs.filter(({ length }) => length === 40).filter((input) => input[at] !== BYTES[at])
         .length;
@@ -93,7 +93,7 @@ describe('the generated inputs of a fuzz target', () => {
     expect(near.length).toBeGreaterThan(30);
   });
 
-  it("are post-processed by the target's `repair` function about 75% of the time, except for seed inputs, which stay unchanged", () => {
+  it("go through the target's `repair` function about 75% of the time", () => {
     const target = targetOf([SEED], (input) => input.fill(9));
     const [seed, ...others] = drawn(new InputSource(target, [SEED], 3), 1001);
     expect(seed).toEqual(BYTES);
@@ -104,7 +104,7 @@ describe('the generated inputs of a fuzz target', () => {
 });
 
 describe('the byte positions that the fuzzer marks for mutation', () => {
-  it('are the numeric and length fields of a Kafka message', () => {
+  it('are the positions of the numeric fields and length fields in a Kafka message', () => {
     const writer = new MarkingWriter();
     APIS.Metadata.request.write(writer, 1, { topics: [{ name: 'ab' }] });
     expect(joined(writer.chunks())).toEqual(Uint8Array.of(0, 0, 0, 1, 0, 2, 97, 98));
@@ -114,7 +114,7 @@ describe('the byte positions that the fuzzer marks for mutation', () => {
     ]);
   });
 
-  it('in a protobuf message include every tag, value and length, even in nested messages', () => {
+  it('include every tag, value and length of a protobuf message and its nested messages', () => {
     const bytes = Uint8Array.of(0x08, 5, 0x12, 2, 0x18, 7);
     const marks = protobufMarks(bytes).toSorted((a, b) => a.at - b.at);
     expect(marks.map(({ at, end }) => [at, end])).toEqual([

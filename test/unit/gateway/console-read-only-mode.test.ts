@@ -13,7 +13,10 @@ import { sessionModules } from './session-modules.ts';
 
 const TP = { topic: 'orders', partition: 0 };
 
-/** The flag is true for operations that make changes. */
+/**
+ * Maps each operation's name to a pair: whether the operation is a write, and a function that calls
+ * it.
+ */
 const OPERATIONS: Readonly<Record<string, readonly [boolean, (broker: BrokerApi) => unknown]>> = {
   describeCluster: [false, (broker) => broker.describeCluster()],
   describeTopics: [false, (broker) => broker.describeTopics()],
@@ -59,7 +62,7 @@ async function isRefused(ask: (broker: BrokerApi) => unknown, name: string, writ
 }
 
 it.each(Object.entries(OPERATIONS))(
-  'the read-only web console is denied write operations and allowed all others (operation: %s, is a write: %s)',
+  'the read-only web console rejects only write operations (operation: %s, write: %s)',
   async (_name, [isWrite, ask]) => {
     expect(await isRefused(ask, 'flotilla-console', false)).toBe(isWrite);
     expect(await isRefused(ask, 'flotilla-console', true)).toBe(false);

@@ -20,7 +20,7 @@ const principal = {
   grants: [{ operations: ['read'], topic: 'streams', key: 'chat/42' }],
 } as unknown as Principal;
 
-it('a token for one stream can list and read only that stream', async () => {
+it('a console user whose token grants access to one durable stream cannot list or read other streams', async () => {
   const viewer = { access: accessOf(ALLOW_ALL, () => principal) } as Viewer;
   expect(await views.show('/console/streams', viewer)).toBe('["chat/42"]');
   expect(await views.show('/console/stream?name=chat%2F42', viewer)).toContain('Hello');

@@ -92,8 +92,8 @@ class World {
   }
 
   /**
-   * Appends one record. Resolves once the broker has pushed it to as many subscribers as it serves
-   * in one event loop turn.
+   * Appends one record and waits until the broker has pushed it to the first group of subscribers.
+   * Any remaining subscribers get the record in later event loop turns (see `turns`).
    */
   async append(valueBytes?: number): Promise<void> {
     this.log.append(1, valueBytes);
@@ -191,7 +191,7 @@ it('a subscriber that loses read permission or unsubscribes while a batch is bei
   expect(offsetsAt(last!)).toEqual([0]);
 });
 
-it('sends each subscriber its own subscription id, and only the record keys that it may read', async () => {
+it('subscribers that share a fetch each receive only the keys that they are allowed to read, under their own subscription id', async () => {
   const world = new World();
   const grants = [{ operations: ['read'], topic: DEMO.topic, keyPrefix: 'mine/' }];
   const [first] = await world.subscribe(1);

@@ -217,7 +217,7 @@ describe('a connection', () => {
     await expectServes(gateway);
   });
 
-  it('that sends nothing is closed with 1008', async () => {
+  it('that sends nothing is closed with WebSocket close code 1008 (policy violation)', async () => {
     const gateway = await start({ limits: { helloMsMax: 50 } });
     expect(await closing(await open(gateway))).toEqual([1008, 'no hello within 50 ms']);
   });

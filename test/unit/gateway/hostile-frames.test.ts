@@ -1,6 +1,8 @@
-// Goal: every truncation and many corruptions of every byte of a valid frame lead to a typed error,
-// a valid response, or a close with code and reason, and never to an exception, a hang or an
-// unanswered frame. Method: a fresh session for each case, plus random bytes.
+// Goal: the session handles a malformed frame by sending a typed error, sending a valid response,
+// or closing the connection with a code and a reason. It never throws, hangs or ignores the frame.
+//
+// Method: valid frames are truncated or corrupted at every byte position, and each variant is sent
+// to a new session. Random bytes are sent as well.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { BrokerApi } from '../../../src/api/broker-api.ts';
@@ -84,7 +86,7 @@ function expectHandledCleanly({ connection, logged }: Outcome): void {
 describe.each(Object.entries(REQUESTS))('a valid request frame (%s)', (_name, request) => {
   const frame = Buffer.concat(encodeRequest(77, request));
 
-  it('is answered or causes a disconnect when it is truncated at any byte', async () => {
+  it('results in a response or a disconnect if it is truncated at any byte', async () => {
     const cuts = Array.from({ length: frame.length }, (_, length) => frame.subarray(0, length));
     for (const outcome of await outcomes(cuts)) expectHandledCleanly(outcome);
   });
@@ -122,7 +124,7 @@ describe('hostile frames', () => {
 
   // This test also catches a parser that takes quadratic time, because such a parser would make it
   // time out.
-  it('with millions of repeated fields are scanned without storing the fields', async () => {
+  it('that repeat a field millions of times are rejected without using much memory', async () => {
     const frame = Buffer.alloc(8 * 1024 * 1024, Uint8Array.of((2 << 3) | 2, 0));
     frame.set([8, 5]);
     const before = process.memoryUsage().heapUsed;

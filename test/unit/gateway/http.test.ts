@@ -429,7 +429,7 @@ describe('HTTP request validation', () => {
     expect(await response.text()).toContain('/v1/partitions');
   });
 
-  it('non-HTTP input gets a 4xx response and a closed connection, and a TLS handshake on the plaintext listener also logs a warning', async () => {
+  it('non-HTTP input, such as a TLS handshake on the plaintext listener, gets a 4xx response and is disconnected', async () => {
     const logger = recordingLogger();
     const url = new URL(await start({ logger }));
     for (const bytes of [Buffer.from('\x16\x03\x01\x02\x00garbage'), Buffer.alloc(20_000, 'a')]) {

@@ -1,5 +1,7 @@
-// Goal: a client's unanswered requests hold limited resources and do not block other clients.
-// Method: as in session.test.ts, with the broker's responses held back.
+// Goal: the broker limits the resources that a client's in-flight requests can use, so that they do
+// not block other clients.
+// Method: send requests to a WebSocket session whose fake broker responds only when the test allows
+// it.
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { BrokerApi } from '../../../src/api/broker-api.ts';
 import type { SessionLimits } from '../../../src/gateway/ws/limits.ts';
@@ -112,7 +114,7 @@ describe('the in-flight limits', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('still apply to the produce requests of a partition that is slow but keeps making progress', async () => {
+  it('are enforced for produce requests to a slow partition as long as the partition keeps making progress', async () => {
     const { methods, letGo } = holdingBroker();
     await startGreeted(methods, { requestsInFlightMax: 3 });
     for (let id = 10; id < 20; id += 1) ask(id, produce());
@@ -124,7 +126,7 @@ describe('the in-flight limits', () => {
     }
   });
 
-  it('stop counting a produce request that makes no progress, so that other sessions are served', async () => {
+  it('stop counting a stalled produce request, so that requests from other sessions are served', async () => {
     const { methods, letGo } = holdingBroker();
     const modules = sessionModules(brokerWith(methods), clock, logger, { budgetBytes: 1000 });
     const [stuck, other] = [new RecordingConnection(), new RecordingConnection()];

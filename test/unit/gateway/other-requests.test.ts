@@ -1,5 +1,6 @@
-// Goal: requests from Java, curl, proxies and load balancers work. Method: their raw bytes on a
-// real port, with and without TLS.
+// Goal: the HTTP gateway handles the requests that Java, curl, proxies and load balancers send,
+// such as an offer to upgrade to HTTP/2.
+// Method: writes raw requests to a real port, with and without TLS.
 import { once } from 'node:events';
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
@@ -36,7 +37,7 @@ beforeEach(async () => {
 });
 afterEach(() => gateway.close());
 
-/** Sends the request, and collects the response until it matches. */
+/** Sends the request, and returns the response text once that text matches the pattern `end`. */
 async function answerTo(socket: Socket, request: string, end: RegExp): Promise<string> {
   let answer = '';
   const take = (bytes: Uint8Array): void => void (answer += Buffer.from(bytes).toString('latin1'));

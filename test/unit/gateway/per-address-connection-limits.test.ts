@@ -22,7 +22,7 @@ describe('a client address', () => {
     expect(limits.refusalOf('a')).toBeUndefined();
   });
 
-  it('has a limit on new connections per second, even if they close immediately', () => {
+  it('can open only a limited number of connections per second, even if it closes each one immediately', () => {
     const clock = new ManualClock();
     const limits = new AddressLimits(
       { connectionsPerAddressMax: Infinity, newConnectionsPerAddressMax: 3 },

@@ -23,7 +23,7 @@ beforeEach(() => {
   );
 });
 
-it('a client that exceeds its quota is throttled for the excess bytes divided by its allowed byte rate', () => {
+it('a client that exceeds a quota of 1000 bytes per second is throttled for 1 ms per excess byte', () => {
   expect(throttle.use('app', produced(1000))).toBe(0);
   expect(throttle.isWaiting).toBe(false);
   expect(throttle.use('app', produced(100))).toBe(100);
@@ -56,6 +56,6 @@ it('throttled responses are no longer delayed once the connection is being drain
   throttle.letGo();
   throttle.hold('app', produced(1500), answer('second'));
   expect(seen).toEqual(['first', 'second']);
-  // Pushes to the client are still held back.
+  // The client is still throttled, so its subscriptions do not get any more records yet.
   expect(throttle.isWaiting).toBe(true);
 });

@@ -1,4 +1,4 @@
-// Goal: a client can look up a schema only if it has permission to read the corresponding topic.
+// Goal: a client can look up a topic's schemas only if it has permission to read that topic.
 // Method: the tests call the HTTP route with a fake schema registry.
 import { expect, it } from 'vitest';
 import type { RouteModules } from '../../../src/gateway/http/route-types.ts';

@@ -142,7 +142,7 @@ describe('requests', () => {
     ]);
   });
 
-  it('may reuse a correlation id only after the earlier request with that id has received its response', async () => {
+  it('that reuse the correlation id of a request still in flight cause the connection to close', async () => {
     const { methods, letGo } = holdingBroker();
     await startGreeted(methods);
     ask(10, produce());
@@ -336,7 +336,7 @@ describe('a slow reader', () => {
 });
 
 describe('ending a session', () => {
-  it('at broker shutdown closes the connection with WebSocket code 1001, and drops late responses', async () => {
+  it('during a broker shutdown closes the WebSocket with code 1001 and sends no further responses', async () => {
     const { methods, letGo } = holdingBroker();
     const session = await startGreeted(methods);
     ask(10, produce());

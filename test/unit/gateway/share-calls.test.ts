@@ -1,5 +1,6 @@
-// Goal: the WebSocket gateway applies its limits and connection state to share group requests.
-// Method: a session with a recording connection, and a broker that records its calls.
+// Goal: the WebSocket gateway enforces its limits on share group requests, fills in the client's
+// host, rejects malformed requests, and lets a consumer release its records during a shutdown.
+// Method: send requests to a session whose fake connection and fake broker record all calls.
 import { beforeEach, expect, it } from 'vitest';
 import type { ShareApi } from '../../../src/api/broker-api.ts';
 import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
@@ -67,7 +68,7 @@ it('a malformed share request gets an error, and the connection stays open', asy
   expect(outcomes).toEqual(['INVALID_REQUEST', 'INVALID_REQUEST', 'share']);
 });
 
-it("during a graceful shutdown, a share consumer's pending requests are aborted only after it has released its records", async () => {
+it("a graceful shutdown aborts a share consumer's pending requests only after the consumer sends its release request", async () => {
   await ask({ ...FETCH, waitMsMax: 0 });
   await ask({ ...FETCH, waitMsMax: 1000 });
   session.drain(1000);

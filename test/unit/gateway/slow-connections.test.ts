@@ -59,8 +59,8 @@ async function upgraded(gateway: HttpGateway): Promise<Socket> {
 }
 
 /**
- * The header of a binary message with a zero mask. `first` is the first byte, which holds the FIN
- * flag.
+ * Builds the header of a binary WebSocket frame whose masking key is all zeros. `first` is the
+ * header's first byte, which holds the FIN flag and the opcode.
  */
 function headerOf(length: number, first = 0x82): Buffer {
   const header = Buffer.from([first, 0xff, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
@@ -91,13 +91,14 @@ it('a client that does not answer pings stays connected while it uploads a large
   }
   expect(isClosed).toBe(false);
   expect(noticeSizes.length).toBeGreaterThan(0);
-  // A size of 0 means that the broker is still receiving the client's message.
+  // Every progress notice must have size 0, which means that the broker is still receiving the
+  // client's message.
   expect(new Set(noticeSizes)).toEqual(new Set([0]));
   // Once the client stops sending, the broker must close the connection.
   await closed;
 });
 
-it('the broker sends a progress notice for a partly received large request that follows a small request', async () => {
+it('the broker notifies the client that it is still receiving a large request, even right after a small request', async () => {
   const clock = new ManualClock();
   const socket = await upgraded(await openGateway(clock));
   let received = Buffer.alloc(0);

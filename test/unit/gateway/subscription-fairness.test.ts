@@ -1,7 +1,6 @@
-// Goal: every subscription on a connection receives records even if reads are slow, and the
-// connection's send buffer stays small.
-// Method: a manual clock. Reads are slow because the log responds late, or because many partitions
-// have no leader.
+// Tests that every subscription on a connection receives records even if reads are slow, and that
+// the connection's send buffer stays small. The tests use a manual clock. They slow reads down by
+// delaying the log's responses, or by leaving many partitions without a leader.
 import { expect, it } from 'vitest';
 import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';
@@ -106,7 +105,7 @@ function halfALog(clock: ManualClock): { readonly log: LogBroker; readonly lose:
 }
 
 it.each(['before', 'after'])(
-  "300 partitions that lose their leader %s a client subscribes to them do not delay that client's other subscriptions",
+  "a client's healthy subscriptions are not delayed by 300 leaderless partitions (the leaders are lost %s the client subscribes)",
   async (when) => {
     const clock = new ManualClock();
     const connection = new RecordingConnection();

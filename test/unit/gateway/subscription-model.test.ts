@@ -100,7 +100,7 @@ describe('a reader that resumes its subscription after each disconnect', () => {
         async (seed, steps) => {
           const { reader, log } = await live(seed, steps);
           expect(reader.violations).toEqual([]);
-          // An offset that is neither read nor reported as a gap counts as lost.
+          // Every offset in the log must have been either read or reported as part of a gap.
           const gone = reader.gaps.map((gap) => (gap.kind === 'gap' ? gap.to - gap.from : NaN));
           expect(reader.values.length + gone.reduce((sum, count) => sum + count, 0)).toBe(log.end);
           if (log.start === 0) expect(gone).toEqual([]);

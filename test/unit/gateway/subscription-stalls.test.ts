@@ -1,5 +1,6 @@
-// Goal: a client that asked for stall notices gets them when its subscription's leader does not
-// respond. Method: as in subscriptions.test.ts.
+// Goal: if a partition's leader stops responding, the broker notifies the subscribers that asked to
+// be notified of stalls.
+// Method: runs a real session against a fake broker, with a manual clock.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { splitBatches } from '../../../src/client/connection/split-fetched-record-batches.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';
@@ -102,14 +103,14 @@ describe('a subscription without a leader', () => {
     }
   });
 
-  it('does not count the time spent in a long poll before the leader was lost toward the stall timeout', async () => {
+  it('starts its stall timeout when the leader is lost, not when the pending fetch began', async () => {
     await subscribe();
     await pass(4900);
     await stall();
     expect(await pass(1800)).toEqual([]);
   });
 
-  it('reports a 2-second stall if a poll that should wait at most 5 seconds fails after 7 seconds', async () => {
+  it("counts only the time beyond a poll's maximum wait as stall time when the poll times out", async () => {
     const originalApi = { ...log.api };
     log.api.fetch = async (request) => {
       if (request.waitMsMax === 0) return originalApi.fetch(request);

@@ -115,7 +115,7 @@ describe('a new subscription', () => {
     expect(offsets(frames)).toEqual([4, 5, 6, 7, 8, 9]);
   });
 
-  it('starts at the requested offset if the current leader still has it, even though a stale leader has deleted it', async () => {
+  it('starts at a requested offset that a deposed leader has deleted but the current leader still has', async () => {
     const originalApi = { ...log.api };
     log.start = 4;
     // Simulate a deposed leader whose log starts at offset 4. When the subscription calls
@@ -205,14 +205,15 @@ describe('flow-control credit', () => {
     expect(await take()).toEqual([]);
     expect(log.fetched).toHaveLength(length);
     expect(log.isWaitedFor).toBe(false);
-    // The credit is overdrawn by 2.
+    // The subscription got 8 records on a credit of 6, so adding 2 only brings its credit back to
+    // zero.
     ask(6, { addCredit: { subscription: 5, records: 2 } });
     expect(await take()).toEqual([]);
     ask(6, { addCredit: { subscription: 5, records: 1 } });
     expect(offsets(await take())).toEqual([8, 9, 10, 11]);
   });
 
-  it("a subscription's byte credit limits both how much is read from the log and how much is sent", async () => {
+  it('limits both the bytes that a subscription reads from the log and the bytes that it sends', async () => {
     for (let i = 0; i < 100; i += 1) log.append(1, 1000);
     const frames = await subscribe(5, { earliest: {}, creditBytes: 2500 });
     expect(offsets(frames)).toEqual([0, 1, 2]);
@@ -259,7 +260,7 @@ describe('flow-control credit', () => {
 });
 
 describe('the id of a subscription', () => {
-  it('can be reused after the subscription has ended, but a request that reuses it earlier closes the connection', async () => {
+  it('can be reused as a request id only after that subscription has ended', async () => {
     await open();
     await subscribe(5, { latest: {} });
     ask(6, { unsubscribe: { subscription: 5 } });
@@ -286,7 +287,7 @@ describe('the id of a subscription', () => {
 describe('a running subscription', () => {
   beforeEach(() => open());
 
-  it('continues after a leader change without sending the client an error, if the client did not ask to be notified of stalls', async () => {
+  it('continues through a leader change without an error if the client has not requested stall notifications', async () => {
     await subscribe(5, { latest: {} });
     for (const fault of [
       'NOT_LEADER_OR_FOLLOWER',
@@ -449,7 +450,7 @@ describe('many subscriptions', () => {
     expect(offsets(await take())).toHaveLength(100);
   });
 
-  it('do not get a client disconnected as a slow reader if it unsubscribes while its send buffer is full', async () => {
+  it('a client that unsubscribes while its send buffer is full is not later disconnected as a slow reader', async () => {
     await open();
     connection.bufferedBytes = 2 << 20;
     ask(5, { subscribe: { ...DEMO, ...AMPLE_CREDIT, latest: {} } });

@@ -54,7 +54,7 @@ it('clients can log in and work during a flood of unauthenticated connections', 
     const opened = new Promise((resolve) => socket.once('open', resolve));
     socket.on('close', (code) => codes.push(code));
     await opened;
-    // Every other client starts a login and never finishes it.
+    // Half of the clients start a login and never finish it.
     const hello = { ...VERSIONS, willAuthenticate: true };
     if (i % 2 === 0) socket.send(Buffer.concat(encodeRequest(1, { hello })));
     if (i % 50 > 0) continue;

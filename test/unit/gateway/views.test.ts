@@ -15,7 +15,7 @@ it.each([
     '/v1/groups/g/history?at=2026-01-31T08%3A00%3A00Z',
   ],
   ['/v1/groups?at=5', '/v1/groups'],
-])('the watched URL path %s is normalized to %s', (path, name) => {
+])('the HTTP API path %s is normalized to %s for the response cache', (path, name) => {
   expect(views.nameOf(path)).toBe(name);
   expect(views.nameOf(name)).toBe(name);
 });

@@ -57,7 +57,7 @@ async function after(ms: number, of = connection) {
   return of.take();
 }
 
-it("live updates of a stream's messages count against the client's read quota, but live updates of an admin view do not", async () => {
+it("subscribing to a stream's messages counts against the read quota, but subscribing to an admin endpoint does not", async () => {
   let bytesRead = 0;
   const use = (_client: unknown, limit: string, amount: number): number => {
     if (limit === 'consumer_byte_rate') bytesRead += amount;
@@ -171,7 +171,8 @@ it("a client that subscribes to an HTTP API endpoint gets updates at its own int
 });
 
 it('a request to watch an admin view is rejected while the views that are already being watched use too much memory', async () => {
-  // Each client gets a different view, as with tokens that are restricted to some keys.
+  // Give each client a different response, so that they cannot share a cache entry. In production,
+  // this happens when clients have tokens with different permissions.
   const many = Array.from({ length: 9 }, () => new RecordingConnection());
   for (const [client, to] of many.entries()) {
     await open(to);

@@ -437,7 +437,7 @@ describe('leaving', () => {
     expect(new TestMember(rig, { groupId: 'other' }).leave()).toBe('UNKNOWN_MEMBER_ID');
   });
 
-  it('is possible for a member that is still joining, and makes its pending JoinGroup fail with UNKNOWN_MEMBER_ID', () => {
+  it('the group while a JoinGroup request is pending makes that request fail with UNKNOWN_MEMBER_ID', () => {
     const rig = new GroupRig();
     const [first] = stableGroup(rig, 1) as [TestMember];
     const pending = new TestMember(rig);

@@ -52,8 +52,10 @@ describe('a new coordinator', () => {
     expect(rig.state()).toBe('Stable 3');
     rig.advance(60 * SECOND);
     for (const member of members) expect(member.heartbeat()).toEqual({ kind: 'heartbeat' });
-    // Normally, only the group leader can start a rebalance by rejoining with an unchanged
-    // subscription. Here the stored group has no leader, so a rejoin by any member must start one.
+    // Check that the members can still start a rebalance. A rejoin with an unchanged subscription
+    // normally starts one only if it comes from the group leader. But a group in which nothing was
+    // assigned is stored without its leader, so after the failover any member's rejoin must start
+    // one.
     for (const member of members) member.startJoin();
     expect(rig.state()).toBe('CompletingRebalance 4');
   });
@@ -129,7 +131,7 @@ describe('a new coordinator', () => {
     expect(rig.describe().members).toHaveLength(3);
   });
 
-  it('returns UNKNOWN_MEMBER_ID for a member id that the previous coordinator issued but that was never used to join', () => {
+  it('returns UNKNOWN_MEMBER_ID to a member that got its id from the previous coordinator but had not joined yet', () => {
     const rig = new GroupRig();
     const member = new TestMember(rig);
     member.join({ requiresKnownMemberId: true });
@@ -140,7 +142,7 @@ describe('a new coordinator', () => {
 });
 
 describe('a client that disconnects', () => {
-  it('while its SyncGroup request is waiting gets no response, and keeps its session', () => {
+  it('while its SyncGroup request is pending remains a group member, and no response is sent for that request', () => {
     const rig = new GroupRig();
     const members = stableGroup(rig, 2) as [TestMember, TestMember];
     joinAll(members);
@@ -156,7 +158,7 @@ describe('a client that disconnects', () => {
     expect(members[1].heartbeat()).toEqual({ kind: 'heartbeat' });
   });
 
-  it('while its JoinGroup is pending holds up the rebalance, and can rejoin before its session expires', () => {
+  it('during a JoinGroup request blocks the rebalance until it rejoins within its session timeout', () => {
     const rig = new GroupRig();
     const [first, second] = stableGroup(rig, 2) as [TestMember, TestMember];
     const changed = { protocols: [{ name: 'range', metadata: bytesOf('new') }] };
@@ -251,7 +253,7 @@ describe('the limits of a group coordinator', () => {
     expect(rig.ask({ kind: 'list' })).toMatchObject({ groups: [{ groupId: 'g' }] });
   });
 
-  it('a request beyond the limit on waiting requests gets a retriable error and changes nothing', () => {
+  it('if too many requests are already waiting, a new one gets a retriable error and changes nothing', () => {
     const rig = new GroupRig({ waitingMax: 1 });
     const [first] = stableGroup(rig, 1) as [TestMember];
     const second = new TestMember(rig);
@@ -307,7 +309,7 @@ describe('the limits of a group coordinator', () => {
     expect(rig.largestBatchBytes).toBeLessThan(2 * MIB);
   });
 
-  it('subscriptions are left out of a group metadata record that would be too large, and members resend them when they rejoin', () => {
+  it('a group metadata record that would be too large is stored without the subscriptions of dynamic members', () => {
     const rig = new GroupRig({ batchBytesMax: 4000 });
     const protocols = [{ name: 'range', metadata: subscription('t'.repeat(200)) }];
     const options = { protocols, sessionTimeoutMs: 100 * SECOND };
@@ -318,8 +320,9 @@ describe('the limits of a group coordinator', () => {
     rig.failOver();
     const kept = rig.describe().members.map(({ metadata }) => metadata.length);
     expect(kept).toEqual([212, 212, ...Array.from({ length: 18 }, () => 0)]);
-    // The missing subscriptions do not trigger a rebalance. When the members do rejoin, the group
-    // leader receives every subscription.
+    // The new coordinator has no stored subscription for most members, but it does not start a
+    // rebalance for that reason. At the next rebalance, the members resend their subscriptions, so
+    // the group leader receives all of them.
     expect(members[5]!.heartbeat()).toEqual({ kind: 'heartbeat' });
     const tokens = members.slice(2).map((member) => [member, member.startJoin()] as const);
     rig.advance(60 * SECOND);
@@ -329,7 +332,7 @@ describe('the limits of a group coordinator', () => {
     for (const { metadata } of toLeader.members) expect(metadata).toEqual(protocols[0]!.metadata);
   });
 
-  it('a static member that leads its group receives every subscription after a failover, even if the subscriptions were too large to store', () => {
+  it("after a failover, a static group leader that rejoins receives all members' subscriptions, even those too large to persist", () => {
     const protocols = [{ name: 'range', metadata: subscription('t'.repeat(200)) }];
     const options = { protocols, sessionTimeoutMs: 100 * SECOND };
     const failedOver = (isSynced: boolean): [GroupRig, TestMember[]] => {
@@ -384,7 +387,7 @@ describe('the limits of a group coordinator', () => {
     expect(rig.ask(other.joinRequest())).toBe('POLICY_VIOLATION');
   });
 
-  it('the state size limit applies even when only the metadata of committed offsets grows', () => {
+  it('a commit is rejected if its larger offset metadata would exceed the state size limit', () => {
     const rig = new GroupRig({ stateBytesMax: 5000 });
     const member = new TestMember(rig);
     const partitions = Array.from({ length: 50 }, (_, partition) => partition);

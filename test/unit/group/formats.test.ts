@@ -106,7 +106,7 @@ describe('a __consumer_offsets record', () => {
     expect([...image.groupIds]).toEqual(['\ufeffg']);
   });
 
-  it('restores the stored offset or group metadata when it is replayed, until a tombstone deletes that key', () => {
+  it('of a committed offset or of group metadata is restored on replay, and is deleted by a tombstone', () => {
     const image = new GroupImage();
     image.replay(encodeOffsetKey(offsetKey), encodeOffsetValue(offset));
     image.replay(encodeGenerationKey('g'), encodeGenerationValue(generation));
@@ -165,7 +165,10 @@ const partition = fc.record({ topic: text, partition: int });
 const error = fc.constantFrom<ErrorName>('UNKNOWN_MEMBER_ID', 'NON_EMPTY_GROUP');
 const instance = { groupInstanceId: text };
 
-/** The fields of `optional` are either present or absent, but never undefined. */
+/**
+ * Generates objects that have all the `required` fields and some of the `optional` ones. A missing
+ * optional field is omitted rather than set to undefined.
+ */
 function record<T, O>(
   required: { [K in keyof T]: fc.Arbitrary<T[K]> },
   optional: { [K in keyof O]: fc.Arbitrary<O[K]> },
@@ -369,7 +372,7 @@ const anyResponse = fc.oneof(
   }),
 ) as fc.Arbitrary<GroupResponse>;
 
-describe('a request and its response', () => {
+describe('a group coordinator request and its response', () => {
   it('are unchanged after being encoded and decoded', () => {
     fc.assert(
       fc.property(anyRequest, anyResponse, (request, response) => {
@@ -407,7 +410,7 @@ describe('a request and its response', () => {
     expect(() => decodeGroupRequest(encoded)).toThrow(MalformedBytes);
   });
 
-  it('are rejected if they have more than 100,000 items, and never decode to invalid Unicode', () => {
+  it('fail to decode if they have more than 100,000 items, and never yield a string with invalid Unicode', () => {
     const groupIds = Array.from({ length: 100_001 }, () => '');
     expect(() => decodeGroupRequest(encodeGroupRequest({ kind: 'delete', groupIds }))).toThrow(
       MalformedBytes,

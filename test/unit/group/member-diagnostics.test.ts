@@ -158,7 +158,7 @@ describe('a coordinator', () => {
   );
 
   it.each([2, 0])(
-    'does not remove a disconnected member early if its heartbeat interval is long or not known yet (%i heartbeats received)',
+    'does not remove a disconnected member early if its heartbeat interval is long or unknown (after %i heartbeats)',
     (beats) => {
       const rig = new GroupRig();
       const member = join(rig, { ...TIMES, sessionTimeoutMs: 30 * SECOND });

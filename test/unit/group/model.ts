@@ -54,7 +54,10 @@ export class GroupWorld {
   private readonly joinsToAnswer = new Map<number, GroupResponseOf<'join'>>();
   private readonly expectedOffsets = new Map<number, number>();
   private readonly assigners = new Map<string, string>();
-  /** How often the group was deleted. Generations restart only after a deletion. */
+  /**
+   * The number of times that the group has been deleted. The generation id is allowed to start over
+   * only after a deletion.
+   */
   private removals = 0;
   private lastGeneration = 0;
   private nextOffset = 1;
@@ -249,7 +252,10 @@ export class GroupWorld {
     return { kind, slot, incarnation: this.incarnations[slot]!, memberId, generationId };
   }
 
-  /** A client acts on a response only if it is still the member that sent the request. */
+  /**
+   * True if the client has neither restarted nor changed its member id or generation since it sent
+   * the request.
+   */
   private isCurrent(asked: Extract<Asked, { slot: number }>): boolean {
     const { memberId, generationId } = this.members[asked.slot]!;
     return (
@@ -360,8 +366,9 @@ export class GroupWorld {
   }
 
   /**
-   * An offset tombstone comes from a deletion or from expiry. Offsets expire only in an empty
-   * group.
+   * Checks a record that the coordinator wrote. The group's generation must never decrease. An
+   * offset tombstone is allowed only while the group is empty, whether the offset was deleted or
+   * has expired.
    */
   private checkRecord({ key, value }: GroupRecord): void {
     const decoded = decodeKey(key);

@@ -53,7 +53,7 @@ describe('committed offsets', () => {
     ]);
   });
 
-  it('are not written again if they are unchanged and less than 30 s old, except that every commit writes at least one record', () => {
+  it('are not rewritten within 30 s if unchanged, but each commit still writes at least one record', () => {
     const rig = new GroupRig();
     const [member] = stableGroup(rig, 1) as [TestMember];
     const commit = (offsets: readonly number[]): number => {
@@ -91,7 +91,7 @@ describe('committed offsets', () => {
     expect(rig.committed()).toBe(6);
   });
 
-  it('an unchanged offset that is committed again without being rewritten has its commit time tracked in memory', () => {
+  it('committing an unchanged offset again updates its commit time only in memory', () => {
     const rig = new GroupRig();
     const offsets = [{ partition: 0 }, { partition: 1 }];
     const again = (): (number | undefined)[] =>
@@ -100,8 +100,8 @@ describe('committed offsets', () => {
     expect(again()).toEqual([undefined, undefined]);
     rig.advance(5 * SECOND);
     rig.ask(simpleCommit(offsets));
-    // Every commit writes at least one record, so the offset of partition 0 was written again. Only
-    // partition 1 has its commit time kept in memory.
+    // Neither offset has changed, but a commit always writes at least one record, so partition 0
+    // was rewritten. Partition 1 was skipped, so the coordinator keeps its commit time in memory.
     expect(again()).toEqual([undefined, START_MS + 5 * SECOND]);
     rig.ask(simpleCommit([{ partition: 1, offset: 2 }]));
     expect(again()).toEqual([undefined, undefined]);
@@ -213,7 +213,7 @@ describe('committed offsets', () => {
     expect(rig.fetchAs({ ...fetch, memberId: 'other' })).toBe('UNKNOWN_MEMBER_ID');
   });
 
-  it('a consumer without a group id can commit and fetch offsets, as old clients do', () => {
+  it('can be stored and fetched with an empty group id', () => {
     const rig = new GroupRig();
     rig.ask(simpleCommit([{ offset: 7 }], ''));
     expect(rig.fetch('')).toMatchObject([{ offset: 7 }]);
@@ -422,7 +422,7 @@ describe('offset expiration', () => {
     expect(rig.committed()).toBe(6);
   });
 
-  it('is announced with a second warning after a coordinator failover, before the offsets are deleted', () => {
+  it('logs its warning again after a coordinator failover, before deleting the offsets', () => {
     const rig = new GroupRig({ offsetsRetentionMs: 3600 * SECOND });
     rig.ask(simpleCommit([{}]));
     rig.advance(1800 * SECOND);
@@ -436,7 +436,7 @@ describe('offset expiration', () => {
     expect(rig.committed()).toBeUndefined();
   });
 
-  it('keeps offsets for the full retention period after failing over from a coordinator whose machine had been suspended for days', () => {
+  it("keeps offsets for the full retention period after a failover, even if the old coordinator's machine was suspended for days", () => {
     const rig = new GroupRig();
     rig.clockAheadMs = 8 * DAY;
     const [member] = stableGroup(rig, 1) as [TestMember];

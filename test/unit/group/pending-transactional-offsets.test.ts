@@ -1,6 +1,6 @@
-// Goal: a group's offset is the last one in the log that is either non-transactional or in a
-// committed transaction, even across a snapshot. Method: random logs, replayed into an image and
-// compared with that rule.
+// Goal: for each partition, a group's last offset commit in the log wins. Commits in open or
+// aborted transactions do not count. This rule also holds after a snapshot is loaded.
+// Method: replay random logs, and compare the resulting offsets with what the rule predicts.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { GroupImage } from '../../../src/group/consumer-offsets-image.ts';

@@ -47,9 +47,11 @@ export function bytesOf(text: string): Uint8Array {
 export type Answer = GroupResponse | ErrorName;
 
 /**
- * A coordinator with its image and log. Decisions are committed immediately unless `holdsCommits`
- * is set. In that case `commitNext` commits one outcome at a time, and `failOver` discards the
- * rest.
+ * Runs a group coordinator for tests, with an in-memory log and the group state that is replayed
+ * from that log (`image`).
+ *
+ * By default, the coordinator's writes are committed immediately. If `holdsCommits` is set, they
+ * are queued. `commitNext` then commits the oldest queued write, and `failOver` discards the queue.
  */
 export class GroupRig {
   image = new GroupImage();
@@ -57,7 +59,10 @@ export class GroupRig {
   readonly events: GroupEvent[] = [];
   readonly answers = new Map<number, Answer>();
   readonly settings: GroupSettings;
-  /** Keyed by `topic/partition`. Partitions without an entry count as having always existed. */
+  /**
+   * When each partition was added to its topic, keyed by `topic/partition`. A partition without an
+   * entry counts as having always existed.
+   */
   readonly addedAtMs = new Map<string, number>();
   nowMs = START_MS;
   clockAheadMs = 0;
@@ -285,12 +290,18 @@ export class TestMember {
     };
   }
 
-  /** Returns the token to pass to `joined`. */
+  /**
+   * Sends a JoinGroup request without waiting for the response. Pass the returned number to
+   * `joined` to get the response.
+   */
   startJoin(overrides: Partial<GroupRequestOf<'join'>> = {}): number {
     return this.rig.send(this.joinRequest(overrides));
   }
 
-  /** Applies the join response. */
+  /**
+   * Reads the response to the JoinGroup request that `startJoin` sent, and stores the member id,
+   * generation and leader from it.
+   */
   joined(token: number): GroupResponseOf<'join'> {
     const answer = this.rig.answers.get(token);
     if (typeof answer !== 'object' || answer.kind !== 'join') {

@@ -78,7 +78,7 @@ describe('a partition that a group is assigned for the first time', () => {
     ]);
   });
 
-  it('is read from offset 0 even if an earlier rebalance left the newly created partition unassigned', () => {
+  it('starts at offset 0 if the partition is new, even if one rebalance has already skipped it', () => {
     const reader = new Reader();
     reader.assign({ a: [0] });
     reader.pass(DAY);
@@ -101,7 +101,7 @@ describe('a partition that a group is assigned for the first time', () => {
   });
 
   it.each(['still has members', 'is empty'])(
-    'begins at offset 0 when its topic was deleted and recreated while the group %s',
+    'begins at offset 0 if its topic was recreated (at that time, the group %s)',
     (how) => {
       const reader = new Reader();
       reader.assign({ a: [0], b: [0] });
@@ -115,7 +115,7 @@ describe('a partition that a group is assigned for the first time', () => {
     },
   );
 
-  it('is not mistaken for a newly created partition when the wall clock is days ahead', () => {
+  it("is not treated as newly created just because the wall clock is days ahead of the coordinator's clock", () => {
     const reader = new Reader();
     reader.rig.clockAheadMs = 3 * DAY;
     reader.rig.addedAtMs.set('b/0', reader.rig.nowMs + 2 * DAY);
@@ -124,7 +124,7 @@ describe('a partition that a group is assigned for the first time', () => {
     expect(reader.committed).toEqual([]);
   });
 
-  it('is not given a committed offset automatically if its topic existed long before the group subscribed', () => {
+  it('gets no automatic offset commit if its topic was created long before the group subscribed', () => {
     const reader = new Reader();
     reader.assign({ a: [0] });
     reader.pass(DAY);
@@ -167,7 +167,7 @@ describe('a group that had no members for a while', () => {
     },
   );
 
-  it('reads a partition from offset 0 if the partition was added after a non-member first committed offsets for the group', () => {
+  it("starts at offset 0 in a partition that was created after the group's first offset commit, if a non-member made that commit", () => {
     const reader = new Reader();
     const offsets = [{ topic: 'a', partition: 0, offset: 7, metadata: '' }];
     const anybody = { groupId: 'g', generationId: -1, memberId: '' };

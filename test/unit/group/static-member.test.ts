@@ -1,5 +1,6 @@
-// Goal: static membership (KIP-345, KIP-814): a restart within the session timeout moves no
-// partitions. Method: as in coordinator.test.ts.
+// Goal: a static member (KIP-345, KIP-814) keeps its partitions if it restarts within its session
+// timeout.
+// Method: send scripted member requests directly to a group coordinator, and check its responses.
 import { describe, expect, it } from 'vitest';
 import {
   bytesOf,

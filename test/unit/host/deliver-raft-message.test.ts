@@ -61,7 +61,7 @@ test('a Raft response is ignored if it comes from a different incarnation of the
   expect(taken(first, REQUEST, 5)).toBe(true);
 });
 
-test('generationOf extracts the replica generation number from a synthetic directory id, and returns 0 for a real directory id', () => {
+test('generationOf returns the number that replicaOfGeneration encoded in a directory id, and 0 for an ordinary directory id', () => {
   for (const generation of [0, 1, 255, 65_536, 2 ** 32 - 1, 2 ** 32, 2 ** 48 - 1]) {
     expect(generationOf(replicaOfGeneration(generation))).toBe(generation);
   }

@@ -25,7 +25,7 @@ const SPECS = Array.from({ length: GROUPS }, (_, n) => specOf('many', n, IDS));
 const HEARTBEAT_MS = 100;
 const HEARTBEAT_TICKS = 5;
 
-/** The candidate's log is too short to win. */
+/** A pre-vote request from a candidate whose log is empty, so that it cannot win the election. */
 const PRE_VOTE: Message = {
   kind: 'request-vote',
   isPreVote: true,
@@ -115,7 +115,7 @@ test('an idle replica receives no Raft clock ticks, and its timers are up to dat
   });
 });
 
-test("a broker delays its response to an idle heartbeat until its own heartbeat is due or the peer's next heartbeat arrives", async () => {
+test('a broker delays its response to an idle heartbeat until the next heartbeat round or the next heartbeat from that peer', async () => {
   const sent: (readonly [number, PeerItem])[] = [];
   const heartbeats = new Heartbeats(
     { heartbeatTicks: HEARTBEAT_TICKS, electionTicksMin: 30 },

@@ -34,7 +34,7 @@ describe('the table of known partition leaders', () => {
     expect(table.get(KEY)?.inSync).toEqual([1, 2]);
   });
 
-  test('forgets a leader only if a later term is announced without a leader', () => {
+  test('clears the leader on an announcement with no leader only if that announcement has a higher term', () => {
     const table = new LeadershipTable();
     table.learn(row(3, 1, [1]));
     expect(table.learn(row(3))).toBe(false);

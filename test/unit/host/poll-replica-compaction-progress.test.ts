@@ -136,7 +136,7 @@ test('the offset up to which all replicas are compacted does not advance until a
   );
 });
 
-test("the offset up to which every replica is compacted is held back by a newly assigned replica, even if the leader's metadata is stale", async () => {
+test('the leader waits for a newly assigned replica before it considers an offset compacted on all replicas', async () => {
   await play(
     async ({ clock, hosts, clean, everywhere }) => {
       let hasRecentContact = false;
@@ -158,7 +158,7 @@ test("the offset up to which every replica is compacted is held back by a newly 
   );
 });
 
-test('the offset up to which every replica is compacted does not advance while the leader cannot look up the replica assignment', async () => {
+test('the offset up to which all replicas are compacted stays unchanged if the leader cannot find out which replicas exist', async () => {
   await play(async ({ clock, hosts, clean, everywhere }) => {
     hosts[0]!.placement = { replicasOf: () => [], caughtUp: () => Promise.reject(new Error()) };
     clean(40, 40, 40);
@@ -181,7 +181,7 @@ test('after a leader change, the offset up to which all replicas are compacted d
   });
 });
 
-test("all replicas learn which transactions were open at each replica's log start, once they have all compacted past that offset", async () => {
+test("after compaction, every replica knows which transactions are still open in any replica's producer state snapshot", async () => {
   await play(async ({ clock, hosts, at, clean }) => {
     const open = (producerId: number, tableEnd: number) => ({ producerId, tableEnd });
     const bases = [[open(7, 10)], [open(7, 10), open(8, 40)], [open(7, 39)]];

@@ -42,7 +42,7 @@ test('the Raft tick timer fires on every tick while replicas are busy, and only 
   });
 });
 
-test('the Raft tick count keeps up with the clock while the timer fires less often for idle replicas', async () => {
+test('the Raft tick count stays accurate even though the timer skips ticks while all replicas are idle', async () => {
   await play(async ({ clock, ticker, state, told }) => {
     state.isBusy = false;
     await sleep(clock, 110);

@@ -1,6 +1,6 @@
-// A broker can relay (tunnel) a client's connection to another broker. If the client's listener
-// requires a login, the tunnel's handshake uses a different message kind. A broker that does not
-// support logins therefore rejects the tunnel.
+// A broker can relay (tunnel) a client's connection to another broker. If the client has to log in,
+// the tunnel's handshake uses a separate message kind. That way, a broker that does not support
+// logins rejects the tunnel instead of serving the client without a login.
 import { expect, it } from 'vitest';
 import {
   decodeHello,
@@ -18,7 +18,7 @@ it.each([
   [5, { host: '10.0.0.1', port: 7, login: { listener: 'WEB', isEncrypted: true } }],
   [5, { host: '', port: 0, login: { listener: '', isEncrypted: false } }],
 ] as [number, PassedClient][])(
-  'the handshake for a tunneled client connection has a different message kind when it carries login information (kind %i for %o)',
+  'the handshake for a proxied client uses message kind %i, depending on whether the client must log in (client: %o)',
   (kind, client) => {
     const frame = encodeHello({ kind: 'hello', hello: { ...broker, client, sinceMs: 5 } });
     expect(frame[KIND_AT]).toBe(kind);

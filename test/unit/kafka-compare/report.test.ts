@@ -47,7 +47,7 @@ it('a rule that allows a difference from Kafka can be restricted to a specific v
   expect(judge(fine, [{ sentence: '', where: /end$/, isBesideError: true }]).unknown).toEqual(fine);
 });
 
-it('the report of a full comparison with Kafka flags untested APIs and known differences that no longer occur', () => {
+it('a full comparison with Kafka fails if an API was not compared, and lists known differences that have disappeared', () => {
   const same = answers({ errorCode: 0 });
   const findings = { kafka: same, flotilla: same, manual };
   expect(reportOf({ ...findings, isWhole: false })).toEqual({

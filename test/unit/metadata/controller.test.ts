@@ -374,7 +374,7 @@ describe('manually assigned replicas', () => {
     expect(error).toBe('INVALID_REQUEST');
   });
 
-  it('must match the number of added partitions and the existing replication factor', () => {
+  it('for new partitions are rejected if the number of partitions or the replication factor is wrong', () => {
     const metadata = new Metadata(3);
     metadata.create('demo', 1, 2);
     const add = (placed: number[][]) =>
@@ -452,7 +452,7 @@ describe('a topic that is recreated under the same name', () => {
     expect(resumed.topic('a')).toEqual(metadata.image.topic('a'));
   });
 
-  it('counts as a brand-new topic if 1,000 other topics were deleted after the original', () => {
+  it('counts as new if its name is no longer among the last 1,000 deleted topic names', () => {
     const metadata = new Metadata(1);
     for (let n = 0; n <= 1000; n += 1) {
       metadata.create(`t${n}`, 1, 1);

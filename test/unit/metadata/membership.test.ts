@@ -52,7 +52,10 @@ function automatic(expectedBrokers: number, level = METADATA_LEVEL): MetadataReq
   return decodeMetadataRequest(encodeMetadataRequest(request));
 }
 
-/** Four brokers; demo has three partitions, on the brokers 1, 2 and 3. */
+/**
+ * Creates the metadata of a cluster with four brokers. The topic `demo` has three partitions, each
+ * with replicas on brokers 1, 2 and 3.
+ */
 function withDemo(): Metadata {
   const metadata = Metadata.upgraded(4);
   const placed = [
@@ -107,7 +110,7 @@ describe('the metadata level (feature version)', () => {
     expect(metadata.image.level).toBe(METADATA_LEVEL);
   });
 
-  it('prevents brokers that do not support it from registering', () => {
+  it('must be supported by a broker, or its registration fails with UNSUPPORTED_VERSION', () => {
     const metadata = Metadata.upgraded(1);
     const { error, message } = metadata.refusal({ kind: 'register-broker', broker: brokerOf(2) });
     expect(error).toBe('UNSUPPORTED_VERSION');
@@ -123,7 +126,7 @@ describe('the metadata level (feature version)', () => {
     expect(metadata.image.broker(nodeId(1))?.level).toBe(METADATA_LEVEL);
   });
 
-  it('must be above 0, or the controller rejects partition moves and broker draining with UNSUPPORTED_VERSION', () => {
+  it('must be above 0 before partitions can be moved or brokers drained', () => {
     const metadata = new Metadata(3);
     metadata.create('demo', 1, 1);
     for (const request of [
@@ -165,8 +168,9 @@ describe('moving a partition', () => {
     expect(move0.target.map((replica) => replica.nodeId)).toEqual([4, 2, 1]);
     expect(move0.before.map((replica) => replica.nodeId)).toEqual([1, 2, 3]);
     const first = { nodeId: 3, directoryId: brokerOf(3).directoryId };
-    // The new replica on broker 4 gets a fresh directory id. Broker 4 has never hosted this
-    // partition, but the controller cannot know that.
+    // A replica that a move adds always gets a generated directory id, rather than its broker's
+    // own. This keeps Raft from mistaking it for an earlier replica on the same broker. The
+    // controller does this even though broker 4 has never hosted this partition.
     const second = { nodeId: 4, directoryId: replicaOfGeneration(1) };
     const at = { topicId: idOf(1), partition: 0 };
     expect(metadata.changes.at(-1)).toEqual({
@@ -262,7 +266,7 @@ describe('moving a partition', () => {
     expect(rate()).toBeUndefined();
   });
 
-  it('keeps the replicas of all earlier reassignments until the latest reassignment completes', () => {
+  it('keeps the replicas that an earlier reassignment added until the reassignment that replaced it completes', () => {
     const metadata = withDemo();
     metadata.handle(move(to(0, 4)));
     metadata.handle(move(to(0, 3)));
@@ -281,9 +285,12 @@ describe('moving a partition', () => {
     metadata.handle(move(to(0, 3)));
     metadata.handle(move(to(0, 4)));
     const written = metadata.log.length;
-    // None of these reports matches the third reassignment. `reached(0, 1, 4)` names the right
-    // broker, but it reports on the first reassignment. Since then, the second one might have moved
-    // the partition to broker 3.
+    // The arguments of `reached` are the partition, the reassignment's sequence number, and the
+    // replicas. Only `reached(0, 3, 4)` matches the latest reassignment, so all of these reports
+    // must be ignored.
+    //
+    // The first report names the right broker, but it is stale: the second reassignment might have
+    // moved the partition to broker 3 since then.
     for (const late of [
       reached(0, 1, 4),
       reached(0, 3, 4, 1),
@@ -350,7 +357,7 @@ describe('moving a partition', () => {
     },
   );
 
-  it('writes nothing with validateOnly, and is rejected if its reason text is too long or a broker would exceed broker.partitions.max', () => {
+  it('writes nothing if validateOnly is set, and rejects a request that exceeds the reason length limit or broker.partitions.max', () => {
     const metadata = withDemo();
     const request = { kind: 'move-partitions', moves: [to(0, 4)], reason: 'r' } as const;
     const written = metadata.log.length;
@@ -434,7 +441,7 @@ describe('a broker', () => {
     expect(metadata.refusal(() => metadata.create('a', 1, 4)).message).toMatch(/are 3 brokers/);
   });
 
-  it('removal that leaves too few brokers for default.replication.factor gives new topics a lower replication factor', () => {
+  it('removal lowers the replication factor of new topics if fewer brokers remain than default.replication.factor', () => {
     const metadata = Metadata.upgraded(3);
     metadata.handle(set(3, 'removed'));
     expect(metadata.create('a')).toMatchObject({

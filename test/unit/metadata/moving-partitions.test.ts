@@ -21,17 +21,17 @@ type Step =
   /** The nth moving partition reaches its target. Its report is sent but not yet delivered. */
   | { readonly kind: 'arrive'; readonly which: number }
   /**
-   * Delivers a partition's report that its move is complete to the controller. The same report can
-   * be delivered more than once.
+   * The controller receives a report that a partition's move is complete. The same report can be
+   * delivered more than once.
    */
   | { readonly kind: 'deliver'; readonly which: number };
 
 const anyBroker = fc.integer({ min: 1, max: 6 });
 const anyTopic = fc.constantFrom('a', 'b');
 /**
- * Reassignments are drawn from only a few partitions and replica lists, most of them valid. The
- * same reassignment is therefore often requested again, which tests whether a late completion
- * report for the earlier request is mistaken for the later one.
+ * The generator picks from only a few partitions and replica lists, so the same reassignment is
+ * often requested twice. That tests whether the controller mistakes a late completion report for
+ * the first request as the completion of the second.
  */
 const somePartition = {
   topic: fc.constantFrom('a', 'a', 'a', 'b'),
@@ -174,7 +174,7 @@ class World {
 }
 
 describe('moving partitions', () => {
-  it('never drops a Raft voter from the replica list and always targets the latest reassignment, in random sequences of operations', () => {
+  it('never drops a Raft voter from the replica list or ignores the latest reassignment, for any random sequence of operations', () => {
     fc.assert(
       fc.property(fc.array(anyStep, { minLength: 20, maxLength: 80 }), (steps) => {
         const world = new World();

@@ -46,7 +46,7 @@ it('automatic moves can be distinguished from manual moves by their reason text'
 });
 
 describe('an unreachable broker that is the target of a partition move', () => {
-  it("is dropped from an automatic move's target replicas unless it already has a replica of the partition", () => {
+  it("is removed from an automatic move's target list if it would be a new replica of the partition", () => {
     const metadata = placedOn([1, 2, 3], [4, 2, 3]);
     move(metadata, leaveReason(nodeId(1)), [4, 2, 3], [4, 2, 5]);
     const request = planWithout(metadata.image, nodeId(4), ids(4))!;
@@ -60,7 +60,7 @@ describe('an unreachable broker that is the target of a partition move', () => {
     expect(last.moves).toEqual([{ topic: 'demo', partition: 1, replicas: [4, 2, 3] }]);
   });
 
-  it('is never replaced by a broker whose host already has a replica of the partition', () => {
+  it('is not replaced by another broker on a machine that already has a replica of the partition', () => {
     const metadata = placedOn([1, 2, 3]);
     for (const [at, rack] of ['a', 'b', 'c', 'a', 'b'].entries()) {
       const broker = { ...brokerOf(at + 1), level: METADATA_LEVEL, host: rack, rack };

@@ -1,7 +1,8 @@
-// Goal: a topic that is created just after a cluster starts waits for the brokers that have yet to
-// register. kafkajs retries after LEADER_NOT_AVAILABLE, but gives up after
-// INVALID_REPLICATION_FACTOR. Also, a broker's registration is updated when it restarts with
-// different details.
+// Goal: if a topic needs brokers that have not registered yet, creating it fails with a retriable
+// error. The error code matters, because kafkajs retries LEADER_NOT_AVAILABLE but not
+// INVALID_REPLICATION_FACTOR.
+//
+// This file also tests that a broker's registration is updated when its rack, host or port changes.
 import { describe, expect, it } from 'vitest';
 import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
 import { brokerOf, contextOf, Metadata } from './samples.ts';

@@ -172,7 +172,7 @@ describe('a snapshot of version 1', () => {
 });
 
 describe('a record of the metadata log', () => {
-  it('with an unknown type or a newer version stops the replay with an error that names the type and version, and changes nothing', () => {
+  it('fails to replay with MetadataTooNew if its type is unknown or its version is too new', () => {
     const image = new MetadataImage();
     for (const [type, version] of [
       [12, 1],
@@ -217,7 +217,7 @@ describe('a record of the metadata log', () => {
     }
   });
 
-  it('in a truncated or corrupted snapshot is either decoded or rejected with a known error type', () => {
+  it('causes no unexpected exception when the snapshot that contains it is truncated or corrupted', () => {
     const image = new MetadataImage();
     for (const record of fullLog()) image.replay(record);
     const snapshot = image.snapshot();

@@ -24,7 +24,10 @@ function place(
   });
 }
 
-/** The difference between the highest and the lowest count per broker. */
+/**
+ * Counts how often each broker's id occurs in `counted`, and returns the highest count minus the
+ * lowest.
+ */
 function spread(brokerCount: number, counted: readonly number[]): number {
   const counts = Array.from(
     { length: brokerCount },
@@ -96,7 +99,7 @@ describe('placement', () => {
     );
   });
 
-  it('spreads added partitions so that the whole topic stays even', () => {
+  it("keeps a topic's replicas and leaders balanced across brokers when partitions are added", () => {
     fc.assert(
       fc.property(anyCluster, fc.integer({ min: 1, max: 9 }), ({ brokers, topics }, more) => {
         const shape = topics[0] ?? { partitions: 1, replicas: 1 };
@@ -159,7 +162,10 @@ function evenSpread(sizes: readonly number[], partitions: number, replicas: numb
 const racksOf = (sizes: readonly number[]): string[] =>
   sizes.flatMap((size, rack) => Array.from({ length: size }, () => `rack ${rack}`));
 
-/** The largest difference between the replica counts of two racks, over all partitions. */
+/**
+ * Measures how unevenly the worst-placed partition is spread over the racks. For example, if that
+ * partition has 3 replicas in one rack and none in another, the result is 3.
+ */
 function unevenness(placed: readonly PartitionReplicas[], racks: readonly string[]): number {
   const names = [...new Set(racks)];
   const differences = placed.map((replicas) => {

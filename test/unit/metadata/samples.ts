@@ -45,8 +45,8 @@ export function contextOf(
 }
 
 /**
- * A single-node metadata partition: each request is decided, committed and replayed before the
- * next.
+ * An in-memory stand-in for the metadata partition. It passes each request to the controller, and
+ * immediately applies the resulting records to `image`.
  */
 export class Metadata {
   image = new MetadataImage();
@@ -101,7 +101,10 @@ export class Metadata {
     });
   }
 
-  /** Returns the error for a request that must be rejected without side effects. */
+  /**
+   * Runs a request that is expected to be rejected, and returns its error. Throws if the request
+   * succeeds or writes a metadata record.
+   */
   refusal(request: MetadataRequest | (() => unknown)): { error: ErrorName; message: string } {
     const before = this.log.length;
     try {

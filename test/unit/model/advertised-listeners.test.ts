@@ -26,7 +26,7 @@ it('a client is given the broker address of the named listener through which it 
   expect(portThrough(NAMED, 'EXTERNAL')).toBe('localhost:19094');
 });
 
-it('a client is given no address for a broker that lacks the named listener through which the client connected', () => {
+it("a broker's address is undefined if the broker has no listener with the requested name", () => {
   expect(portThrough(NAMED, 'OTHER')).toBeUndefined();
   expect(portThrough({ ...OLD, listeners: [INTERNAL] }, 'EXTERNAL')).toBeUndefined();
   expect(addressThrough(NAMED, 'http', 'HTTP')).toBeUndefined();

@@ -130,8 +130,8 @@ describe('errors', () => {
     expect(errorNameOf(31_999)).toBe('UNKNOWN_SERVER_ERROR');
   });
 
-  // If an error with an unknown outcome is missing here, clients may write duplicates. An extra one
-  // makes them give up needlessly.
+  // This list must be exact. If it lacks an error whose outcome is unknown, clients might retry and
+  // write duplicates. If it includes an error that is safe to retry, clients give up needlessly.
   it('are marked as "maybe written" only if the write might have succeeded despite the error', () => {
     const names = (written: Written): string[] =>
       Object.entries(ERRORS).flatMap(([name, row]) => (row.written === written ? name : []));
@@ -148,7 +148,7 @@ describe('errors', () => {
     expect(names('no')).toContain('NOT_LEADER_OR_FOLLOWER');
   });
 
-  it('are all in docs/reference/errors.md', () => {
+  it('are all documented in docs/reference/errors.md', () => {
     const stale = 'run: npx tsx config/tooling/generate-error-doc.ts';
     const page = readFileSync(
       new URL('../../../docs/reference/errors.md', import.meta.url),

@@ -113,7 +113,7 @@ describe('TermRuns', () => {
     );
   });
 
-  it('finds the last range of same-term entries within a given maximum position and maximum term', () => {
+  it('finds the last range of same-term entries that is at or below a given position and term', () => {
     fc.assert(
       fc.property(
         operations,
@@ -128,9 +128,9 @@ describe('TermRuns', () => {
           const wanted = greatest(model, at, maxTerm);
           const run = runs.lastRunAtOrBelow(at, term(maxTerm));
           if (wanted === undefined) return;
-          // Two results are correct. Usually the returned range contains the `wanted` entry. But if
-          // `at` is inside the entry that follows `wanted`, the returned range can be the one that
-          // starts with that following entry.
+          // The returned range either contains the `wanted` entry or starts right after it. Both
+          // are correct. The second case occurs when `at` is in the middle of an entry that starts
+          // a new term.
           const isIts = run?.term === wanted.term && isBefore(run.from, wanted.position);
           const isNext = run !== undefined && isSamePosition(run.from, wanted.position);
           expect(isIts || isNext).toBe(true);

@@ -56,7 +56,7 @@ it('a token grants access only to the transactional ids that it lists', () => {
   expect(isGranted(grants!.slice(1), 'write', { kind: 'topic', name: 'pay-1' })).toBe(false);
 });
 
-it('a token is limited to the keys that its grants specify, but one unrestricted grant allows all keys', () => {
+it('a token can access only the record keys that its grants list, unless one of its grants has no key restriction', () => {
   const some = [
     { ...READ_ORDERS, keyPrefix: 'a/' },
     { ...READ_ORDERS, key: 'c' },

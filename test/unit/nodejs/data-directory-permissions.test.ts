@@ -1,4 +1,5 @@
-// Goal: no other user of the machine reads records. Method: directories and files on the real disk, and their permissions.
+// Goal: other users of the machine cannot read the records in the data directory.
+// Method: creates directories and files on the real disk, and checks their permissions.
 import { removeSync } from 'fs-extra/esm';
 import { chmodSync, mkdtempSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -38,7 +39,7 @@ describe.skipIf(process.platform === 'win32')('the data directory', () => {
   });
 
   it.runIf(isTemporaryOpen)(
-    'is reported as accessible to all users only if all its parent directories are accessible to them too',
+    'is not reported as world-accessible if a parent directory denies access to other users',
     async () => {
       const data = `${root}/above/data`;
       await disk.makeDirectory(data);

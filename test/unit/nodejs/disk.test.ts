@@ -172,7 +172,9 @@ describe('a lock between processes', () => {
   it("can be acquired when the dead holder's pid has been reused by another process", async () => {
     const path = `${root}/lock-b`;
     mkdirSync(path);
-    // Lock files of this process and of a dead process, and an unrelated file.
+    // Create two stale lock files and an unrelated file. The first lock file has this process's pid
+    // but a different start time, as if the pid had been reused. The second has a pid that does not
+    // exist.
     writeFileSync(`${path}/${process.pid}.12345678-1.1`, '');
     writeFileSync(`${path}/999999999.12345678-1.1`, '');
     writeFileSync(`${path}/README`, '');

@@ -8,8 +8,8 @@ import { realWorld, until } from '../../support/worlds.ts';
 const MIB = 1024 * 1024;
 
 /**
- * Runs one check per memory reading, and returns the indexes of the checks that triggered a
- * collection.
+ * Runs the idle garbage collection check once for each memory usage value in `heldMib`. Returns the
+ * indexes of the values at which a collection was triggered.
  */
 function checksThatCollect(heldMib: readonly number[], heapMib = 30): number[] {
   const collected: number[] = [];

@@ -50,7 +50,7 @@ it('the data directory lock cannot be acquired while its holder is alive in anot
   expect(readdirSync(path)).toEqual([]);
 });
 
-it('the data directory lock can be acquired when its former holders are dead and send no heartbeats', async () => {
+it('the data directory lock can be acquired despite lock files that dead processes left behind', async () => {
   const path = `${root}/dead`;
   mkdirSync(path);
   // The lock files of three dead processes. The first two had the same pid in different containers,
@@ -95,7 +95,7 @@ describe('the heartbeat of a lock holder', () => {
     ['was written long ago', at(1e12 - 20_000, 1e12 - 20_000, 30_000), limits],
     ['was written before a reboot', at(1e12 - 20_000, 1e12 - 20_000, 9e9), elsewhere],
   ])(
-    'counts as expired if it is older than the time limit (case: the heartbeat %s)',
+    'has expired if it %s and is older than the time limit',
     (_, last, known) => {
       expect(isLongBefore(last, now, known)).toBe(true);
     },

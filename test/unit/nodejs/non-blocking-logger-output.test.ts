@@ -38,7 +38,7 @@ it.each([
   ['process.exit(1)', 'SIGKILL'],
   ['throw new Error()', 'SIGKILL'],
 ])(
-  'a process that runs %s while its log output is blocked is terminated by %s',
+  'a process that ends with %s while a log write is stuck is terminated by the signal %s',
   async (end, expected) => {
     const script = `
     import { LogOutput } from '${MODULE}';

@@ -159,7 +159,7 @@ describe('log entries that must be read from disk for a follower', () => {
     expect(sent).toEqual(['2 3+2']);
   });
 
-  test('are reported as corrupt on a checksum error, whereas an I/O error fails the replica', async () => {
+  test('are reported as corrupt after a checksum error, but cause a replica failure after an I/O error', async () => {
     const { log, sent, damages, sendEntries } = rig();
     log.isCold = true;
     sendEntries(0, 3);
@@ -172,7 +172,7 @@ describe('log entries that must be read from disk for a follower', () => {
     expect(sent).toEqual([]);
   });
 
-  test('cause up to 1,024 later messages to that follower to be queued until the read finishes', async () => {
+  test('make later messages to that follower wait in a queue that holds at most 1,024 messages', async () => {
     const { log, sent, sender, sendEntries } = rig();
     log.isCold = true;
     sendEntries(0, 3);

@@ -15,7 +15,7 @@ const COMPACTED = {
   horizonMs: 0,
 };
 
-it("rewinding a log's compaction progress fails on a full disk, and a later retry persists the change", async () => {
+it("an attempt to rewind a log's compaction progress can be retried after it fails on a full disk", async () => {
   const rig = await new LogRig(new SimDisk({ seed: 3 })).open();
   rig.append(rig.maker.batches(20, { records: 1 }));
   await rig.recorder.synced();

@@ -43,7 +43,7 @@ async function pass(
   return { totalMs: nowMs, longestSliceMs, stepsDuringAppends };
 }
 
-it('compaction runs for only a quarter of the time, and for at most half a millisecond at once', async () => {
+it('compaction is throttled to a quarter of the elapsed time, and runs for at most 0.5 ms without yielding', async () => {
   const { totalMs, longestSliceMs } = await pass(0);
   expect(longestSliceMs).toBeLessThanOrEqual(0.5);
   expect(125 / totalMs).toBeCloseTo(0.25, 2);
@@ -75,7 +75,7 @@ it.each([
   },
 );
 
-it('compaction runs in the idle time between appends, at almost full speed', async () => {
+it('throttled compaction does its work in the pauses between appends, and is only slightly slower as a result', async () => {
   const { totalMs, stepsDuringAppends } = await pass(0, (nowMs) => nowMs % 10 >= 6);
   expect(stepsDuringAppends).toBeLessThan(20);
   expect(125 / totalMs).toBeGreaterThan(0.19);

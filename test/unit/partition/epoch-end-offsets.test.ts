@@ -116,7 +116,7 @@ describe('a reader that started at the log end reported by a new leader', () => 
   const LIMITS = { fetchBytesMax: 1 << 20, waitMsMax: 0, timeoutMsMax: 0 };
   const READ = { topic: 'orders', partition: 0, bytesMin: 0, bytesMax: 1 << 20, waitMsMax: 0 };
 
-  test('can fetch from that offset even if the leader has not written any records yet', async () => {
+  test('can fetch from that offset before the new leader has written any records', async () => {
     const rig = await singleReplica();
     const service = new PartitionService(rig.clock, LIMITS, { fetched: () => undefined }, () =>
       expect.unreachable(),
@@ -137,7 +137,7 @@ describe('a reader that started at the log end reported by a new leader', () => 
     expect(await readOn()).toEqual([3]);
   });
 
-  test("can still fetch from that offset after the leader's term ends without any new records", async () => {
+  test('can still fetch from that offset in the next term, even if that leader wrote no records', async () => {
     const rig = await singleReplica();
     const service = new PartitionService(rig.clock, LIMITS, { fetched: () => undefined }, () =>
       expect.unreachable(),

@@ -127,7 +127,7 @@ describe('a batch of an idempotent producer', () => {
     expect(rig.judge({ sequence: 0, epoch: 2 })).toBe(1);
   });
 
-  test('is accepted as new when it is resent after a log truncation undid both the batch and an epoch bump', () => {
+  test('is accepted again after log truncation removed it along with a later epoch bump', () => {
     const rig = new Rig().appendEach(0, 2).commit().append({ sequence: 2 });
     rig.append({ sequence: 0, epoch: 1 });
     rig.table.truncate(offset(2));
@@ -140,7 +140,7 @@ describe('a batch of an idempotent producer', () => {
     expect(rig.table.uncommittedCount).toBe(0);
   });
 
-  test("is accepted with either sequence 0 or the next sequence number after the producer's state has expired", () => {
+  test("can either restart at sequence 0 or continue the old sequence once the producer's state has expired", () => {
     const rig = new Rig().appendEach(0, 3).commit();
     rig.nowMs = EXPIRATION_MS - 1;
     expect(rig.judge({ sequence: 0 })).toBe(0);

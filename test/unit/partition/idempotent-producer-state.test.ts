@@ -134,12 +134,13 @@ describe('if the producer state checkpoint cannot be stored', () => {
     return { rig, entry: entries[0]! };
   }
 
-  test('a log repair fails to restore a transactional batch, and succeeds once the checkpoint can be written', async () => {
+  test('restoring a transactional batch during a log repair fails until the checkpoint can be stored', async () => {
     const { rig, entry } = await withTransaction();
     const restore = (committed: number): Promise<void> =>
       rig.producers.restoring([entry], position(committed, 0));
-    // The checkpoint is rejected at commit position 1, because the producer state already treats
-    // both batches as committed.
+    // A repair must store a checkpoint first. The first call cannot store one, because it passes
+    // commit index 1 and the producer state is already committed up to 2. The second call fails
+    // because the disk is full.
     await expect(restore(1)).rejects.toThrow('cannot be stored');
     rig.disk.failNext('write', CHECKPOINT, 'no-space');
     await expect(restore(2)).rejects.toThrow('cannot be stored');
@@ -225,14 +226,15 @@ describe('loading the producer state at startup', () => {
     expect([rig.judge(0), rig.judge(1)]).toEqual([0, 'new']);
   });
 
-  test('without a checkpoint treats old batches as committed, and throws if they are later truncated', async () => {
+  test('assumes that old batches are committed if there is no checkpoint, so truncating them later throws', async () => {
     const rig = await new Rig().open();
     fill(rig).commit();
     await rig.log.close();
     rig.uncommittedMaxAtLoad = 5;
     await rig.open();
-    // Shut down with a commit index of only 10. The loaded state assumes that more than that is
-    // committed, so no checkpoint must be written.
+    // The replay at startup assumed that the old batches are committed. Shut down while the actual
+    // commit index is only 10, so that this assumption is still unconfirmed. The shutdown must not
+    // write a checkpoint.
     await rig.stop(10);
     await rig.open();
     expect(rig.log.checkpoint).toBeUndefined();
@@ -355,7 +357,7 @@ describe('a batch that repeats the sequence numbers of an earlier transaction', 
     ['abort', {}, 'TRANSACTION_ABORTABLE'],
     ['abort', { reusesSequences: true }, 'appended'],
   ] as const)(
-    'is a duplicate only if that transaction is known to be open or committed (transaction state: %s, options: %j, expected result: %s)',
+    'counts as a retry only if that transaction is known to be open or committed (state: %s, options: %j, expected: %s)',
     async (outcome, options, expected) => {
       expect(await judged(outcome, options)).toBe(expected);
     },

@@ -1,6 +1,6 @@
-// Goal: compaction keeps a transaction marker only as long as some replica might need it to end a
-// transaction.
-// Method: examples.
+// Goal: compaction keeps a transaction marker only while some replica might still need it to learn
+// that the transaction has ended.
+// Method: calls `neededMarkers` with handwritten marker and snapshot offsets.
 import { expect, test } from 'vitest';
 import { neededMarkers } from '../../../src/partition/transactions/keep-markers-during-compaction.ts';
 import type { TransactionTable } from '../../../src/partition/transactions/transaction-table.ts';
@@ -25,7 +25,7 @@ test.each([
     [20, 30, 50],
   ],
 ])(
-  "compaction keeps a producer's latest transaction marker and the first marker after each replica snapshot with an open transaction (snapshots %j, kept %j)",
+  'if a producer has a transaction open in snapshots that end at offsets %j, compaction keeps its transaction markers at offsets %j',
   (ends, kept) => {
     const isNeeded = neededMarkers(
       CURRENT,
@@ -37,7 +37,7 @@ test.each([
   },
 );
 
-test("compaction keeps the marker of a transaction that began before the log start, but drops another producer's old marker", () => {
+test("compaction keeps the marker of a transaction that is open at the log start, but drops another producer's marker", () => {
   const isNeeded = neededMarkers(CURRENT, [{ producerId: 7, tableEnd: 0 }]);
   expect([isNeeded(8, 5), isNeeded(7, 10)]).toEqual([false, true]);
 });

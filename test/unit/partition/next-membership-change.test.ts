@@ -57,7 +57,7 @@ describe('a membership change', () => {
     ]);
   });
 
-  test('replaces a lost replica without waiting for another new replica whose broker is down', () => {
+  test('replaces a lost replica even if a second replica is being added on a broker that is down', () => {
     const fresh = { nodeId: nodeId(2), directoryId: replicaOfGeneration(1) };
     const target = [replicaIdOf(1), fresh, replicaIdOf(4)];
     expect(shown(steps([1, 2, 3].map(replicaIdOf), target, [4]))).toEqual([
@@ -69,7 +69,7 @@ describe('a membership change', () => {
     ]);
   });
 
-  test('does not promote learners while one target broker is down, unless doing so improves fault tolerance', () => {
+  test('waits for a target broker that is down if promoting the other learners would add no fault tolerance', () => {
     const from = [replicaIdOf(1)];
     expect(shown(steps(from, [1, 2, 3].map(replicaIdOf), [3]))).toEqual(['1 + ', '1 + 2 3']);
     expect(shown(steps([1, 2, 3].map(replicaIdOf), [4, 5, 6].map(replicaIdOf), [6]))).toEqual([

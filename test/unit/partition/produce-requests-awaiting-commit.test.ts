@@ -81,7 +81,7 @@ describe('a produce request that waits for its batch to be committed', () => {
     expect(outcomes).toEqual(['NOT_LEADER_OR_FOLLOWER']);
   });
 
-  test('fails with NOT_LEADER_OR_FOLLOWER once an entry from a newer term is committed earlier in the log', () => {
+  test('fails with NOT_LEADER_OR_FOLLOWER once a new leader commits an entry at a lower offset than the batch', () => {
     const { acks, outcomes } = waiting(END);
     const termStart = position(9, 1);
     acks.settle(logOf({ commitIndex: position(9, 0), ends: [[position(9, 0), term(2)]] }));
@@ -106,7 +106,7 @@ describe('a produce request that waits for its batch to be committed', () => {
   });
 
   test.each([true, false])(
-    'times out after two election timeouts without commit progress only if its batch is idempotent (idempotent: %s)',
+    'times out early when commits stall, but only if its batch is idempotent (idempotent: %s)',
     (mayRepeat) => {
       const { acks, outcomes } = waiting(END, { mayRepeat });
       const before = position(9, 0);
@@ -177,8 +177,9 @@ describe('many waiting producers', () => {
           for (const { end, term: own, replicasMin } of added) {
             const at = alone.length;
             const told = (outcomes: string[]) => ({
-              // An uncommitted entry always gets the current term. Only a retried request can wait
-              // for an entry of an earlier term, and such an entry is already committed.
+              // Generate only realistic batches. A batch that ends beyond the commit index is new,
+              // so it gets the current term. Any other batch stands for a retry of a committed
+              // batch, so its term is random.
               end: position(end, 0),
               term: term(end > commit ? latest : own),
               replicasMin,

@@ -18,7 +18,10 @@ interface Wish {
   readonly waitMs?: number;
 }
 
-/** Records the outcome, so that a test can inspect a read that is still waiting. */
+/**
+ * Starts a read without awaiting it. The returned object is filled in when the read ends, so a test
+ * can check whether the read is still waiting.
+ */
 function read(rig: SingleReplica, wish: Wish = {}) {
   const { offset: from = 0, bytesMin = 1, bytesMax = 1 << 20, waitMs = 0 } = wish;
   const { clock, replica } = rig;
@@ -163,7 +166,7 @@ describe('a long poll', () => {
     expect(offsetsOf(ended.result)).toEqual([0]);
   });
 
-  test('fails when the replica stops or fails, since nothing else would wake it', async () => {
+  test('returns an error when its replica stops or fails', async () => {
     const failing = await singleReplica();
     const ended = read(failing, { waitMs: 60_000 });
     await failing.simulation.runFor(0);

@@ -20,7 +20,7 @@ const JOURNAL = {
 };
 
 describe('a caller of a replica', () => {
-  test('that waits for a commit is not notified until its batch is synced to disk', async () => {
+  test('is notified that its batch is committed only after the batch is synced to disk', async () => {
     const rig = await singleReplica();
     const deadlineMs = rig.clock.monotonic() + 1000;
     let outcome = 'none yet';
@@ -31,7 +31,7 @@ describe('a caller of a replica', () => {
     expect(outcome).toBe('done');
   });
 
-  test('gets an error if the replica fails while it is waiting for a record to be committed or applied', async () => {
+  test('that is waiting for a record to be committed or applied gets an error if the replica fails', async () => {
     const rig = await singleReplica({ stateMachine: JOURNAL });
     const deadlineMs = rig.clock.monotonic() + 1000;
     const acknowledged = nameOf(rig.append(1, { deadlineMs, replicasMin: 1 }));
@@ -43,7 +43,7 @@ describe('a caller of a replica', () => {
     expect(await nameOf(rig.replica.appliedUpTo(lastPosition))).toBe('KAFKA_STORAGE_ERROR');
   });
 
-  test('that waits for the state machine to apply a log position is notified only after that position is applied', async () => {
+  test('that waits for a log position to be applied is not notified until the state machine has applied it', async () => {
     const rig = await singleReplica({ stateMachine: JOURNAL });
     void rig.append(1);
     const { lastPosition } = rig.replica.raft;
@@ -55,7 +55,7 @@ describe('a caller of a replica', () => {
     expect(isApplied).toBe(true);
   });
 
-  test('gets an error if its append would exceed the limit on uncommitted bytes', async () => {
+  test("gets an error if its append would exceed the replica's limit on uncommitted bytes", async () => {
     const rig = await singleReplica();
     const append = (): void => void rig.append(100);
     expect(() => {

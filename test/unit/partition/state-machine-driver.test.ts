@@ -144,8 +144,8 @@ describe('snapshots', () => {
       await settle();
       if (log.base.position.nextOffset !== bases.at(-1)) bases.push(log.base.position.nextOffset);
     }
-    // A batch has 170 to 180 bytes. The first snapshot is due after 500 bytes, and the others every
-    // 5000.
+    // Each batch is 170 to 180 bytes. The first snapshot is due after 500 bytes (3 batches). A
+    // snapshot is about 5,000 bytes, so each later one is due after about 29 batches.
     const [, first, second, third] = bases;
     expect(first).toBeLessThan(5);
     expect(second! - first!).toBeGreaterThan(25);

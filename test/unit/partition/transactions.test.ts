@@ -160,7 +160,7 @@ test.each([
   [{ before: 5, spanMax: 20 }, { before: 10, spanMax: 20 }, true],
   [{ before: 10, spanMax: 10 }, { before: 10, spanMax: 10 }, false],
 ])(
-  'the list of aborted transactions can be marked as incomplete below offset 10 (state before: %j, state after: %j)',
+  'marking the list of aborted transactions as incomplete below offset 10 never shrinks its incomplete range (from %j to %j)',
   (forgotten, expected, isNew) => {
     const aborted = new AbortedTransactions(100, forgotten);
     expect(aborted.distrustBefore(10)).toBe(isNew);

@@ -61,7 +61,7 @@ describe('Condition', () => {
     expect(await new Condition(new ManualClock()).wait({ until: () => true })).toBe(true);
   });
 
-  it('keeps waiting until a notification finds the predicate true', async () => {
+  it('keeps waiting after a notification while the predicate is still false', async () => {
     const clock = new ManualClock();
     const changed = new Condition(clock);
     let isReady = false;

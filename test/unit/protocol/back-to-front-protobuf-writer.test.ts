@@ -1,5 +1,7 @@
-// Goal: the backward writer produces the same bytes as protobufjs. Method: numbers of every length,
-// nested messages, and more bytes than the initial buffer holds.
+// Goal: `BackwardWriter`, which fills its buffer from back to front, produces the same bytes as
+// protobufjs.
+// Method: encode integers of every bit length, nested messages, and a message that is larger than
+// the initial buffer.
 import { expect, test } from 'vitest';
 import { BackwardWriter } from '../../../src/protocol/back-to-front-protobuf-writer.ts';
 import { Reader, Writer } from '../../../src/protocol/protobuf-runtime.js';

@@ -49,7 +49,10 @@ const SCALARS: Record<string, fc.Arbitrary<unknown>> = {
   bytes: fc.uint8Array({ maxLength: 300 }),
 };
 
-/** Generates messages of a type, with at most one member of each oneof set. */
+/**
+ * Generates random messages of the given Protobuf type. In each `oneof`, at most one field has a
+ * value.
+ */
 function arbitraryOf(type: protobuf.Type, depth = 0): fc.Arbitrary<Record<string, unknown>> {
   const fields = type.fieldsArray.map((field): [string, fc.Arbitrary<unknown>] => {
     const { name, resolvedType } = field;

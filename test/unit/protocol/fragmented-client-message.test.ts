@@ -15,7 +15,10 @@ const produce = { topic: 'demo', partition: 3, acks: 1, timeoutMs: 30_000, recor
 const FRAME = Uint8Array.from(Buffer.concat(encodeRequest(70_000, { produce })));
 const HEAD_BYTES = FRAME.length - records.length;
 
-/** Returns the decoded content, or a marker for a malformed message. */
+/**
+ * Returns the message's size, decoded envelope and decoded content. If a part cannot be decoded,
+ * the error's name is returned for that part.
+ */
 function reading(message: ClientMessage): unknown {
   const read = (part: () => object): unknown => {
     try {
@@ -28,7 +31,7 @@ function reading(message: ClientMessage): unknown {
 }
 
 describe('a fragmented message', () => {
-  it('that is split just before its records is decoded without copying the records', () => {
+  it('is decoded without copying its record data if a fragment starts exactly where that data begins', () => {
     const head = FRAME.subarray(0, HEAD_BYTES);
     const message = messageInPieces([head, records]);
     expect(message.envelope()).toEqual({ kind: 'produce', correlationId: 70_000 });
@@ -54,7 +57,7 @@ describe('a fragmented message', () => {
     expect(reading(messageInPieces([]))).toEqual(reading(wholeMessage(new Uint8Array())));
   });
 
-  it('with a corrupted byte before its records gives the same decoding result as the unfragmented message with that corruption', () => {
+  it('gives the same decoding result as an unfragmented one when a byte before the records is corrupted', () => {
     for (let at = 0; at < HEAD_BYTES; at += 1) {
       for (const value of [0, 1, 2, 5, 0x2a, 0x7a, 0x7f, 0x80, 0xff, FRAME[at]! + 1]) {
         const changed = FRAME.slice();
@@ -65,7 +68,7 @@ describe('a fragmented message', () => {
     }
   });
 
-  it('with its fields in another order is still decoded', () => {
+  it('is decoded even if the correlation id comes after the request body', () => {
     const { ClientFrame } = flotilla.v1;
     const reordered = Uint8Array.from(
       Buffer.concat([

@@ -37,7 +37,7 @@ test.each([
   ['commits are sent to followers eagerly', 2, { sendsCommitsEagerly: true }],
   ['the election timeout is short', 2, { electionTicksMin: 19 }],
 ])(
-  'if %s, the leader still sends a heartbeat to a follower that is already receiving entries',
+  'the leader does not skip the next heartbeat after sending entries to a follower if %s',
   (_, batches, options) => {
     expect(heartbeatsOf(worldAfter(batches, options))).toBe(2);
   },

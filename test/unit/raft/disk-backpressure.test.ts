@@ -1,5 +1,6 @@
-// Goal: a full disk stops writes and nothing else: leaders keep leading, reads are confirmed, and
-// nothing is resent repeatedly. Method: simulated groups of three servers, some with full disks.
+// Goal: a full disk blocks only writes. The leader keeps its leadership, still confirms reads, and
+// does not keep resending entries to a follower whose disk is full.
+// Method: simulated Raft groups of three servers, some with full disks.
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
 import { showPosition } from '../../../src/model/log-position.ts';
@@ -86,7 +87,7 @@ describe('a follower whose disk is full', () => {
     expect(showPosition(world.raft(2).commitIndex)).toBe(showPosition(world.raft(1).commitIndex));
   });
 
-  test('rejects one heartbeat from an idle leader when the disk fills up, and another when space is freed', () => {
+  test('rejects a single idle heartbeat each time the disk becomes full or has free space again', () => {
     const world = servingWorld({ usesIdleHeartbeats: true });
     const beat = (): boolean => {
       const { currentTerm, commitIndex } = world.raft(1);
@@ -103,7 +104,7 @@ describe('a follower whose disk is full', () => {
     expect([beat(), beat(), beat()]).toEqual([false, true, true]);
   });
 
-  test("is polled by the leader until it has space, because the follower's own report of free space may be lost or reordered", () => {
+  test('is known by the leader to have freed space, even if an outdated disk-full response arrives afterward', () => {
     const world = servingWorld({ usesIdleHeartbeats: true });
     const lacksRoom = () => [...world.raft(1).followers()].some((one) => one.lacksRoom);
     const askAgain = (): void => {

@@ -80,7 +80,7 @@ describe('a membership change', () => {
 });
 
 describe('a leader does not start a membership change', () => {
-  it('if it is no longer the leader or is transferring leadership', () => {
+  it('while it is transferring leadership, and neither does a follower', () => {
     const world = ledBy1('1,2,3');
     expect(world.raft(2).membershipBlocker(voters(1, 2))).toBe('not-leader');
     world.step(1, { kind: 'transfer-requested', to: nodeId(2) });
@@ -219,7 +219,7 @@ describe('while the membership changes', () => {
   });
 });
 
-describe('a leader that is removed by its own change', () => {
+describe('a leader that removes itself from the Raft group', () => {
   it('commits its pending entries before it hands over leadership', () => {
     const world = ledBy1('1,2,3+4');
     change(world, '2,3,4');

@@ -15,7 +15,7 @@ function hardState(currentTerm: number, votedFor?: number): HardState {
 }
 
 describe('Outbox', () => {
-  it('a message may be sent once the term and vote that it depends on, or newer ones, have been persisted', () => {
+  it('a message can be sent only when the persisted term and vote are at least as new as those it depends on', () => {
     expect(covers(hardState(2), hardState(1, 1))).toBe(true);
     expect(covers(hardState(2, 1), hardState(2))).toBe(true);
     expect(covers(hardState(2, 1), hardState(2, 1))).toBe(true);

@@ -7,7 +7,7 @@ import { configurationFrom } from '../../support/raft-logs.ts';
 import { voters } from '../../support/raft-world.ts';
 
 describe('majorities', () => {
-  it('of five voters are any three or more of them', () => {
+  it('in a group of five voters need at least three of them', () => {
     for (let subset = 0; subset < 32; subset += 1) {
       const has = (id: number): boolean => (subset & (1 << (id - 1))) !== 0;
       const count = [1, 2, 3, 4, 5].filter(has).length;
@@ -31,7 +31,7 @@ describe('majorities', () => {
     expect(isQuorum(voters(), () => true)).toBe(false);
   });
 
-  it('decide an election, which is won when a majority votes yes and lost when a majority can no longer do so', () => {
+  it('decide an election: it is won with a majority of votes, and lost once a majority is impossible', () => {
     const ballot = (answers: Record<number, boolean>): string =>
       countVotes(voters(1, 2, 3, 4), ({ nodeId }) => answers[nodeId]);
     expect(ballot({ 1: true, 2: true })).toBe('open');

@@ -27,7 +27,7 @@ describe('RaftLog', () => {
     { at: '(2,0)^3', found: '(0,0)^0' },
     { at: '(9,0)^0', found: '(0,0)^0' },
   ])(
-    'greatestBoundary() returns $found as the last entry boundary that exceeds neither the position nor the term in $at',
+    'greatestBoundary($at) returns $found',
     ({ at, found }) => {
       const { log } = logOf('1*3 s4 4*2 4*3');
       const { position, term } = log.greatestBoundary(pointFrom(at))!;
@@ -35,7 +35,7 @@ describe('RaftLog', () => {
     },
   );
 
-  it('finds no entry boundary for a position or term that is earlier than the start of the log', () => {
+  it('returns undefined from greatestBoundary() if the given position or term is earlier than the start of the log', () => {
     const { log } = logOf('2', '(3,0)^2');
     expect(log.greatestBoundary(pointFrom('(3,0)^1'))).toBe(undefined);
     expect(log.greatestBoundary(pointFrom('(2,0)^2'))).toBe(undefined);

@@ -25,8 +25,11 @@ function roundTrips(world: RaftWorld): number {
 }
 
 /**
- * Returns the text notation of a log with `count` terms and a few batches in each. `parity` selects
- * even (0) or odd (1) term numbers, so that two logs can conflict in every term.
+ * Builds a string that describes a log for `logFrom`. The log has `count` terms, with three batches
+ * in each.
+ *
+ * The term numbers are even if `parity` is 0, and odd if it is 1. So two logs with different
+ * parities conflict in every term.
  */
 function terms(count: number, parity: number): string {
   const items: string[] = [];
@@ -109,7 +112,7 @@ describe('pipelining', () => {
     expect(sentTo2(world)).toHaveLength(3);
   });
 
-  it('entries that wait because the in-flight byte limit is reached are sent in maximum-size messages once the follower responds', () => {
+  it('when the in-flight byte limit is reached, the leader sends the remaining entries after the follower responds', () => {
     const world = leader({ append: 20, window: 50, messages: 100 });
     for (let i = 0; i < 10; i += 1) world.propose(1, 1, '0123456789');
     world.stabilize(({ from, to }) => from === 1 && to === 2);

@@ -103,7 +103,7 @@ it('compaction retains only the newest record of each key, and leaves all fields
   );
 });
 
-it('compaction removes only superseded records below its end offset, and returns the original batch if there are none', async () => {
+it('compaction removes a superseded record only if it lies within the offset range being compacted', async () => {
   const bytes = batch(record('a', '1'), record('b', '2'));
   expect((await compactBatch(bytes, rules({ a: BASE }))).bytes).toBe(bytes);
   expect((await compactBatch(bytes, rules({ a: 5000, b: 5000 }, { before: BASE }))).bytes).toBe(

@@ -1,5 +1,6 @@
-// Goal: the builder writes the same bytes as Java and kafkajs, and our reader decodes them. Method:
-// hand-written bytes that follow the format (test/golden/bytes), and round trips of random records.
+// Tests that the batch builder writes the same bytes as Java and kafkajs, and that our reader
+// decodes them. Some tests compare its output with hand-written bytes (test/golden/bytes). Others
+// encode random records and decode them again.
 import * as fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { installRecordCodecs } from '../../../src/nodejs/compression-codecs.ts';
@@ -35,7 +36,7 @@ describe('the batch builder writes the same bytes as the golden file', () => {
     expect(batch).toEqual(goldenBytes('nulls-and-headers'));
   });
 
-  it('for an idempotent producer, after the leader has set the base offset and leader epoch', () => {
+  it("for an idempotent producer's batch whose base offset and leader epoch have been set", () => {
     const batch = batchOf(
       [
         { key: bytesOf('a'), value: bytesOf('b'), timestampMs: T },

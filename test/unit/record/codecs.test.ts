@@ -58,7 +58,7 @@ const somePlain = fc
 describe.each([
   { name: 'snappy', write: compressSnappy, own: decompressSnappy, other: uncompressSync },
   { name: 'lz4', write: compressLz4, own: decompressLz4, other: decompressFrameSync },
-])("the broker's $name output", ({ write, own, other }) => {
+])('data that the broker compresses with $name', ({ write, own, other }) => {
   it('can be decompressed by both the broker and the compression library that clients use', () => {
     const check = (plain: Uint8Array): number => {
       const written = write(plain);
@@ -123,7 +123,7 @@ describe.each(CODECS)('the $name codec', ({ name, compress, decompress }) => {
   });
 });
 
-it('an LZ4 frame may have checksums, a content size, and linked blocks', () => {
+it('an LZ4 frame with checksums, a content size, and linked blocks is decompressed correctly', () => {
   const frame = goldenBytes('compressed/frame-lz4-everything');
   expect(Buffer.compare(decompressLz4(frame, MIB), LONG_TEXT)).toBe(0);
 });

@@ -1,5 +1,5 @@
-// Goal: a filtered batch reads like the original without the removed records. Method: random
-// records, with a random subset removed.
+// Tests that filtering a batch by key drops the records that do not match and leaves the others
+// unchanged. The main test uses random records and random key patterns.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { gzipSync } from 'node:zlib';

@@ -71,7 +71,7 @@ describe('the records of a batch', () => {
     expect(record?.value?.buffer).toBe(batch.buffer);
   });
 
-  it('can be read from a batch that kafkajs wrote with its default settings, and from a gzip-compressed batch', () => {
+  it('are decoded from both a default kafkajs batch and a gzip-compressed batch', () => {
     expect(valuesOf(goldenBytes('kafkajs-defaults'))).toEqual(['v']);
     expect(valuesOf(goldenBytes('gzip'))).toEqual(['y'.repeat(100), 'y'.repeat(100)]);
   });

@@ -26,7 +26,7 @@ test('a negative hash maps to a valid partition', () => {
   expect(partitionForKey(encode('21'), 3)).toBe((-973932308 & 0x7fff_ffff) % 3);
 });
 
-test("a partitioner with a fixed partition ignores the record's key and the partition that the record specifies", () => {
+test("the `fixed` partitioner option overrides both the record's key and the record's own partition", () => {
   const chooser = new PartitionChooser(3, { fixed: 2, first: 0 });
   expect(chooser.choose(encode('21'), 1)).toBe(2);
 });

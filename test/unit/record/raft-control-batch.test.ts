@@ -106,7 +106,7 @@ describe('a Raft control batch (marker)', () => {
     expect(() => decodeMarker(goldenBytes('marker-joint'), position(6, 0))).toThrow(MalformedBytes);
   });
 
-  it('is rejected if it marks an offset gap that does not end after its start offset', () => {
+  it('is rejected if it describes an offset gap that is empty or ends before it starts', () => {
     for (const start of [5_000_000_012, 5_000_000_013]) {
       const bytes = goldenBytes('marker-gap');
       stampBatch(bytes, start, 3);

@@ -89,7 +89,7 @@ describe('a batch for a compacted topic', () => {
     expect(errorOf(large, KEYED)).toBeUndefined();
   });
 
-  it("is eventually accepted from each producer when several producers compete for the broker's limited decompression capacity", () => {
+  it('is eventually accepted from every producer when the producers compete for a limited decompression budget', () => {
     let nowMs = 0;
     const allowance = new DecompressionBudget({ monotonic: () => nowMs } as Clock);
     const large = batchOf([record('a', 8 * 1024 * 1024)], { compression: 1 });
@@ -134,7 +134,7 @@ describe('a valid batch', () => {
     expect(crcIsTrue(batch)).toBe(true);
   });
 
-  it('gets its max timestamp filled in if it is compressed and has none, as sent by older sarama versions', () => {
+  it('gets its missing max timestamp filled in when it is compressed (older sarama versions send such batches)', () => {
     const records = [3, 9, 5].map((ms) => {
       return { key: null, value: new Uint8Array(1000), timestampMs: T + ms };
     });
@@ -320,7 +320,7 @@ describe('a batch is rejected', () => {
     }
   });
 
-  it('with any flipped bit outside the base offset and leader epoch', () => {
+  it('if any single bit is flipped, except in the base offset or leader epoch', () => {
     const batch = goldenBytes('nulls-and-headers');
     for (let bit = 0; bit < batch.length * 8; bit += 1) {
       const byte = bit >> 3;
@@ -331,7 +331,7 @@ describe('a batch is rejected', () => {
     }
   });
 
-  it('when random bytes replace its records, unless those bytes happen to be valid records', () => {
+  it('with INVALID_RECORD or INVALID_TIMESTAMP if random bytes make its records invalid', () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 21, maxLength: 21 }), (garbage) => {
         const batch = simpleBatch(3);

@@ -37,7 +37,8 @@ it.each([
   ['int', 'time-millis', 86_399_999n, '23:59:59.999'],
   ['long', 'timestamp-millis', -62_135_596_800_000n, '0001-01-01T00:00:00.000Z'],
   ['long', 'timestamp-millis', 253_402_300_799_999n, '9999-12-31T23:59:59.999Z'],
-  // A value outside the logical type's range, or a logical type on the wrong type, stays a number.
+  // In the following cases the value is not formatted as a date or time. Either the value is out of
+  // range, or the logical type is not valid for the Avro type.
   ['long', 'timestamp-millis', 2n ** 63n - 1n, '9223372036854775807'],
   ['long', 'timestamp-millis', -62_135_596_800_001n, -62_135_596_800_001],
   ['long', 'timestamp-millis', 253_402_300_800_000n, 253_402_300_800_000],
@@ -78,7 +79,7 @@ it('decodes an Avro float without spurious digits, so that 19.99 is shown as 19.
   expect(shown('float', 'ffff7f7f')).toBe(3.4028235e38);
 });
 
-it('adds an "@type" field to a decoded record if its union has several record types', () => {
+it('adds an "@type" field to a decoded Avro record if it belongs to a union of several record types', () => {
   const [locked, unlocked] = [
     record('account.Locked', { id: 'int' }),
     record('Unlocked', { id: 'int' }),

@@ -89,7 +89,7 @@ it('the record decoder fetches a schema only once for records that are decoded c
   expect(state.queries).toHaveLength(1);
 });
 
-it('the record decoder looks up the same schema id separately for keys and values, because their subjects may be in different schema registry contexts', async () => {
+it('the record decoder looks up a schema id once for the key subject and once for the value subject', async () => {
   const { decoder, state } = decoderWith(() => ({ type: 'JSON' }));
   const result = await decoder.decode({ ...withValue('000000000731'), key: bytes('00000000077b') });
   expect(state.queries.map(({ subject }) => subject)).toEqual(['t-key', 't-value']);

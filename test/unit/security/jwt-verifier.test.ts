@@ -1,6 +1,7 @@
 // Goal: a token is accepted only if its issuer signed it for this cluster and it is currently
-// valid, and a rejection gives the cause. Method: tokens signed by the test, and a key set in a
-// file that changes.
+// valid. Each rejection states its cause.
+// Method: the tests sign their own tokens, and publish the public keys in a JWKS file that they can
+// update.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -130,7 +131,7 @@ describe('the token signing keys', () => {
     await check(await sign(GOOD));
   });
 
-  it('cause a retriable error if they cannot be fetched, and the reason is logged', async () => {
+  it('cause token verification to fail with a retriable error if they cannot be loaded', async () => {
     const logger = recordingLogger();
     const closed = open(pathToFileURL(join(directory, 'nothing.json')).href, logger);
     await expect(closed(await sign(GOOD))).rejects.toMatchObject({ retriable: true });

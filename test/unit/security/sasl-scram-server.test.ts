@@ -175,7 +175,7 @@ describe('a login', () => {
     expect(last.identity?.name).toBe('ada');
   });
 
-  it('cannot be completed with the final message of another login', async () => {
+  it('is rejected if the client replays the final SCRAM message from a different login', async () => {
     const first = 'n,,n=ada,r=abcdef';
     const one = new ScramExchange(SHA_256, users);
     const last = finalOf(SHA_256, 'pencil', first, textOf(await one.answer(utf8(first))));

@@ -165,7 +165,7 @@ test('the delivery tracker agrees with a simple per-offset reference model over 
   );
 });
 
-test('the encoded delivery state stays small with 2,000 failed records, and keeps the failure reason of a record that is being dead-lettered', () => {
+test("a delivery state with 2,000 failed records encodes to under 40 KB without losing the dead-lettered record's failure reason", () => {
   const unfinished = Array.from({ length: 2000 }, (_, at) => ({
     firstOffset: 2 * at,
     lastOffset: 2 * at,

@@ -1,5 +1,7 @@
-// Goal: a draining listener keeps a connection open as long as any of its members may hold records.
-// Method: the calls of one connection, and a broker that returns a record for every fetch.
+// Goal: `ShareCalls` tracks whether any share group member on a connection might still hold
+// records. A draining listener keeps such a connection open.
+// Method: two members fetch and release records on one connection. A fake broker returns a record
+// for every fetch.
 import { expect, test } from 'vitest';
 import type { BrokerApi } from '../../../src/api/broker-api.ts';
 import { ShareCalls } from '../../../src/gateway/ws/share-group-requests.ts';

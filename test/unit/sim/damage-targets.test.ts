@@ -45,7 +45,10 @@ function open(disk: SimDisk): Promise<SegmentedLog> {
   });
 }
 
-/** Several segments of single-record batches, each written separately. */
+/**
+ * Returns a disk with a log of several segments. Each write to the log contains one batch with one
+ * record.
+ */
 async function diskWithLog(): Promise<SimDisk> {
   const disk = await newDisk();
   const log = await open(disk);
@@ -67,7 +70,7 @@ function segmentsOf(disk: SimDisk, commitIndex: Position): DamageTarget[] {
 const bytesIn = (targets: readonly DamageTarget[]): number =>
   targets.reduce((sum, { end }) => sum + end, 0);
 
-describe('in a log', () => {
+describe('simulated disk corruption in a log', () => {
   test('a flipped bit in any range that the simulator is allowed to corrupt is detected when the log is reopened and read', async () => {
     const disk = await diskWithLog();
     const targets = segmentsOf(disk, position(GROUPS_WRITTEN, 0));
@@ -87,7 +90,7 @@ describe('in a log', () => {
     await log.readEntries(ORIGIN, log.lastPosition);
   }
 
-  test('the simulator never corrupts the last two writes', async () => {
+  test('never affects the last two writes', async () => {
     const disk = await diskWithLog();
     const all = segmentsOf(disk, position(GROUPS_WRITTEN, 0));
     expect(all.map(({ path, end, node }) => [path, end, node.durableSize])).toEqual([
@@ -97,7 +100,7 @@ describe('in a log', () => {
     expect(disk.fileAt('/data/log-3/00000000000000000008.log')!.durableSize).toBe(GROUP_BYTES);
   });
 
-  test('the simulator corrupts only writes that are followed by a committed write', async () => {
+  test('a write is eligible for simulated corruption only if a later write is committed', async () => {
     const disk = await diskWithLog();
     const whole = bytesIn(segmentsOf(disk, position(GROUPS_WRITTEN, 0)));
     const half = bytesIn(segmentsOf(disk, position(5, 0)));

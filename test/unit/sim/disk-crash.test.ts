@@ -90,7 +90,7 @@ describe('after a power cut', () => {
     }
   });
 
-  it('an unsynced write may be lost, complete, cut short or torn at sector boundaries, or may extend the file without its data', async () => {
+  it('an unsynced write can be complete, lost, truncated, torn at sector boundaries, or visible only in the file size', async () => {
     const { disk, file } = await makeDisk();
     await file.write(100, [filled(3000, 2)]);
     const seen = new Set<string>();
@@ -233,7 +233,7 @@ describe('injected faults', () => {
     await file.truncate(1);
   });
 
-  it('a full disk rejects growth, but accepts writes that need no space', async () => {
+  it('a full disk rejects new files and writes that extend a file, but allows overwrites', async () => {
     const { disk, file } = await makeDisk();
     await file.write(0, [filled(10, 1)]);
     disk.isFull = true;
@@ -267,7 +267,7 @@ describe('injected faults', () => {
     expect((await bytesOf(disk.clone('power')))[3]).toBe(0x80);
   });
 
-  it('corrupted bytes reappear when a power failure discards the unsynced write that overwrote them', async () => {
+  it('an unsynced write hides corrupted bytes only until a power failure discards that write', async () => {
     const { disk, file } = await makeDisk();
     await file.write(0, [filled(10, 1)]);
     await file.sync();
@@ -349,7 +349,7 @@ describe('a clone of a simulated disk', () => {
 });
 
 describe('bytes passed to a write', () => {
-  it('cause the write to fail if the caller modifies them before the write completes', async () => {
+  it('must not be modified before the write completes, or the write fails', async () => {
     const simulation = new Simulation({ seed: 1, settle });
     const file = await simulation.run(simulation.disk('n1').open('/log', 'write'));
     const bytes = filled(10, 1);

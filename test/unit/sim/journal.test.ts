@@ -33,7 +33,7 @@ function kept(seed: number, more: Partial<SeedResult> = {}): SeedResult {
 }
 
 describe('the journal of simulation results', () => {
-  it('returns the seeds that were run and their outcomes after it is reopened, including a failed seed', () => {
+  it('still has the outcomes of both passed and failed seeds after it is reopened', () => {
     const path = newPath();
     const journal = new Journal(path, HERE);
     journal.add(kept(1));

@@ -10,7 +10,7 @@ interface Setting {
   readonly simulation: Simulation;
   /** The client's end of the connection. */
   readonly near: RecordingEndpoint;
-  /** The `server` end. */
+  /** The server's end of the connection. */
   readonly far: RecordingEndpoint;
   readonly port: number;
 }
@@ -64,7 +64,7 @@ describe('a network partition', () => {
     expect(far.frames).toEqual([]);
   });
 
-  it('hides a connection close from the other side until that side sends something', async () => {
+  it("that drops a connection's close notification leaves the other side unaware until it sends data", async () => {
     const { simulation, near, far } = await connected();
     simulation.network.partition('client', 'server');
     near.connection.close('enough');
@@ -193,7 +193,7 @@ describe('a connection', () => {
     expect(near.closings).toEqual(['the peer is reading too slowly']);
   });
 
-  it('throws an error if the sender modifies a buffer after sending it', async () => {
+  it('makes the simulation fail if the sender modifies a buffer after sending it', async () => {
     const { simulation, near } = await connected();
     const bytes = text('abc');
     near.connection.send([bytes]);
@@ -243,7 +243,7 @@ describe('messages on a lossy link', () => {
     expect(streamOf(far.texts)).toEqual(streamOf(SENT));
   });
 
-  it('can arrive late, after frames that were sent later', async () => {
+  it('can be delayed, so that later messages arrive first', async () => {
     const { far, simulation } = await sent({ late: 0.5 });
     expect(simulation.network.mistreated.late).toBeGreaterThan(5);
     expect(far.texts).not.toEqual(SENT);

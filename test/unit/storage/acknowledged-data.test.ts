@@ -35,8 +35,9 @@ describe('a log that flushes its entries from the shared journal to its segment 
   });
 
   /**
-   * A disk after a power failure. The first log has been idle for so long that the journal no
-   * longer has its records.
+   * Returns the disk as it is after a power failure. Before the failure, the first log is idle
+   * while the second log keeps writing. As a result, the first log's records are in its segment
+   * file, but no longer in the shared journal.
    */
   async function quietLog(): Promise<SimDisk> {
     const running = await new Process(disk).start({ fileBytes: 20_000 });
@@ -53,7 +54,7 @@ describe('a log that flushes its entries from the shared journal to its segment 
     return disk.clone('power', { data: 'synced' });
   }
 
-  it('fails to reopen if a byte of that write is corrupt, unless the byte is in the last entry', async () => {
+  it('fails to reopen if that write is corrupted anywhere before its last entry', async () => {
     const after = await quietLog();
     const path = `/data/log-0/${FIRST}`;
     const size = await sizeOf(after, path);
@@ -66,7 +67,7 @@ describe('a log that flushes its entries from the shared journal to its segment 
     }
   });
 
-  it('recovers all entries from the journal if a power failure tears that write', async () => {
+  it('recovers all entries from the journal if a power failure leaves the segment write incomplete', async () => {
     const running = await new Process(disk).start();
     const maker = new EntryMaker();
     const [log, recorder] = [running.logs[0]!, running.recorders[0]!];
@@ -135,7 +136,7 @@ describe('a missing segment', () => {
     await expect(openLog(disk)).rejects.toThrow('has lost its newest segment');
   });
 
-  it('is not reported as data loss if a truncation or retention deleted it, even after a crash at any point during the deletion', async () => {
+  it('is not reported as data loss if the broker crashed while truncation or retention was deleting it', async () => {
     const { rig } = await severalSegments();
     const images: SimDisk[] = [];
     rig.disk.onOperation(() => {
@@ -149,7 +150,7 @@ describe('a missing segment', () => {
     for (const image of images) await openLog(image);
   });
 
-  it("is not tracked while a downgrade is possible: no `newest-` file records the log's newest segment", async () => {
+  it('has no `newest-` marker file to reveal its loss while the broker can still be downgraded', async () => {
     const { rig } = await severalSegments({ mayBeOlder: true });
     expect((await namesIn(rig.disk)).filter((name) => name.startsWith('newest-'))).toEqual([]);
   });

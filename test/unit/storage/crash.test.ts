@@ -38,9 +38,11 @@ const IS_DEEP = process.env['STORAGE_TESTS'] === 'deep';
 const TORN_DRAWS = IS_DEEP ? 8 : 2;
 const RECOVERY_CRASHES_EVERY = IS_DEEP ? 5 : 71;
 /**
- * With the journal enabled, only every n-th disk image is checked. Each disk operation yields the
- * same sequence of crash types, seven by default. Choose an n that has no common factor with that
- * count, so that every crash type gets checked.
+ * With the journal enabled, the test checks only every n-th disk image.
+ *
+ * By default, each disk operation produces seven images, one per simulated crash, always in the
+ * same order. So n must not be a multiple of seven, or the test would always check the same kind of
+ * crash. In general, n and the number of images per operation must have no common factor.
  */
 const JOURNAL_IMAGES_EVERY = IS_DEEP ? 1 : 4;
 const RECOVERY_REPEATED_EVERY = IS_DEEP ? 1 : 4;
@@ -126,7 +128,7 @@ describe(
   'the log recovers from a crash at any disk operation',
   { timeout: IS_DEEP ? 3_600_000 : 60_000 },
   () => {
-    it('during appends, within and across segments', async () => {
+    it('while batches are appended and the log rolls to new segments', async () => {
       await checkAll(async (rig) => {
         rig.append([rig.maker.termStart(), ...rig.maker.batches(2)]);
         await rig.recorder.synced();

@@ -105,7 +105,7 @@ describe('a segment file outside the offset range of the log', () => {
     expect(names).not.toContain('00000000000000000000.log');
   });
 
-  it('causes a corruption error on open if the file is not empty and precedes the log start offset', async () => {
+  it('makes the log fail to open with a corruption error if the file is below the log start offset and not empty', async () => {
     const { disk } = await retainedLog();
     await put(disk, '00000000000000000000.log', new Uint8Array(300));
     await expect(openLog(disk)).rejects.toThrow(LogDamage);

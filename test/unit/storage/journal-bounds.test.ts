@@ -16,7 +16,7 @@ import { filesIn, holdWrites, JOURNAL, LOGS, Process } from '../../support/journ
 
 const BOUNDED = { fileBytes: 2000, hasBounds: true };
 
-describe('a journal that records the range of its files in a bounds file', () => {
+describe('a journal that keeps track of which journal files must exist', () => {
   let disk: SimDisk;
   let makers: EntryMaker[];
 
@@ -49,7 +49,7 @@ describe('a journal that records the range of its files in a bounds file', () =>
     ['all its files', () => true],
     ['its newest file', (_name: string, i: number) => i === 1],
     ['its oldest file', (_name: string, i: number) => i === 0],
-  ])('fails to start if it has lost %s', async (_what, isLost) => {
+  ])('prevents startup if it is missing %s', async (_what, isLost) => {
     const running = await new Process(disk).start(BOUNDED);
     // Block writes to the segment files, so that the records exist only in the journal and neither
     // journal file can be deleted.
@@ -90,7 +90,7 @@ describe('a journal that records the range of its files in a bounds file', () =>
     }
   });
 
-  it('loses no records in a power failure, even if an older release had left the bounds file out of date', async () => {
+  it('loses no records in a power failure, even if that range was out of date at startup', async () => {
     // Write an outdated bounds file. This is what an older broker version leaves behind, because it
     // does not update the file.
     await replaceFile(disk, '/data', JOURNAL_FILES, encodeBounds({ from: 70, to: 80 }));
@@ -104,7 +104,7 @@ describe('a journal that records the range of its files in a bounds file', () =>
     expect(last.logs.map((log) => log.lastPosition.nextOffset)).toEqual([20, 20, 20, 20, 20]);
   });
 
-  it('can be reopened after a power failure that follows creating the bounds file while an old journal file is being removed', async () => {
+  it('survives a power failure if the bounds file was created during the removal of an old journal file', async () => {
     const running = await new Process(disk).start({ fileBytes: 2000 });
     const kept = new Promise<SimDisk>((resolve) => {
       disk.onOperation(({ operation, path }) => {
@@ -117,7 +117,7 @@ describe('a journal that records the range of its files in a bounds file', () =>
     expect(next.logs).toHaveLength(LOGS);
   });
 
-  it('starts if the bounds file is corrupt, but refuses to start if that file is missing', async () => {
+  it('opens if the bounds file is corrupt, but fails to open if the bounds file is missing', async () => {
     const running = await new Process(disk).start(BOUNDED);
     await appendTo(running, 1);
     disk.corrupt(`/data/${JOURNAL_FILES}`, 30);

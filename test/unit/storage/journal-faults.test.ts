@@ -106,7 +106,7 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
       expect(next.logs.map((log) => log.lastPosition.nextOffset)).toEqual([10, 10, 10, 10, 10]);
     });
 
-    it('still opens if the damage is in entries that a later write marks as no longer needed', async () => {
+    it('still opens if the damaged entries were already marked as no longer needed', async () => {
       const running = await new Process(disk).start();
       for (let round = 0; round < 5; round += 1) await running.appendToEach(makers);
       running.later(10_000);
@@ -260,7 +260,7 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
     expect(warnings).toEqual([]);
   });
 
-  it('keeps retention from advancing the log start offset while a reset of that log is pending', async () => {
+  it("does not let retention advance a log's start offset while that log is waiting to be reset", async () => {
     const running = await new Process(disk).start({ fileBytes: 2000, count: 1 });
     const log = running.logs[0]!;
     const recorder = running.recorders[0]!;
@@ -297,9 +297,8 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
 
   describe('with a large backlog of entries for logs that are not open yet', () => {
     /**
-     * Simulates a crash and a restart, after which only the first log is opened. The journal still
-     * holds a large backlog for the other logs, except for the last log, which has only a few
-     * entries.
+     * Leaves a large backlog in the journal for every log except the last one, and then simulates a
+     * crash. After the restart, it opens only the first log and keeps appending to it.
      */
     async function startWithMuch(): Promise<{ running: Process; writes: () => number }> {
       await (await new Process(disk).start()).appendToEach(makers);
@@ -315,7 +314,7 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
       return { running, writes: () => writes };
     }
 
-    it('still has the backlog after a restart, and does not copy it to new journal files', async () => {
+    it('keeps the backlog across a restart without copying it to new journal files', async () => {
       const { running, writes } = await startWithMuch();
       expect(writes()).toBeLessThan(100);
       await running.stop();
@@ -334,7 +333,7 @@ describe('the journal (a write-ahead log shared by all partitions)', () => {
       expect(next.logs[0]!.lastPosition).toEqual(position(284, 0));
     });
 
-    it("accepts new writes again once the backlog has been copied to the logs' segment files", async () => {
+    it('resumes accepting writes after those logs are opened and take over their entries', async () => {
       const { running, writes } = await startWithMuch();
       while (running.logs.length < LOGS - 1) await running.openNext();
       running.later(10_000);

@@ -60,7 +60,7 @@ describe('a log that is waiting for the next write to the shared journal', () =>
     return (await new Process(image).start({ count: 2 })).logs[1]!;
   }
 
-  it('adds entries that arrive in the meantime to that same write', async () => {
+  it('includes entries that are appended during the wait in that journal write', async () => {
     for (let n = 0; n < 3; n += 1) {
       log.append(maker.batches(1));
       await settle();
@@ -130,7 +130,7 @@ describe('a log that is waiting for the next write to the shared journal', () =>
     expect((await afterPowerCut()).lastPosition).toEqual(position(2, 0));
   });
 
-  it('is the only log that fails when its `persisted` callback throws', async () => {
+  it('fails if its `persisted` callback throws, without affecting the other logs', async () => {
     recorder.persisted = () => {
       throw new Error('listener');
     };
@@ -154,7 +154,7 @@ describe('a log that is waiting for the next write to the shared journal', () =>
       expect(log.syncedPosition).toEqual(position(1, 0));
     });
 
-    it('writes the entries that fit in the reserved space and keeps the rest queued', async () => {
+    it("writes the entries that fit in the disk's reserved space, and keeps the other entries queued", async () => {
       const borrowed = maker.batch();
       Object.assign(room, { isFull: true, spareBytes: entryBytesOf(borrowed) });
       log.append([borrowed]);
@@ -165,7 +165,7 @@ describe('a log that is waiting for the next write to the shared journal', () =>
       expect([log.syncedPosition, log.isWaiting]).toEqual([borrowed.end, true]);
     });
 
-    it("persists a new leader's no-op entry, while the next record batch waits for disk space", async () => {
+    it("persists a new leader's no-op entry, but not the record batch that follows it", async () => {
       room.isFull = true;
       const start = maker.termStart();
       log.append([start]);

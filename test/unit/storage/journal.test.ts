@@ -1,6 +1,9 @@
-// Goal: everything that the journal acknowledged survives any crash or fault, and truncated or
-// forgotten entries never reappear. Method: several logs share one journal on a simulated disk.
-// crash.test.ts and log-model.test.ts cover every disk operation and random operations.
+// Goal: every entry that the journal acknowledged survives any crash or fault, and truncated or
+// discarded entries never reappear.
+// Method: several logs share one journal on a simulated disk.
+//
+// See also crash.test.ts, which crashes at every disk operation, and log-model.test.ts, which runs
+// random sequences of operations.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { position } from '../../../src/model/log-position.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
@@ -136,7 +139,7 @@ describe('the journal (the write-ahead log that all partitions share)', () => {
       return { running, writes, go };
     }
 
-    it('the log keeps accepting new entries, and they survive a restart', async () => {
+    it('the log accepts new entries that are still there after a restart', async () => {
       const { running, writes, go } = await writeBeside();
       go();
       await settle();
@@ -227,7 +230,7 @@ describe('the journal (the write-ahead log that all partitions share)', () => {
     }
   });
 
-  it('does not lose the entries of partition logs that were not reopened after a restart, however often its files rotate', async () => {
+  it('keeps the entries of logs that stay closed after a restart, even when its files rotate', async () => {
     await (await new Process(disk).start()).appendToEach(makers);
     const next = await new Process(disk.clone('process')).start({ fileBytes: 2000, count: 2 });
     for (let round = 0; round < 20; round += 1) await next.appendToEach(makers);
@@ -235,12 +238,13 @@ describe('the journal (the write-ahead log that all partitions share)', () => {
     expect(last.logs.map((log) => log.lastPosition.nextOffset)).toEqual([42, 42, 2, 2, 2]);
   });
 
-  it('a restart never brings back truncated entries from the journal', async () => {
+  it('does not restore truncated entries after a restart', async () => {
     const running = await new Process(disk).start();
     await running.appendToEach(makers);
     for (const log of running.logs) {
       log.truncate(position(1, 0));
-      // Resolves once the truncation has been executed.
+      // Wait for the truncation to reach the disk. The checkpoint is queued behind the truncation,
+      // so waiting for the checkpoint is enough.
       await log.storeCheckpoint(new Uint8Array(1));
     }
     const next = await new Process(disk.clone('process')).start();
@@ -258,10 +262,10 @@ describe('the journal (the write-ahead log that all partitions share)', () => {
     expect(next.logs.map((log) => log.lastPosition.nextOffset)).toEqual([2, 0, 2, 2, 2]);
   });
 
-  it("detects a gap at startup between the end of a partition's segment files and the partition's first entry in the journal", async () => {
+  it("fails to start if entries are missing between a partition's segment files and its first journal entry", async () => {
     const running = await new Process(disk).start({ fileBytes: 1400 });
-    // Fill the first journal file. It is deleted below, once its entries have been copied to the
-    // partitions' segment files.
+    // Fill the first journal file. The steps below make the journal copy that file's entries to the
+    // partitions' segment files and then delete the file.
     for (let round = 0; round < 2; round += 1) await running.appendToEach(makers);
     running.later(10_000);
     for (const log of running.logs) await log.storeCheckpoint(new Uint8Array(1));

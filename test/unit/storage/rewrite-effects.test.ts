@@ -135,7 +135,7 @@ describe('recovering a compacted log after a crash', () => {
     }
   });
 
-  it('reports a corrupt last entry as damage, rather than as a torn write, if the whole log was already compacted', async () => {
+  it('fails if the last entry of a fully compacted log is corrupt, instead of truncating it as a torn write', async () => {
     const { log, openDamaged, size } = await compacted();
     const end = log.lastPosition.nextOffset;
     await log.rewriter.setCompacted({ ...NOT_COMPACTED, passedTo: end, cleanEnd: end });

@@ -137,8 +137,8 @@ describe('the newest entries', () => {
     log.readBatches(offset(log.lastPosition.nextOffset - 1), log.lastPosition.nextOffset, 1000);
 
   /**
-   * Writes twice the cache size, reading after each write. Returns whether each read needed the
-   * disk.
+   * Appends eight batches, which add up to twice the cache size, and calls `read` after each one.
+   * Returns one flag per batch, which is true if the read had to go to disk.
    */
   async function write(opened: Awaited<ReturnType<typeof open>>, read?: Read): Promise<boolean[]> {
     const neededDisk: boolean[] = [];
@@ -156,7 +156,8 @@ describe('the newest entries', () => {
     const cacheBudget = new CacheBudget(1);
     const { log, recorder, maker } = await open(new SimDisk(), { cacheBudget });
     log.append(maker.batches(1));
-    // Queuing other work between the batches keeps the second one out of the first write.
+    // Queue a checkpoint between the two appends, so that the batches go to disk in separate
+    // writes.
     const stored = log.storeCheckpoint(new Uint8Array(1));
     log.append(maker.batches(1));
     await stored;
@@ -222,7 +223,7 @@ describe('a disk that fails', () => {
     });
   }
 
-  it('during a sync causes no data loss if the broker restarts while the unsynced entries are still in the page cache', async () => {
+  it('during a sync loses no data if the broker process then restarts and the machine later loses power', async () => {
     const rig = await new LogRig(new SimDisk({ seed: 3 })).open();
     rig.append(rig.maker.batches(3));
     await rig.recorder.synced();
@@ -322,7 +323,7 @@ describe('a full disk', () => {
     expect([log.obstacle, recorder.failures]).toEqual([undefined, []]);
   });
 
-  it('prevents retention from advancing the log start, but does not fail the log', async () => {
+  it('stops retention from advancing the log start offset, but the log is usable again once space is freed', async () => {
     const rig = await new LogRig(new SimDisk()).open();
     rig.append(rig.maker.batches(8, { valueBytes: 300 }));
     await rig.recorder.synced();
@@ -534,7 +535,7 @@ describe('a read in progress', () => {
   });
 });
 
-it('boundaryAtOrBefore never returns a position in an earlier segment', async () => {
+it('rounding a position down to an entry boundary never moves it into an earlier segment', async () => {
   const rig = await new LogRig(new SimDisk()).open();
   rig.append(rig.maker.batches(12, { valueBytes: 400 }));
   await rig.recorder.synced();

@@ -107,7 +107,7 @@ describe('CacheBudget', () => {
     expect(budget.bytes).toBe(5);
   });
 
-  it('stops asking a log to evict entries until that log reports that it has entries to evict', () => {
+  it('does not ask a log again after it has failed to free memory, until the log reports that it has evictable entries', () => {
     const budget = new CacheBudget(100);
     let [asked, keeps] = [0, 10];
     const members = Array.from({ length: 1000 }, () => ({

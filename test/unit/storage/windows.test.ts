@@ -93,7 +93,7 @@ describe('on Windows, a log', () => {
     ['reset', reset],
     ['truncated', (rig) => rig.truncate(rig.boundaries[1]!)],
   ])(
-    'can have its entries discarded while a read is in progress, and stays writable (here the log is %s)',
+    'stays writable if it is %s while a read is in progress',
     async (_, change) => {
       const { rig } = await filledLog();
       const reading = readAll(rig);

@@ -19,7 +19,7 @@ async function read(cluster: TestCluster): Promise<string[]> {
 
 describe('crashing a broker in a test cluster', () => {
   it.each([false, true])(
-    'acknowledged records survive a simultaneous power failure of all brokers (tornWrite %s)',
+    'loses no acknowledged record, even if all brokers crash at the same time (tornWrite %s)',
     async (tornWrite) => {
       await using cluster = await startCluster({ seed: 5, topics: { orders: 1 } });
       await write(cluster, 'first', 'second');

@@ -33,7 +33,7 @@ async function readAll(cluster: SimulatedCluster): Promise<string[]> {
 
 const ONE_TOPIC = { topics: { orders: 1 } } as const;
 
-describe('simulate', () => {
+describe('simulate()', () => {
   it('produces the same trace for the same seed, and a different trace for a different seed', async () => {
     const incarnation = async (seed: number): Promise<string> => {
       let trace = '';
@@ -72,7 +72,7 @@ describe('simulate', () => {
     });
   });
 
-  it('delays a write if all brokers have slow disks, but not if only the leader does', async () => {
+  it('makes a write wait for a slow disk when all brokers have one, but not when only the leader does', async () => {
     await simulate({ ...ONE_TOPIC, seed: 3 }, async (cluster) => {
       const msOf = async (value: string): Promise<number> => {
         const startMs = cluster.now;
@@ -154,7 +154,7 @@ describe('a failing test', () => {
     });
   });
 
-  it('fails with an explanation if it waits for a promise that does not settle within the virtual time limit', async () => {
+  it('reports a timeout error if it is still waiting for a promise when the virtual time limit is reached', async () => {
     const forever = simulate({ brokers: 1, virtualTimeMax: '2s' }, () => new Promise(() => {}));
     await expect(forever).rejects.toThrow(/had not finished after 2s of virtual time; wait with/);
   });
@@ -171,7 +171,7 @@ describe('a failing test', () => {
     [{ runs: 0 }, /cannot be 0 runs/],
     [{ brokers: 99 }, /cannot have 99 brokers/],
   ])(
-    'reports which option is invalid when the simulation options are %j',
+    'names the invalid option when simulate() is called with %j',
     async (options, text) => {
       await expect(simulate(options, async () => {})).rejects.toThrow(text);
     },

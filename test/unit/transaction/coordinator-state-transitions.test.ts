@@ -145,7 +145,7 @@ describe('EndTxn when no transaction is open', () => {
     ['abort', ['1/1', '1/2', 'INVALID_TXN_STATE', 'INVALID_TXN_STATE']],
     ['commit', ['INVALID_TXN_STATE', '1/2', '1/1', 'INVALID_TXN_STATE']],
   ] as const)(
-    'is rejected under KIP-890, unless the request is a retry or an abort at the current epoch (previous operation: %s)',
+    'after %s is rejected under KIP-890, unless it is a retry or it aborts at the current epoch',
     (last, answers) => {
       const asked = (['abort', 'commit'] as const).flatMap((outcome) =>
         [at(0), at(1)].map((producer) => shown(() => after(last).end(producer, outcome))),
@@ -159,7 +159,7 @@ describe('EndTxn when no transaction is open', () => {
     ['abort', ['1/1', 'INVALID_TXN_STATE']],
     ['commit', ['INVALID_TXN_STATE', '1/1']],
   ] as const)(
-    'from a pre-KIP-890 producer is accepted only if it repeats the last outcome, which defaults to abort (previous operation: %s)',
+    'is accepted from a pre-KIP-890 producer only if it repeats the last outcome, where init counts as an abort (last operation: %s)',
     (last, answers) => {
       const outcomes = ['abort', 'commit'] as const;
       expect(

@@ -1,5 +1,6 @@
 // Goal: a coordinator's work grows linearly with the number of partitions in a transaction, not
-// quadratically. Method: partitions that count how often their number is read.
+// quadratically.
+// Method: the test measures the work with a getter that counts every read of a `partition` field.
 import { expect, test } from 'vitest';
 import { uuid } from '../../../src/model/branded-id-and-offset-types.ts';
 import { add, init } from '../../../src/transaction/coordinator-state-transitions.ts';

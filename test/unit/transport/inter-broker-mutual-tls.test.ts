@@ -53,7 +53,7 @@ async function greet(caller: Network, called: Network): Promise<string> {
   }
 }
 
-/** Connects with an arbitrary certificate. */
+/** Opens a TLS connection to the broker, and presents the given client certificate. */
 async function connectAs(
   { certificate: cert, key }: CertificateWithKey,
   called: Network,
@@ -131,7 +131,7 @@ describe('the certificate of a broker', () => {
     );
   });
 
-  it("is rejected if it is a user certificate, both in the broker's own configuration and on an incoming connection", async () => {
+  it('is rejected if it was issued for a user instead of a broker', async () => {
     await expect(peerWith({ certificate: { owner: 'user' } })).rejects.toThrow(
       /is not that of a broker: its extended key usage must be serverAuth and clientAuth/,
     );
@@ -153,7 +153,7 @@ describe('the certificate of a broker', () => {
     await expect(peerWith({ names })).rejects.toThrow(/names no host of peer.ssl.names/);
   });
 
-  it('determines which host names are accepted for that broker when peer.ssl.names is not set', async () => {
+  it('is valid only for the host names that it lists, if peer.ssl.names is not set', async () => {
     const [caller, called] = [await peerWith(), await peerWith()];
     const accepted = new Promise<Connection>((resolve, reject) => {
       called.network

@@ -23,7 +23,7 @@ async function pair(): Promise<{ readonly client: Socket; readonly accepted: Soc
 }
 
 describe("readingTo(), which makes a socket read into the caller's buffer,", () => {
-  it("reads into the caller's buffer when it has space, and otherwise delivers ordinary chunks", async () => {
+  it('fills that buffer while it has space, and otherwise delivers the data in separate chunks', async () => {
     const { client, accepted } = await pair();
     const target = new ReadTarget();
     const socket = readingTo(target, accepted)!;

@@ -69,7 +69,7 @@ it('a silent connection is closed after the handshake timeout', async () => {
   await once(silent.resume(), 'close');
 });
 
-it('a client without a certificate is denied access on a listener that requests certificates, even if anonymous users are trusted', async () => {
+it('a client that sends no certificate when the listener requests one does not get the permissions of a trusted anonymous user', async () => {
   const rules = new AclRules(() => entriesOf([]));
   const authorizer = new AclAuthorizer({ superUsers: [], trustsAnonymous: true }, rules);
   const place = { host: '127.0.0.1', door: 'kafka', listener: 'SSL' } as const;

@@ -1,8 +1,8 @@
 import type { Acl, AclOperation, AclResource } from '../../../model/acl.ts';
 
 /**
- * Asks whether a principal is allowed to perform an operation on a resource. The response also
- * gives the reason for the decision.
+ * A query that checks whether a principal is allowed to perform an operation on a resource. The
+ * result is an `AccessDecision`.
  */
 export interface AccessQuery {
   readonly principal: string;

@@ -32,8 +32,8 @@ export class AclRules {
   private byPrincipal = new Map<string, Acl[]>();
   private readonly clients = new Map<string, ClientRules>();
   /**
-   * Caches each client's rules by the identity of its `Client` object. A hit here avoids building
-   * the string key that `clients` needs.
+   * A faster cache in front of `clients`. Its key is the `Client` object itself, so a lookup does
+   * not have to build a string key.
    */
   private ofPrincipals = new WeakMap<Client, ClientRules>();
   /** True if any ACL names a host. Only then does a decision depend on the client's address. */

@@ -26,7 +26,10 @@ export interface QuotaClient {
   readonly grants?: readonly Grant[] | undefined;
 }
 
-/** A client's outstanding usage, which drains over time at the quota's rate. */
+/**
+ * A client's usage of one quota. `debt` is the usage as of the time `atMs`. It grows with each
+ * request, and decreases over time at the rate that the quota allows.
+ */
 interface Account {
   debt: number;
   atMs: number;
@@ -91,9 +94,9 @@ export class ClientQuotas {
   }
 
   /**
-   * Returns the largest request for which the client's quota can still be enforced. For example,
-   * with a quota of 1 MB/s and a maximum throttle time of 10 s, the result is 10 MB. A larger
-   * request would need to be throttled for more than 10 s.
+   * Returns how much the client's quota allows it to use during the maximum throttle time. For
+   * example, a quota of 1 MB/s and a maximum throttle time of 10 s give 10 MB. A larger request
+   * could not be throttled for long enough to enforce the quota.
    */
   atOnce(client: QuotaClient, limit: QuotaLimit): number {
     this.refresh();

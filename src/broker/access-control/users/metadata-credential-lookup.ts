@@ -25,9 +25,9 @@ export class MetadataUsers implements Users {
   private readonly modules: MetadataUsersModules;
   private readonly noSecretYet: Uint8Array;
   /**
-   * One arbitrary user's credential for each mechanism. The fake credentials for unknown users copy
-   * its salt length and iteration count. It is cached because unauthenticated connections trigger
-   * the lookup, which may scan all users.
+   * Caches one real credential per SCRAM mechanism. An unknown user gets a fake credential with the
+   * same salt length and iteration count. The cache is needed because finding a real credential can
+   * scan all users, and any unauthenticated connection can trigger that scan.
    */
   private readonly samples = new Map<ScramMechanism, ScramCredential | undefined>();
   private version: object | undefined;

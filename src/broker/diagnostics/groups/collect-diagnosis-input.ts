@@ -107,8 +107,9 @@ async function transactionsBefore(
 const NO_HISTORY: JoinedHistory = { events: [], notAsked: [] };
 
 /**
- * Returns `otherwise` if the broker rejects the request, so that a client that is only authorized
- * for the group gets a shorter explanation instead of an error.
+ * Returns the response, or the fallback value `otherwise` if the broker rejects the request. A
+ * client might have permission for the group but not for this request. That client then gets a less
+ * detailed diagnosis instead of an error.
  */
 async function ifAllowed<T, U>(response: Promise<T>, otherwise: U): Promise<T | U> {
   try {

@@ -248,8 +248,8 @@ function measure(
 }
 
 /**
- * Adds the age of the first unread record to lagging partitions. `readsAll` is true if the group is
- * known to use `read_uncommitted`.
+ * Adds the timestamp of the first unread record to each lagging partition. If `readsAll` is true,
+ * the record is looked up with `read_uncommitted`.
  */
 async function withAges(
   broker: GroupViewApi,
@@ -293,9 +293,9 @@ async function withUnread(
     const first = await offsetAt(broker, one, { kind: 'record', from: stable });
     return { ...one, heldAt: stable, unreadSinceMs: first.timestampMs };
   }
-  // The group has nothing left to read, so its lag is set to 0 below. The exception is a committed
-  // offset below the log start offset. In that case, retention has deleted records that the group
-  // never read, and the lag is left unchanged.
+  // The group has nothing left to read, so its lag is normally set to 0. But if its committed
+  // offset is below the log start offset, retention has deleted records that the group never read.
+  // In that case, keep the lag as it is.
   if (from > (offset ?? from)) return one;
   const samples = one.samples.map((sample) =>
     sample.lag === one.lag ? { ...sample, lag: 0 } : sample,

@@ -43,8 +43,9 @@ export function rulesIn(entries: readonly GroupConfigEntry[]): QueueRules {
 
 export function deliveryIn(progress: PartitionProgress): DeliveryView {
   const { nextOffset, obstacle, removed, isCompacted, records = [] } = progress;
-  // The coordinator's count can be too low, because it covers only persisted state, and record
-  // acquisitions are not persisted.
+  // `progress.unfinished` comes from the coordinator and can be too low, because the coordinator is
+  // not notified when a record is acquired. So report at least the number of unfinished records
+  // that `records` lists.
   const unfinished = Math.max(progress.unfinished, recordsIn(records));
   return { nextOffset, unfinished, records, obstacle, removed, isCompacted };
 }

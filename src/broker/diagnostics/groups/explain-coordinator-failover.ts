@@ -14,9 +14,11 @@ import { clockTime, type Finding } from '../../../api/views/group-diagnostic-fin
 const TAKING_OVER_MS = 3000;
 
 /**
- * Returns a diagnosis if a member appears to be missing only because the coordinator failed over.
+ * Returns a diagnosis if a coordinator failover is the likely reason why a member has stopped
+ * sending heartbeats.
+ *
  * `coordinators` lists the brokers that have coordinated the group, oldest first. `atMs` is when
- * the member was found to be missing.
+ * the missing heartbeats were noticed.
  */
 export function explainTakeover(
   who: string,

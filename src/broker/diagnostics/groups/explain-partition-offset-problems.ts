@@ -73,8 +73,8 @@ function misplaced(groupId: string, one: PartitionView, nowMs: number): Finding 
   const name = showTopicPartition(one);
   const at = committedAtMs === undefined ? '' : ` at ${clockTime(committedAtMs, nowMs)}`;
   const seek = `npx flotilla group seek ${shellOperand(groupId, `-t ${topic} -p ${partition} --to start`)}`;
-  // Do not report a committed offset of 0, even if it is below the log start offset. The
-  // coordinator returns the log start offset to consumers in place of a committed 0.
+  // A committed offset of 0 is harmless, even if the log starts later. The coordinator returns the
+  // log start offset to the consumer in that case.
   if (offset > 0 && offset < start) {
     return {
       kind: 'offset-deleted',

@@ -29,7 +29,7 @@ export interface Loss {
 export interface LossContext {
   readonly nowMs: number;
   readonly hasMembers: boolean;
-  /** True if the group has no members left and there are records to read. */
+  /** True if the group has unread records but no members left to read them. */
   readonly isMissed: boolean;
   /**
    * Returns true if the group had no unread records at time `ms`. It is called with the time of a

@@ -1,6 +1,7 @@
 /**
- * Reports records that were removed from their topic before a share group finished them. Also
- * reports compacted topics, because compaction can remove such records at any time.
+ * Reports records that were removed from their topic before a share group had processed them. Also
+ * warns if the group reads a compacted topic, because compaction can remove unprocessed records at
+ * any time.
  */
 import { shellOperand } from '../../../base/shell-quoting.ts';
 import { countOf } from '../../../base/format-units.ts';

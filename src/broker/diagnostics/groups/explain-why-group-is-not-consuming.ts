@@ -67,11 +67,12 @@ function lagOf({ partitions }: Pick<GroupView, 'partitions'>): number {
 }
 
 /**
- * A safety margin for deciding whether a member had caught up when it went silent.
+ * A safety margin for deciding whether a member had processed all records when it stopped sending
+ * heartbeats.
  *
- * Suppose that its last heartbeat was at 12:00:00. An unread record from 12:00:05 might still have
- * reached the member, and its handler might be stuck on that record. But if the oldest unread
- * record is from after 12:00:10, we conclude that the member had nothing left to process.
+ * Suppose that its last heartbeat was at 12:00:00. The member might still have received a record
+ * from 12:00:05 and become stuck on it. So the member counts as caught up only if the oldest
+ * unprocessed record is from after 12:00:10.
  */
 const IN_FLIGHT_MS = 10_000;
 

@@ -13,9 +13,9 @@ interface PartitionTrend {
 export function withGroupTrend<Partition extends PartitionTrend>(
   partitions: readonly Partition[],
 ): readonly Partition[] {
-  // Leave partitions that are already marked `growing` or `unread` out of the total. Otherwise, a
-  // single such partition would make the total grow, and the healthy partitions would be marked
-  // `growing` too.
+  // Compute the total lag without the partitions that are already marked `growing` or `unread`. One
+  // such partition could make the total grow on its own, and the healthy partitions would then be
+  // marked `growing` too.
   const others = partitions.filter(({ trend }) => trend !== 'growing' && trend !== 'unread');
   const measured = others.filter(({ samples }) => samples.length > 1);
   if (trendOf(totalOf(measured.map(({ samples }) => samples))) !== 'growing') return partitions;

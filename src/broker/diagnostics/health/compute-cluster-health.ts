@@ -40,7 +40,10 @@ interface Asked {
   readonly nodeId: NodeId;
 }
 
-/** The queries that the health check sends to other brokers. */
+/**
+ * The functions through which the health check gets information about this broker and the other
+ * brokers.
+ */
 export interface HealthQueries extends ReplicaQueries {
   /** The command that restarts the given broker, to show in messages. */
   readonly startOf: (nodeId: NodeId) => string;
@@ -86,9 +89,9 @@ export async function clusterHealthOf(
   reasons.push(...absenceReasons(away, host.peers, questions));
   const outOfSync = new OutOfSync(away.map(({ nodeId }) => nodeId));
   if (host.leadership.get(partitionKey(METADATA_PARTITION))?.leader === undefined) {
-    // The metadata partition has no leader. Normally, this is reported with the NO_METADATA
-    // message. But if this broker has not received any metadata yet, report the reason why the
-    // broker is not ready.
+    // Report that the metadata partition has no leader (NO_METADATA). If this broker has no
+    // metadata at all yet, which shows as an empty broker list, report why the broker is not ready
+    // instead.
     const [text = NO_METADATA] = brokers.length === 0 ? questions.notReady() : [];
     const isCause = text === NO_METADATA && !isExplained;
     reasons.push({ text, ...(isCause && { command: SHOW_METADATA }) });

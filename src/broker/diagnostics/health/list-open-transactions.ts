@@ -39,8 +39,9 @@ const SHOWN_MAX = 500;
 /** The number of concurrent requests to coordinators. */
 const DESCRIBED_AT_ONCE = 50;
 /**
- * A transaction that a partition reports but no coordinator lists is shown only once it is this
- * old. A younger one has most likely ended between the two requests.
+ * The minimum age at which to show a transaction that no coordinator knows. The partitions are
+ * queried before the coordinators, so a younger transaction has most likely ended between the two
+ * queries.
  */
 const UNKNOWN_AFTER_MS = 1000;
 

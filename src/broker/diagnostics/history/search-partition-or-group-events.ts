@@ -17,7 +17,8 @@ export type HistoryFiles = Readonly<Record<'partitions' | 'groups', Pick<EventFi
 /** The limit on concurrent queries, each of which reads all history files in sequence. */
 const QUERIES_MAX = 16;
 /**
- * The maximum number of events returned from before the requested time, and likewise from after it.
+ * A query returns at most this many events before the requested time, and at most this many after
+ * it.
  */
 const EVENTS_MAX = 200;
 

@@ -1,8 +1,8 @@
 import { crc32c } from '../../../base/crc32c.ts';
 
 /**
- * A frame of the baseline pipeline consists of the payload length and the payload's CRC-32C (both
- * uint32), followed by the payload.
+ * A frame starts with two uint32 fields: the payload length and the payload's CRC-32C. The payload
+ * follows this header.
  */
 export const FRAME_HEADER_BYTES = 8;
 

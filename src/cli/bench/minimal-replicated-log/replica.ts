@@ -16,7 +16,10 @@ export interface ReplicaSetup {
   readonly path: string;
   readonly durability: Durability;
   readonly leg: ClientTransport;
-  /** The followers' ports, for the leader. Empty for a follower and for a pipeline of one replica. */
+  /**
+   * The ports to which the leader forwards frames. Empty if this process is a follower or the only
+   * replica.
+   */
   readonly followerPorts: readonly number[];
 }
 

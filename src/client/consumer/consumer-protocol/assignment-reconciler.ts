@@ -253,8 +253,8 @@ export class IncrementalOwnership extends GroupOwnership<Session> {
   }
 
   /**
-   * In this protocol the coordinator computes the assignment, so no member is reported as the
-   * leader.
+   * Emits the `consumer.group_join` event with the current assignment. The event names no group
+   * leader, because under KIP-848 the coordinator computes the assignment.
    */
   private reportAssignment(session: Session): void {
     session.isReported = true;

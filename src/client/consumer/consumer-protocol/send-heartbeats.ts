@@ -52,9 +52,8 @@ export class IncrementalMember {
   }
 
   /**
-   * Checks this member's state against the coordinator's by sending a heartbeat with all fields
-   * set, right away. If an earlier call is still waiting, this call shares its heartbeat. Resolves
-   * when the heartbeat succeeds or fails.
+   * Sends a full heartbeat right away, so that the coordinator can verify this member's state.
+   * Concurrent calls share one heartbeat. Resolves when that heartbeat has succeeded or failed.
    */
   compare(): Promise<void> {
     if (this.identity === undefined) return Promise.resolve();
@@ -99,8 +98,9 @@ export class IncrementalMember {
     let input: MemberInput;
     try {
       const connection = await cluster.connection();
-      // Drop the heartbeat if it became outdated while waiting for the connection. A join sent
-      // after the leave request would leave a stale member in the group.
+      // Drop the heartbeat if it became outdated during the wait for a connection. For example, the
+      // consumer might have left the group in the meantime. A heartbeat that joins the group would
+      // then add a member that no longer exists.
       if (!this.membership.isAwaited(request)) throw new KafkaJSError('It is outdated.');
       const response = await this.send(connection, body);
       const { memberId, memberEpoch: groupGenerationId } = response;

@@ -36,8 +36,8 @@ const NAMES: { readonly [field in keyof Required<RetryFacts>]: string } = {
   retryIn: `${PREFIX}retry-in`,
 };
 /**
- * The header that holds the original key of a parked record (one that has no retries left). It is
- * needed because a parked record is keyed by its original topic, partition and offset.
+ * When a record is written to the dead-letter topic, its key is replaced by its original topic,
+ * partition and offset. This header holds the original key.
  */
 export const KEY_HEADER = `${PREFIX}key`;
 /**

@@ -27,10 +27,9 @@ export class SentOffsets {
   private readonly link: CoordinatorLink;
   private readonly transaction: TransactionClaim & ProducerIdentity;
   /**
-   * Used to detect that a rebalance revoked a partition during this transaction.
-   *
-   * The keys are all the group sessions that this client's consumers have had since the transaction
-   * began. Each value is the consumer that the session belongs to.
+   * Maps each group membership (session) to its consumer. It includes every session that this
+   * client's consumers have had since the transaction began, so that the producer can detect a
+   * partition that was revoked during the transaction.
    */
   private readonly history = new Map<MemberSession, LocalMember>();
   private readonly members: LocalMembers;

@@ -155,9 +155,9 @@ export class CoordinatorLink {
   /**
    * Aborts the transaction, and returns true on success.
    *
-   * The response contains a new producer epoch, which this method deliberately ignores. If the
-   * application calls `abort` later, the producer then sends an identical request, and the
-   * coordinator accepts it as a retry.
+   * The producer deliberately keeps its old epoch, although the response contains a new one. The
+   * application might still call `abort` itself. That call then sends EndTxn with the old epoch
+   * again, and the coordinator accepts it as a retry of this abort.
    */
   private abortsNow(): Promise<boolean> {
     return this.end('abort').then(

@@ -89,8 +89,8 @@ export class Transactions {
       if (transaction.isActive() || transaction === this.interrupted) await transaction.commit();
       return result;
     } catch (error) {
-      // Report the original error. If the abort fails, the next transaction completes it or reports
-      // that the producer is fenced.
+      // Ignore a failed abort, so that the caller gets the original error. The next transaction
+      // will either complete the abort or report that the producer is fenced.
       if (transaction.isActive()) await transaction.abort().catch(() => undefined);
       throw error;
     }

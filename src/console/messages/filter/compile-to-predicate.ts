@@ -4,7 +4,10 @@ import { textOfJson, valuesAt } from './json-path.ts';
 
 export interface FilteredRecord extends RecordView {
   readonly partition: number;
-  /** The original bytes, if `value` is decoded with a schema. */
+  /**
+   * The original bytes of the value. Set only if `value` has been replaced by the result of
+   * decoding those bytes with a schema.
+   */
   readonly sent?: Pick<RecordView, 'value'>;
 }
 

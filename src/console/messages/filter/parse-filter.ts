@@ -24,10 +24,10 @@ const WORD = /\S+/y;
 const NAME = /[^\s:=<>!"'.]+/y;
 const OPERATOR = /!=|<=|>=|[:=<>]/y;
 /**
- * Recognizes a comparison with an unknown field, such as `customer.id = 42`. The parser reports
- * such a term as an error instead of searching for it as text.
+ * Matches a comparison operator after an unknown field name, such as the `=` in `customer.id = 42`.
+ * The parser reports such a term as an error instead of searching for it as text.
  *
- * The pattern does not match `:` or the `<` in `<b>`, because those are common in plain text.
+ * The pattern does not match `:` or the `<` in `<b>`, because both are common in plain text.
  */
 const COMPARISON = /(?:!=|<=|>=|[=<>])(?=[\s\d]|$)/y;
 
@@ -189,8 +189,8 @@ class FilterReader {
       if (isEscape) this.at += 1;
       content += isEscape ? next : character;
     }
-    // The quote was never closed, so report an error. The user probably did not mean a literal
-    // apostrophe, because this quote is at the start of a word.
+    // The quote was never closed, so report an error. It is unlikely to be a literal apostrophe,
+    // because it is at the start of a word.
     return this.fail(
       `The opening ${quote} is not closed. Add another ${quote} after the text.`,
       from,

@@ -160,18 +160,18 @@ export class PartitionCursor<Item extends Kept> {
   }
 
   /**
-   * Finds where to resume reading backward after a long gap with no records, which compaction or an
-   * aborted transaction can leave. `end` is an offset in the gap. A binary search returns an offset
-   * at most `STEP_MAX` past the start of the gap.
+   * Skips backward over a long range of offsets without records, which compaction or an aborted
+   * transaction can leave. `end` is an offset in that gap. The binary search stops once it is
+   * within `STEP_MAX` offsets of the gap's start, and returns that offset.
    */
   private async skipGap(end: number): Promise<number> {
     let [low, high] = [this.logStart, end];
     while (high - low > STEP_MAX) {
       const middle = low + Math.floor((high - low) / 2);
       const [batch] = (await this.fetch(middle, end, 1)).batches;
-      // Inside a large aborted transaction, the broker can return an empty batch that is followed
-      // by more records. So an empty batch proves that there are no records from `middle` to `high`
-      // only if the batch extends to `high`.
+      // An empty batch does not always mean that the range from `middle` to `high` has no records.
+      // For a large aborted transaction, the broker can return an empty batch that covers only part
+      // of the range. So check that the batch reaches `high`.
       const isEmpty = recordsCountAt(batch!) === 0 && endOf(batch!) >= high;
       if (baseOffsetAt(batch!) >= high || isEmpty) high = middle;
       else low = endOf(batch!);
@@ -192,8 +192,9 @@ export class PartitionCursor<Item extends Kept> {
   }
 
   /**
-   * Fetches from `offset`. If `offset` is less than `before`, the caller knows that there are
-   * records to read, so an empty response is retried.
+   * Fetches records starting at `offset`. A caller that knows that the log has records up to some
+   * offset passes that offset as `before`. If `offset` is below `before` and the response is empty,
+   * the fetch is retried.
    */
   private async fetch(offset: number, before = 0, bytesMax = FETCH_BYTES): Promise<FetchResult> {
     const { source, partition } = this.options;

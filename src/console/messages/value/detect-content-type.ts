@@ -35,8 +35,8 @@ export interface Content {
 }
 
 /**
- * A line of a hex dump has a fixed width of this many characters (the offset and the spacing), plus
- * four characters per byte.
+ * The number of characters that the offset and the spacing take up in each line of a hex dump. Each
+ * byte adds four more characters.
  */
 const HEX_OFFSET_COLUMNS = 14;
 

@@ -16,7 +16,10 @@ import { withInvisibleCharacters } from './highlight-invisible-characters.ts';
 const INDENT = 2;
 /** Nesting deeper than this is not indented any further. */
 const INDENTS_MAX = 24;
-/** A line holds at least this many characters, however deeply it is indented. */
+/**
+ * The minimum width at which lines are wrapped, so that deeply indented lines still have room for
+ * text.
+ */
 const LINE_WIDTH_MIN = 24;
 /** JSON nested deeper than this is shown as plain text. */
 const DEPTH_MAX = 10_000;

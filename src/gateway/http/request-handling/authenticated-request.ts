@@ -151,8 +151,8 @@ export class DataCall {
         return this.timed(() => write(body));
       });
     } finally {
-      // The body counts against the quota even if it was rejected. So does the URL, because it
-      // contains the record's key.
+      // Charge the body to the produce quota, even if the request was rejected. Charge the URL too,
+      // because a client can pass the record's key as a query parameter.
       await this.throttle('producer_byte_rate', this.releaseBody() + request.url!.length);
     }
   }
@@ -234,8 +234,9 @@ export class DataCall {
   }
 
   /**
-   * Writes part of a streamed response, and resolves when the client may be sent more. A client
-   * that has not read it within the slow reader timeout is disconnected.
+   * Writes part of a streamed response, and resolves when the caller can write the next part. If
+   * the client reads too slowly to drain the socket's buffer within `stallMsMax`, it is
+   * disconnected.
    */
   async send(text: string): Promise<void> {
     const { response } = this.exchange;

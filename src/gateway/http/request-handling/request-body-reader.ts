@@ -1,9 +1,10 @@
 /**
- * Receives request bodies and charges them to `inflight.max.bytes`, which WebSocket clients share.
+ * Reads HTTP request bodies. Their bytes count toward the `inflight.max.bytes` limit, as do the
+ * requests of WebSocket clients.
  *
- * Bytes are charged when they arrive, so a large Content-Length alone reserves nothing. Incomplete
- * bodies may use only half of the budget. Otherwise slow uploads could block all other clients, and
- * each other.
+ * Bytes count only once they arrive, so a large Content-Length alone reserves nothing. Incomplete
+ * bodies can take up at most half of the limit. Otherwise, slow uploads could use all of it, and
+ * then neither they nor any other request could proceed.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Clock } from '../../../platform/clock.ts';

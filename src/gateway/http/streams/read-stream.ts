@@ -46,11 +46,12 @@ export async function readStream(
     const page = await streams.read({ name, from, bytesMax });
     return pageResponse(call, page, headersOf(page), from !== 'now');
   }
-  // An EventSource reconnects with its original URL, so its last event id takes precedence.
+  // The Last-Event-ID header takes precedence over the offset in the URL, because an EventSource
+  // reuses its original URL when it reconnects.
   const lastEventId = live === 'sse' ? call.headers['last-event-id']?.toString() : undefined;
   const reader = await streams.openReader({ name, from: lastEventId || from, bytesMax });
-  // Close the reader when the request ends for any reason. If the broker shuts down during a long
-  // poll, closing the reader ends the poll with a 204 response.
+  // Close the reader whenever the request ends. This also handles a broker shutdown: closing the
+  // reader interrupts a waiting long poll, and the client gets an empty 204 response.
   onAbort(call.signal, () => reader.close());
   if (live === 'sse') return sendEvents(call, reader, cursor, authorize);
   const page = await reader.next(WAIT_MS);
@@ -106,9 +107,10 @@ async function sendEvents(
   const decoder = TEXT_TYPE.test(reader.contentType) ? new StringDecoder() : undefined;
   let hasStarted = false;
   let wasUpToDate = false;
-  // Sends one page of stream data, and returns whether the stream is closed. An async function
-  // would keep `page` in memory while it waits. This function is not async, so the page can be
-  // garbage-collected while the client is reading or the stream is idle.
+  // Sends one page of stream data, and returns whether the stream is closed.
+  //
+  // This function is deliberately not async. An async function would keep `page` in memory for as
+  // long as it waits for the client to read the data.
   const send = (page: StreamPage): Promise<boolean> | boolean => {
     const { isClosed, isEmpty } = page;
     authorize();

@@ -16,7 +16,10 @@ const JSON_LINES_TYPE = /^application\/(?:x-ndjson|ndjson|jsonl)\s*(?:;|$)/i;
 export type Since =
   | { readonly kind: 'now' }
   | { readonly kind: 'time'; readonly timestampMs: number }
-  /** Partitions without an offset start at the beginning. */
+  /**
+   * The start offset of each partition. A partition that is not in the map is read from the
+   * beginning.
+   */
   | { readonly kind: 'offsets'; readonly offsets: ReadonlyMap<number, number> };
 
 export interface ReadOptions {

@@ -306,9 +306,9 @@ class TopicReader {
     let text = '';
     for (const batch of batches) {
       const from = position.next;
-      // `pass` stores the batch's leader epoch, which the next fetch needs as `lastFetchedEpoch`.
-      // It also advances the offset to the end of the batch. Restore the offset afterward, because
-      // the loop below might send only part of the batch.
+      // Call `position.pass` to store the batch's leader epoch, which the next fetch sends as
+      // `lastFetchedEpoch`. That call also moves the offset to the end of the batch. Move the
+      // offset back, because the loop below might send only part of the batch.
       position.pass(batch);
       const batchEnd = position.next;
       position.next = from;

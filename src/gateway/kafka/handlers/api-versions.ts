@@ -18,9 +18,9 @@ const SOFTWARE = /^[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?$/;
  */
 const FEATURES_FROM = 4;
 /**
- * Tools such as Kafbat UI derive the broker's version from `metadata.version`, and turn features
- * off without it. These constants are the `metadata.version` levels of Kafka 3.9 and of Kafka 4.0,
- * the release that introduced the other feature flags below.
+ * The `metadata.version` values of Kafka 3.9 and 4.0. The broker reports one of them, because tools
+ * such as Kafbat UI use it to detect the Kafka version, and disable features if it is missing. The
+ * 4.0 value is reported together with the feature flags that Kafka 4.0 introduced.
  */
 const KAFKA_3_9 = { 'metadata.version': 21 };
 const KAFKA_4_0 = { 'metadata.version': 25 };

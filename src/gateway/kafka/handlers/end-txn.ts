@@ -31,9 +31,9 @@ export const endTxn: Handler<'EndTxn'> = async ({ version, body }, at) => {
 };
 
 /**
- * Returns the error that closes the connection when an EndTxn request is stale, because its
- * producer appears to have continued on another connection. If the client is in fact still using
- * this connection, it reconnects and retries the request.
+ * Returns an error that closes the connection. It is thrown for an EndTxn that looks stale because
+ * the producer has since used another connection. If the request was valid after all, the client
+ * reconnects and retries it.
  */
 function late(): Disconnect {
   return new Disconnect(

@@ -26,9 +26,9 @@ function identityFor(
   at: CallContext,
 ): Promise<ProducerIdentity> {
   const { transactionalId, transactionTimeoutMs: timeoutMs, producerId, producerEpoch } = body;
-  // Retry while there is no controller, because no error code works for all clients: sarama gives
-  // up on COORDINATOR_LOAD_IN_PROGRESS, and the Java producer fails internally on
-  // COORDINATOR_NOT_AVAILABLE.
+  // If there is no controller, retry here instead of returning an error. No retriable error works
+  // for all clients: sarama gives up on COORDINATOR_LOAD_IN_PROGRESS, and the Java producer fails
+  // internally on COORDINATOR_NOT_AVAILABLE.
   if (transactionalId === null) return at.retried.ask(() => at.broker.initProducerId());
   // Some clients send 0 to mean that they have no producer id, so treat 0 that way. This is safe
   // because a transactional producer never gets producer id 0.

@@ -6,7 +6,10 @@ import { TRANSACTION_PHASES } from '../../../api/transaction/requests.ts';
 import type { Handler } from '../handler-types.ts';
 import { groupError, NO_ERROR } from '../error-codes.ts';
 
-/** Kafka defines two more states. They are valid filters, but never match. */
+/**
+ * The state names that are valid in a filter. Kafka defines `Dead` and `PrepareEpochFence`, but no
+ * transaction is ever in those states on this broker.
+ */
 const KNOWN: ReadonlySet<string> = new Set([...TRANSACTION_PHASES, 'Dead', 'PrepareEpochFence']);
 
 export const listTransactions: Handler<'ListTransactions'> = async ({ body }, { broker }) => {

@@ -2,8 +2,10 @@ import { defineApi } from '../api-definition.ts';
 import { int16, int32, list, string, structs } from '../message-schema-dsl.ts';
 
 /**
- * A null topic list requests all topics. kafkajs uses a flexible version (KIP-482) only for this
- * API and for AlterPartitionReassignments.
+ * If `topics` is null, the request covers all topics.
+ *
+ * This API and AlterPartitionReassignments are the only ones for which kafkajs uses the flexible
+ * encoding (KIP-482).
  */
 export const listPartitionReassignments = defineApi({
   key: 46,

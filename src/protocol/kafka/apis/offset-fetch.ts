@@ -2,9 +2,9 @@ import { defineApi } from '../api-definition.ts';
 import { bool, int16, int32, int64, list, string, structs, uuid } from '../message-schema-dsl.ts';
 
 /**
- * Up to version 7 there is one group at the top level, and from version 8 a list of groups. From
- * version 2, a null topic list requests all topics. Version 7 can require stable offsets, 9
- * supports KIP-848 groups, and 10 replaces topic names with ids.
+ * From version 2, a null topic list requests all topics. Version 7 adds `requireStable`. Version 8
+ * replaces the single group with a list of groups. Version 9 adds support for KIP-848 groups.
+ * Version 10 replaces topic names with topic ids.
  */
 export const offsetFetch = defineApi({
   key: 9,

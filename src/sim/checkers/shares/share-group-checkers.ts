@@ -109,10 +109,11 @@ export interface Letter {
 }
 
 /**
- * How long a share group may take to finish all records after the last fault. This is enough for
- * several elections and for a short record lock (up to a second) to expire. Some simulated members
- * use one-hour locks, so the check fails if the brokers wait for such a lock to expire rather than
- * releasing it.
+ * How long a share group is given to finish all records after the last fault. This is enough for
+ * several elections, and for a short record lock (up to a second) to expire.
+ *
+ * Some simulated members use one-hour locks. The brokers must release those locks when the member
+ * is gone, or the check fails.
  */
 const DRAINED_MS_MAX = 15_000;
 

@@ -32,9 +32,9 @@ export interface LedgerRecord {
 }
 
 /**
- * Each transaction commits its serial number as a consumer group offset, and the run reads that
- * offset back. The numbers start at 1, because the coordinator replaces offset 0 with the log start
- * offset.
+ * The serial number of the first transaction. Each transaction commits its serial number as a
+ * consumer group offset, which the simulation later reads back. The number 0 would not work,
+ * because the broker returns the log start offset in place of a committed offset of 0.
  */
 const FIRST_SERIAL = 1;
 

@@ -1,6 +1,6 @@
 /**
- * A member that uses the classic protocol. It revokes all partitions before it joins, and as leader
- * assigns them round-robin.
+ * A simulated consumer group member that uses the classic protocol with eager rebalancing. When it
+ * is the group leader, it assigns the partitions round-robin.
  */
 import {
   encodeAssignment,
@@ -67,11 +67,12 @@ export class ClassicMember extends SwarmMember {
     if (joined.isMemberIdRequired) return;
     const { generationId } = joined;
     this.epoch = generationId;
-    // The group leader remembers the partition counts that it assigned, and rejoins if they change.
+    // The group leader records the topics' partition counts, so that it can rejoin when they
+    // change.
     //
-    // A static leader that returns is told to skip the assignment, so it does not know those
-    // counts. It stores an empty string, which never matches the real counts and therefore forces a
-    // rejoin.
+    // If the leader is a static member that has restarted, the coordinator tells it to skip the
+    // assignment. It then does not know which counts the existing assignment was based on. So it
+    // records an empty string, which never matches the real counts and forces a rejoin.
     this.assignedBy =
       joined.leader === this.memberId ? (joined.skipAssignment ? '' : this.counts) : undefined;
     const synced = await this.ask({

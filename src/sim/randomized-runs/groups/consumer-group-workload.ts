@@ -116,7 +116,8 @@ async function grow({ world, topics }: Stage): Promise<void> {
             'INVALID_PARTITIONS',
             'INVALID_REPLICATION_FACTOR',
           );
-          // An earlier attempt has already added the partition.
+          // INVALID_PARTITIONS counts as success, because it means that an earlier attempt already
+          // added the partition.
           return (error as { errorName: string }).errorName === 'INVALID_PARTITIONS';
         },
       );

@@ -15,12 +15,12 @@ import {
 } from './group-member-base-class.ts';
 
 /**
- * The chance that the member ignores a response that carries a new assignment, as if the response
- * had been lost.
+ * The probability that the member ignores a response with a new assignment, as if the response had
+ * been lost. This tests whether the coordinator resends the assignment.
  *
- * This continues after fault injection has ended, so that even the final assignment of the run can
- * be lost. Only that case reveals a coordinator that fails to resend an assignment, because every
- * earlier assignment is replaced by the next rebalance anyway.
+ * The member keeps doing this after fault injection has ended, so that the run's final assignment
+ * can be lost too. Losing an earlier assignment would not expose a bug, because the next rebalance
+ * replaces that assignment anyway.
  */
 const LOST_ASSIGNMENT_CHANCE = 0.3;
 const LOST_RESPONSE_CHANCE = 0.1;

@@ -17,7 +17,10 @@ export function createDelayedRequests(world: SwarmWorld): Scenario {
   };
 }
 
-/** The application starts a new producer whenever the last one has failed. */
+/**
+ * Runs one producer at a time until the fault injection ends. When a producer fails, starts a new
+ * one, as an application would.
+ */
 async function produce(world: SwarmWorld): Promise<void> {
   const random = world.simulation.random('swarm/kafka-producer');
   while (!world.isRepairing) await new KafkaProducer(world, random).run();

@@ -19,7 +19,7 @@ export interface Scenario {
   start(): Promise<void>[];
   /** Runs before each round of the final checks. */
   check?(): Promise<void>;
-  /** Runs after all other checks, so it does not have to restart the brokers that it stops. */
+  /** Runs once, after all other checks. It is allowed to stop brokers and leave them stopped. */
   finish?(): Promise<void>;
 }
 

@@ -76,12 +76,12 @@ export class KafkaProducer {
    */
   private readonly addedOn = new Set<RawKafkaClient>();
   /**
-   * True if the producer must get a new epoch, because a delayed EndTxn request could end its next
-   * transaction by mistake.
+   * True if the producer must get a new epoch before its next transaction.
    *
-   * A broker can recognize a stale EndTxn if an AddPartitionsToTxn was sent earlier on the same
-   * connection. So this flag is set when an EndTxn gets no response on a connection that had no
-   * AddPartitionsToTxn (docs/reference/transactions.md).
+   * Suppose that an EndTxn gets no response. The request might still arrive later and end the next
+   * transaction by mistake. The broker can detect such a stale EndTxn only if the same connection
+   * carried the transaction's AddPartitionsToTxn. If it did not, the producer sets this flag
+   * (docs/reference/transactions.md).
    */
   private needsNewEpoch = false;
 

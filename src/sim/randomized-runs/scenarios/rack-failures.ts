@@ -15,8 +15,8 @@ import type { Scenario } from './fault-scenario-interface.ts';
 
 const RACKS = ['rack-a', 'rack-b', 'rack-c'];
 /**
- * The other brokers notice a crash immediately, because its connections close. They need several
- * seconds to notice the other outages.
+ * The ways in which a rack can fail. Brokers in other racks notice a crash immediately, because the
+ * connections close. They take several seconds to notice a loss of power or uplink.
  */
 const OUTAGES = ['crashes', 'crashes', 'loses power', 'loses its uplink'] as const;
 const TOPICS_MAX = 3;

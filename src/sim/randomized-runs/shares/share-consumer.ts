@@ -73,8 +73,9 @@ export class SwarmWorker {
     });
     let shouldContinue = joined !== undefined;
     while (shouldContinue && !isOver()) shouldContinue = await this.work();
-    // Disconnect only if the broker process that this member connected to is still running.
-    // Otherwise, the abort would run disconnect handlers in a broker that is supposed to be dead.
+    // Close the member's connection, unless its broker has gone down since the member connected.
+    // Closing the connection runs the broker's disconnect handlers, and a broker that the
+    // simulation has killed must not run any code.
     if (world.fleet.runs(this.entryBroker, this.broker)) this.connection.abort();
   }
 

@@ -183,9 +183,8 @@ export class SwarmProducer {
     let hasReceipt = false;
     const send: Call<number>['send'] = async (broker) => {
       const { baseOffset } = await broker.produce({ ...request, records: batch.slice() });
-      // Record only the first acknowledgment of this batch, so that duplicates are detected. If a
-      // broker wrongly appends a retry too, consumers read records at offsets that were not
-      // recorded here, and a checker reports them.
+      // Record only the offsets from the first acknowledgment. If a broker wrongly appends a retry
+      // as a new batch, the duplicate records have unrecorded offsets, so a checker reports them.
       if (hasReceipt) return baseOffset;
       hasReceipt = true;
       const acknowledged = world.checks.transactions.ledger.recordsIn(name);
@@ -247,8 +246,9 @@ export class SwarmProducer {
       ),
       this.end(transaction, 'abort'),
     ]);
-    // Without a successful response, the producer cannot tell whether the write has used up its
-    // sequence numbers, so it needs a new epoch.
+    // If the write was not acknowledged, the producer does not know which sequence number the
+    // broker expects next. Setting this flag makes the producer get a new epoch, which resets its
+    // sequence numbers.
     if (written.answer === undefined) caller.hasStragglers = true;
     return shouldContinue;
   }

@@ -39,7 +39,7 @@ it.each([
   },
 );
 
-it('the lag trend falls back to an old sample when there is no recent one', () => {
+it('the lag trend is computed from the last two samples even if they are an hour apart', () => {
   expect(
     trendOf([
       { atMs: 0, lag: 0 },

@@ -1,4 +1,4 @@
-// Goal: the options of a share fetch reach the leader. Method: round trips.
+// Goal: the options of a share fetch request survive encoding and decoding.
 import { expect, test } from 'vitest';
 import { decodeShareRequest, encodeShareRequest } from '../../../../src/api/share/codec.ts';
 import type { FetchRequest } from '../../../../src/api/share/requests.ts';

@@ -50,7 +50,7 @@ function allowedTo(lines: readonly string[], principal = alice, resource = order
 }
 
 describe('an ACL', () => {
-  it('allows the operation that it names, and the operations that this implies', () => {
+  it('allows its own operation and any implied ones, such as describe for a read ACL', () => {
     expect(allowedTo([])).toEqual([]);
     expect(allowedTo(['allow User:alice read topic orders'])).toEqual(['read', 'describe']);
     expect(allowedTo(['allow User:alice alter-configs topic orders'])).toEqual([
@@ -140,7 +140,7 @@ describe('an authorization failure', () => {
     expect(told).toEqual([['access-refused', alice, details]]);
   });
 
-  it('is left out of the audit log if a user who can write to a topic is denied DescribeConfigs on it', () => {
+  it('of DescribeConfigs on a topic is not audited if the user has write permission on that topic', () => {
     const told: unknown[] = [];
     const audit = { tell: (_: unknown, { name }: { name?: string }) => void told.push(name) };
     const source = entriesOf([acl('allow User:alice write topic orders')]);
@@ -170,7 +170,7 @@ describe('an authorization failure', () => {
     );
   });
 
-  it('that is caused by a deny rule suggests "acl why" instead of a grant, which would not help', () => {
+  it('suggests the "acl why" command if a deny rule caused the failure', () => {
     const rules = authorizer(['deny User:alice read topic orders']);
     expect(messageOf(() => rules.check(alice, 'read', orders))).toMatch(
       /npx flotilla acl why User:alice read topic orders$/,
@@ -263,7 +263,7 @@ describe('random ACLs', () => {
     );
   });
 
-  it('allow an "any-topic" write if and only if Kafka would allow writing to at least one topic', () => {
+  it('pass the check for write access to some topic exactly when Kafka would allow a write to at least one topic', () => {
     fc.assert(
       fc.property(fc.array(anAcl, { maxLength: 6 }), (acls) => {
         const source = entriesOf(acls);

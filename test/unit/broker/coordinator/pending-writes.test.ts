@@ -49,7 +49,7 @@ it('coordinator writes are reported as committed in order, each when its last ba
 it.each([
   ['at the same offset', batchAt(0, TERM + 1)],
   ['at a later offset', batchAt(1)],
-])("a pending coordinator write fails if another leader's batch is committed %s", (_, batch) => {
+])("a coordinator's uncommitted write fails if a batch from another leader is committed %s", (_, batch) => {
   const { writes, committed, failures } = setUp();
   writes.append([batchAt(0)], 'lost');
   writes.applied(batch);

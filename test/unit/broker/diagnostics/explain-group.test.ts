@@ -1,7 +1,7 @@
-// Goal: each reason why a consumer is silent has its own explanation, and no explanation is given
-// that the facts do not support.
-// Method: handwritten facts for each reason. The test checks the kinds of the findings and their
-// key phrases.
+// Goal: the group diagnosis finds the right reason why a group is not consuming, and reports only
+// reasons that its input supports.
+// Method: each test passes in a handwritten group state, and checks the kinds of the findings and
+// their key phrases.
 import { describe, expect, it } from 'vitest';
 import type { BrokerEvent } from '../../../../src/api/views/partition-and-group-history.ts';
 import { explainGroup } from '../../../../src/broker/diagnostics/groups/explain-why-group-is-not-consuming.ts';

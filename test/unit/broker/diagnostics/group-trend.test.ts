@@ -11,13 +11,13 @@ function partitionsWith(...series: number[][]) {
   });
 }
 
-it("if a group's total lag grows, its partitions are reported as falling behind even though each one alone seems to keep up", () => {
+it("partitions whose individual lag seems steady are reported as falling behind if the group's total lag is growing", () => {
   const partitions = partitionsWith([0, 110, 20, 130, 40, 150], [100, 10, 120, 30, 140, 50]);
   expect(partitions.map(({ trend }) => trend)).toEqual(['keeping-up', 'keeping-up']);
   expect(withGroupTrend(partitions).map(({ trend }) => trend)).toEqual(['growing', 'growing']);
 });
 
-it('a partition that keeps up is not reported as falling behind just because the lag of another partition grows', () => {
+it("when one partition's lag grows, another partition with a stable lag is still reported as keeping up", () => {
   const partitions = partitionsWith([100, 200, 300, 400], [0, 9, 0, 9]);
   expect(withGroupTrend(partitions).map(({ trend }) => trend)).toEqual(['growing', 'keeping-up']);
 });

@@ -45,7 +45,7 @@ test('the lag of every group is reported if there are only a few groups', () => 
 });
 
 test.each([12_000, 70_000])(
-  'the lag metrics report at most 10,000 groups and count the omitted ones when there are %d groups',
+  'with %d groups, the lag metrics report 10,000 groups and the number of omitted groups',
   (groups) => {
     const { shown, omitted } = viewOf(groups).read();
     expect(shown).toHaveLength(10_000);

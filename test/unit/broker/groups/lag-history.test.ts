@@ -98,7 +98,7 @@ it('the reported lag reflects an offset that was just committed, without waiting
   });
 });
 
-it('the lag trend of a group is still reported if the log end offset is unknown at some of its commits', () => {
+it("a group's lag trend is reported even if the log end offset was unknown during some offset commits", () => {
   const world = new World();
   for (let at = 0; at < 6; at += 1) {
     world.isEndKnown = at % 2 === 0;

@@ -37,7 +37,7 @@ describe('fetching a committed offset of 0', () => {
     expect(await rig.offset(3)).toBe(3);
   });
 
-  it('fails with COORDINATOR_LOAD_IN_PROGRESS while the partition has no leader', async () => {
+  it('fails with COORDINATOR_LOAD_IN_PROGRESS if the log start offset cannot be looked up because the partition has no leader', async () => {
     const rig = new Rig();
     rig.answer = 'LEADER_NOT_AVAILABLE';
     expect(await rig.offset(0)).toBe('COORDINATOR_LOAD_IN_PROGRESS');
@@ -46,7 +46,7 @@ describe('fetching a committed offset of 0', () => {
     expect(await rig.offset(0)).toBe(5);
   });
 
-  it('stops returning a retriable error and returns 0 after the partition has been leaderless for a minute', async () => {
+  it('returns a retriable error while the partition has no leader, but falls back to offset 0 after a minute', async () => {
     const rig = new Rig();
     rig.answer = 'LEADER_NOT_AVAILABLE';
     const answers = [];
@@ -55,7 +55,7 @@ describe('fetching a committed offset of 0', () => {
     expect(answers.slice(6)).toEqual([0, 0]);
   });
 
-  it('returns COORDINATOR_LOAD_IN_PROGRESS for a leaderless partition if the same fetch last failed an hour ago', async () => {
+  it('fails with a retriable error again if the partition is leaderless an hour after an earlier failure', async () => {
     const rig = new Rig();
     rig.answer = 'LEADER_NOT_AVAILABLE';
     await rig.offset(0);
@@ -63,7 +63,7 @@ describe('fetching a committed offset of 0', () => {
     expect(await rig.offset(0)).toBe('COORDINATOR_LOAD_IN_PROGRESS');
   });
 
-  it('returns 0 immediately if the topic has been deleted', async () => {
+  it('returns the offset unchanged if the topic has been deleted', async () => {
     const rig = new Rig();
     rig.answer = 'UNKNOWN_TOPIC_OR_PARTITION';
     expect(await rig.offset(0)).toBe(0);

@@ -18,7 +18,7 @@ class CountedMap extends Map<string, Uint8Array> {
   }
 }
 
-it('the user store caches its example SCRAM credential until the users change', () => {
+it('the user store caches the SCRAM credential that it uses as a template for unknown users, until a user changes', () => {
   const entries = new CountedMap();
   let image = { entriesVersion: newVersion(), entries: () => entries };
   const users = new MetadataUsers({

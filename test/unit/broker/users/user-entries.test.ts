@@ -61,7 +61,7 @@ describe('users', () => {
     expect(await ask(listUsers, {})).toHaveLength(2);
   });
 
-  it('can be added without changing the secret that generates fake SCRAM salts', async () => {
+  it('share one secret for generating fake SCRAM salts, which does not change when a user is added', async () => {
     await add(credentialOf('ada'));
     const [secret] = entries.get('secret')!.values();
     await add(credentialOf('eve'));

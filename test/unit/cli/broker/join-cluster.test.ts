@@ -69,7 +69,7 @@ it('brokers that join concurrently are each assigned a distinct, permanent node 
   expect(brokers.map((one) => one.nodeId)).toEqual([1, 2, 3, 4]);
 });
 
-it('a joining broker that has never run is reformatted with the next free node id if its id is already taken', async () => {
+it('a new broker whose node id is already taken joins the cluster with the next free id', async () => {
   const taken = await joined('first');
   await formatFor('late', taken);
   expect(await joined('late')).toBe(taken + 1);
@@ -89,7 +89,7 @@ it('joining does not fall back to another node id if a specific id was requested
   await expect(joined('named', taken)).rejects.toThrow(`Node id ${taken} is taken`);
 });
 
-it('running the join command again registers a rack that was stored after the first run', async () => {
+it("rerunning the join command registers the broker's rack if the rack was saved to disk after the first run", async () => {
   const id = await joined('racked');
   mkdirSync(join(root, 'racked', 'brokers'));
   await defaultRack(join(root, 'racked'), 'host-a');

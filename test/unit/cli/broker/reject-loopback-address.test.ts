@@ -1,5 +1,6 @@
-// Goal: a new broker does not advertise a loopback address to brokers on other machines. Method:
-// combinations of its own address and theirs.
+// Goal: a new broker does not advertise a loopback address to brokers on other machines.
+// Method: calls the address check with different addresses for the new broker and the existing
+// brokers.
 import { expect, test } from 'vitest';
 import { refuseLocalAddress } from '../../../../src/cli/broker/reject-loopback-address.ts';
 
@@ -21,7 +22,7 @@ test('a broker does not join a cluster on other machines if its advertised addre
   expect(refusal(undefined, '127.0.0.1')).not.toBe('');
 });
 
-test('a broker may join unless it would advertise a loopback address by default to brokers on other machines', () => {
+test('a broker can join if it advertises a non-loopback address, if its address is set explicitly, or if the cluster uses loopback too', () => {
   expect(refusal(undefined, '10.0.0.4')).toBe('');
   expect(refusal('localhost', 'localhost')).toBe('');
   expect(refusal(undefined, '127.0.0.1', [{ host: '127.0.0.1' }])).toBe('');

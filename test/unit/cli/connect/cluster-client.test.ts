@@ -95,7 +95,7 @@ test.each(['LEADER_NOT_AVAILABLE', 'NOT_CONTROLLER'] as const)(
   },
 );
 
-test('the client stays with a broker after errors unrelated to leadership, or if there is no other broker', async () => {
+test('the client does not switch brokers after NOT_LEADER_OR_FOLLOWER, or when it knows only one broker', async () => {
   const three = rotating(['ws://a', 'ws://b', 'ws://c']);
   const refusal = () => Promise.reject(new BrokerError('NOT_LEADER_OR_FOLLOWER'));
   for (let i = 0; i < 2; i += 1) await expect(three.client.use(refusal)).rejects.toThrow();

@@ -1,4 +1,6 @@
-// Goal: an error is one sentence and a next step, never a stack. Method: each kind of error, exact text.
+// Goal: the CLI prints an error as one sentence, usually followed by a suggested next step. It
+// prints a stack trace only in debug mode.
+// Method: render each kind of error and check the resulting text.
 import { expect, test } from 'vitest';
 import { CliError } from '../../../../src/cli/cli-error.ts';
 import { buildProgram, helpCommandFor } from '../../../../src/cli/command-registry.ts';

@@ -11,7 +11,7 @@ it('the broker address list rotates, so that each call starts with a different b
   expect(await brokers.urls(0)).toEqual(['ws://b', 'ws://c', 'ws://a']);
 });
 
-it('brokers that the client has switched away from are tried last, in the order in which it left them', async () => {
+it('brokers that the client has switched away from are tried last, ending with the most recent one', async () => {
   const brokers = list();
   brokers.left('ws://a', 0);
   brokers.left('ws://b', 1000);
@@ -35,7 +35,7 @@ it('discovered brokers are tried after the configured ones, using the URL scheme
   expect(await brokers.urls(0)).toEqual(['wss://a/kafka', 'ws://b:443']);
 });
 
-it('a broker that the client switched away from is tried last for one minute, and then rejoins the normal rotation', async () => {
+it('after the client switches away from a broker, that broker stays at the end of the address list for one minute', async () => {
   const brokers = list();
   brokers.left('ws://a', 0);
   brokers.left('ws://b', 1000);
@@ -43,7 +43,7 @@ it('a broker that the client switched away from is tried last for one minute, an
   expect(await brokers.urls(61_000)).toEqual(['ws://b', 'ws://c', 'ws://a']);
 });
 
-it('the client does not try its previous broker again once the `brokers` function stops listing it', async () => {
+it('the client does not reconnect to a broker that the configured `brokers` callback no longer returns', async () => {
   const brokers = new BrokerList(async () => ['ws://b'], { isSecure: false });
   brokers.left('ws://a', 0);
   expect(await brokers.urls(1)).toEqual(['ws://b']);

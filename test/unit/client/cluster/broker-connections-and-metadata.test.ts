@@ -1,5 +1,6 @@
-// How a client finds brokers, loses them and fails over. Method: producers in virtual time with two
-// brokers, checking their `status()` and the broker that they connect to.
+// Goal: a client connects to an available broker, and fails over when it loses that connection.
+// Method: runs producers against two brokers in virtual time. The tests check each producer's
+// `status()` and which broker it connects to.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { CreateSocket } from '../../../../src/client/connection/open-connection.ts';
 import type { ClientStatus, Producer } from '../../../../src/client/types.ts';
@@ -170,7 +171,7 @@ describe('connecting', () => {
     await expect(world.sim.run(producer.connect())).rejects.toThrow('9092 is for Kafka clients');
   });
 
-  it('to port 9092 does not add a hint about http.port if the error message already has one', async () => {
+  it('to the Kafka port by mistake fails with an error that does not repeat the hint to use http.port', async () => {
     const createSocket = (): Promise<never> => Promise.reject(new Error('Use http.port.'));
     const config = { brokers: ['b1:9092'], createSocket, retry: { retries: 0 } };
     const connecting = world.sim.run(world.kafka(config).producer().connect());

@@ -43,7 +43,7 @@ it('the client does not consider a broker isolated from the cluster because of u
 const PARTITION = 't/0';
 const OTHER = 't/1';
 
-it("a successful request for one partition does not clear a broker's failure for another partition", () => {
+it('the client still considers its broker isolated after a request succeeds for a partition other than the one that failed', () => {
   const brokerHealth = new BrokerHealth();
   brokerHealth.failed(protocolError('LEADER_NOT_AVAILABLE'), { startedMs: 0, about: PARTITION });
   brokerHealth.succeeded('Produce', OTHER);

@@ -44,7 +44,10 @@ afterEach(() => world.sim.run(cluster.disconnect()));
 
 const pause = (ms: number): Promise<void> => world.sim.run(world.pause(ms), ms + 1000);
 
-/** Sends a request for the partition now, which times out after `ms`. */
+/**
+ * Starts a fake produce request for the partition. The request fails with REQUEST_TIMED_OUT after
+ * `ms`.
+ */
 function timesOut(partition: number, ms: number): Promise<unknown> {
   const timedOut = async (): Promise<never> => {
     await world.pause(ms);

@@ -119,7 +119,7 @@ it('the snappy codec decompresses data in the snappy-java framing, as written by
   expect(Buffer.compare(await decompressBatch(framed, toBytes), plain)).toBe(0);
 });
 
-it('the error for a codec that needs an extra package for compression says which package to install', async () => {
+it("if a codec's optional npm package is missing, the error says which package to install", async () => {
   let tries = 0;
   const missing = new OptionalPackage('lz4-napi', () => {
     tries += 1;

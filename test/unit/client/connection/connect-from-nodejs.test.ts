@@ -285,7 +285,7 @@ describe('a connection', () => {
     expect(result).toMatchObject({ highWatermark: 9, logStartOffset: 0, leaderEpoch: 3 });
   });
 
-  it('reports a BrokerError with its name and message, and any other error on the broker as UNKNOWN_SERVER_ERROR without details', async () => {
+  it('passes a BrokerError on to the caller, but reports any other broker exception as UNKNOWN_SERVER_ERROR without details', async () => {
     const { client } = await open({
       produce: () => Promise.reject(new BrokerError('NOT_ENOUGH_REPLICAS', 'Two are away.')),
       fetch: () => Promise.reject(new Error('secret')),
@@ -400,7 +400,7 @@ describe('connecting', () => {
     await expect(connectAny([])).rejects.toMatchObject({ errorName: 'NETWORK_EXCEPTION' });
   });
 
-  it('can be aborted before the connection opens and before the handshake completes', async () => {
+  it('can be aborted before it starts or during the handshake', async () => {
     const { gateway } = await open({});
     const url = `ws://127.0.0.1:${gateway.address.port}`;
     await expect(connect(url, { signal: AbortSignal.abort() })).rejects.toMatchObject({

@@ -1,5 +1,6 @@
-// A client detects a broker that disappears silently, and never mistakes a live one for dead.
-// Method: a connection on which the test controls the responses, and a manual clock.
+// Goal: a client detects a broker that disappears without closing the connection, and never treats
+// a live broker as dead.
+// Method: the test controls the clock, and the responses on a fake connection.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { BrokerClient } from '../../../../src/client/connection/broker-client.ts';
 import type { BrokerError } from '../../../../src/model/errors.ts';
@@ -131,7 +132,7 @@ describe('a silent broker', () => {
     expect(broker.lastRequest?.hello).toMatchObject({ tellOnTheWay: true });
   });
 
-  it("gets a liveness check, and is not disconnected, when the client's machine wakes from sleep", async () => {
+  it("is probed rather than disconnected when the client's machine wakes from sleep", async () => {
     clock.pass(3_600_000);
     await settle();
     expect(broker.asked).toBe(1);

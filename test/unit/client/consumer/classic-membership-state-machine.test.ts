@@ -189,7 +189,7 @@ describe('a member of a group', () => {
     expect(kinds(rig.step({ kind: 'fenced', generationId: 4, error }))).toEqual(['revoke']);
   });
 
-  it('fails when another member has taken its instance id, instead of taking it back', () => {
+  it('fails permanently when another member fences it by joining with the same instance id', () => {
     const rig = new Rig({ groupInstanceId: 'i' });
     rig.becomeStable();
     const effects = rig.refuse(rig.heartbeat(), 'FENCED_INSTANCE_ID');

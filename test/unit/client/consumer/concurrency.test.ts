@@ -1,5 +1,6 @@
-// `concurrency`: records are processed concurrently, those with the same key stay in order, and no
-// commit passes an unfinished record. Method: complete consumers in virtual time.
+// Tests the consumer's `concurrency` option. Records are processed concurrently, but records with
+// the same key stay in order. The committed offset never moves past an unfinished record. The tests
+// run complete consumers in virtual time.
 import { afterEach, expect, it } from 'vitest';
 import { deferred } from '../../../../src/client/deferred.ts';
 import type { ConsumerRunConfig, EachMessagePayload } from '../../../../src/client/types.ts';
@@ -19,7 +20,10 @@ const sleep = (ms: number): Promise<void> =>
 
 const committed = (): number | undefined => world.broker.committed(GROUP, 't');
 
-/** Handlers that take 100 ms. For the keys in `held`, they block until the promise resolves. */
+/**
+ * Creates an `eachMessage` handler that takes 100 ms per record. If the record's key is in `held`,
+ * the handler waits for that key's promise instead.
+ */
 function slowly(held: Record<string, Promise<void>> = {}) {
   const seen: string[] = [];
   const begun: string[] = [];
@@ -255,7 +259,8 @@ describeInBoth('concurrent record processing', (classicOnly) => {
       { eachMessage, concurrency: 10 },
       { groupId: GROUP, maxBytesPerPartition: 16 * 1024, maxBytes: 16 * 1024 },
     );
-    // Each batch contains one record that stays unfinished.
+    // The handler is stuck on the key `slow`. Every batch has a record with that key, so no batch
+    // can finish.
     for (let i = 0; i < 400; i += 1) world.broker.produceKeys('t', ['slow', 'a']);
     await world.sim.runFor(60_000);
     expect(seen.length).toBeGreaterThan(50);

@@ -79,7 +79,7 @@ describeInBoth('controlling a running consumer', (classicOnly) => {
   });
 
   it.each([[''], [undefined], [5]])(
-    'a consumer rejects a group id that is not a non-empty string, such as %s',
+    'a consumer rejects the invalid group id "%s"',
     async (groupId) => {
       await worldWith(0);
       expect(() => world.consumer({ groupId: groupId as string })).toThrow('non-empty string');

@@ -28,7 +28,7 @@ import { MemoryBroker } from './memory-broker.ts';
 const PORT = 9092;
 export const GROUP = 'g';
 
-/** The protocol of consumers that do not specify one. */
+/** The default group protocol for the consumers in a test. `describeInBoth` sets it. */
 let usualProtocol: ConsumerConfig['groupProtocol'];
 
 /**
@@ -55,7 +55,10 @@ export class ConsumerWorld {
   readonly logs: string[] = [];
   /** The consumers' pending timers. */
   readonly timers = new Set<object>();
-  /** A handler adds to this to simulate blocking the event loop for that many ms. */
+  /**
+   * An offset that is added to the consumers' monotonic clock. A handler increases it to simulate
+   * blocking the event loop.
+   */
   blockedMs = 0;
   private readonly sockets = new Set<Connection>();
   private consumersMade = 0;
@@ -178,7 +181,9 @@ export function textOf({ value }: KafkaMessage): string {
   return String(value);
 }
 
-/** Collects the consumer's events of these types from now on. */
+/**
+ * Returns an array that collects the payloads of the consumer's future events of the given type.
+ */
 export function eventsOf<Type extends keyof ConsumerPayloads>(
   consumer: Consumer,
   type: Type,

@@ -343,7 +343,7 @@ describeInBoth("a consumer's handler", () => {
     expect(seen).toEqual(['0', '1', '1', '2']);
   });
 
-  it('crashes the consumer when the retries are used up, and the consumer restarts', async () => {
+  it('that keeps throwing causes the consumer to crash and restart once the retries are exhausted', async () => {
     await worldWith(2);
     let calls = 0;
     const consumer = await world.running({

@@ -18,8 +18,9 @@ function read(records: FinishedRecords, count: number, { from = START, epoch = 7
 
 it('a consumer that resumes from a commit skips the records that the commit metadata lists as finished, and processes all others', () => {
   const finished = fc.array(fc.boolean(), { minLength: 1, maxLength: 60 });
-  // Each consumer reads a random number of records. So it might stop before it reaches the last
-  // finished record that the commit metadata lists.
+  // Up to four consumers run in turn, each resuming from the previous one's commit. Each reads a
+  // random number of records, so it might stop before it reaches all the records that the commit
+  // lists as finished.
   const readers = fc.array(fc.tuple(finished, fc.nat(80)), { minLength: 1, maxLength: 4 });
   fc.assert(
     fc.property(readers, (lives) => {
@@ -45,7 +46,7 @@ it('a consumer that resumes from a commit skips the records that the commit meta
   );
 });
 
-it('records marked as finished in the commit metadata are redelivered if the consumer starts at another offset or the records have a newer leader epoch', () => {
+it("the commit metadata's list of finished records is ignored if the start offset or the leader epoch has changed", () => {
   const records = new FinishedRecords({ offset: START });
   read(records, 3);
   records.finish(101);

@@ -161,7 +161,7 @@ describe("a consumer's fetcher for one partition", () => {
     expect(offsets).toEqual(range(0, 40));
   });
 
-  it('counts its buffered batches against the flow-control limit of a new connection, so reconnecting does not overfill the buffer', async () => {
+  it('does not overfill its buffer when it reconnects repeatedly', async () => {
     const rig = new Rig();
     for (let i = 0; i < 40; i += 1) rig.partition.append(1);
     const largest = Math.max(...rig.partition.batches.map((batch) => batch.length));
@@ -205,8 +205,9 @@ describe("a consumer's fetcher for one partition", () => {
     other.epoch = 1;
     rig.link.last.truncate(8, [other.append(3)]);
     await settle();
-    // The log was truncated at offset 8 while the application was processing the fetched records.
-    // The application then fails at offset 1, and puts the unprocessed records back.
+    // The application is still processing the records that it took before the log was truncated at
+    // offset 8. Simulate a failure at offset 1, which returns the unprocessed records to the
+    // fetcher.
     rig.partition.batches.splice(0, 2, other.batches[0]!, other.batches[1]!);
     rig.partition.end = 11;
     rig.feed.putBack(taken, 1);
@@ -280,7 +281,7 @@ describe("a consumer's fetcher for one partition", () => {
     expect(rig.read()).toEqual([0, 1, 2, 3]);
   });
 
-  it('resumes fetching after a reconnect, even if its buffer is full of records that the broker has since truncated', async () => {
+  it('resumes fetching after a reconnect when its buffer is full and the log has been truncated', async () => {
     const rig = new Rig();
     for (let i = 0; i < 40; i += 1) rig.partition.append(1);
     await rig.attach();

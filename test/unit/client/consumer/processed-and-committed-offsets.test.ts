@@ -21,7 +21,7 @@ test.each([
   [10, 11, true],
   [10, 9, undefined],
 ])(
-  'an offset commit sets the onlyForward flag unless it lowers the committed offset (from %s to %d, onlyForward: %s)',
+  "when the committed offset goes from %s to %d, the commit's onlyForward flag is %s",
   (committed, offset, onlyForward) => {
     expect(committedAt(committed).commitAt(offset)).toEqual([
       { ...TP, offset, metadata: '', onlyForward },

@@ -45,7 +45,8 @@ describe.each(['classic', 'consumer'] as const)(
           if (isCalm || !chance(10)) return;
           throw new BrokerError(FAILURES[random.integer(0, FAILURES.length - 1)]!);
         };
-        // The request succeeds, but its response is lost.
+        // Simulate lost responses: 5% of the group requests are executed, but then fail with a
+        // network error or a timeout.
         const group = broker.api.group.bind(broker.api);
         broker.api.group = async (request, options) => {
           const answer = await group(request, options);

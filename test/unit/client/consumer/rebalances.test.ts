@@ -249,7 +249,7 @@ describeInBoth('a consumer', (classicOnly) => {
     expect(seen.at(-1)).toBe('t/0:2');
   });
 
-  it('waits for a stop() in progress to finish if run() is called during it, and then consumes again', async () => {
+  it('resumes consuming if run() is called while stop() is still in progress', async () => {
     await worldWith(2);
     const seen: string[] = [];
     const consumer = await world.running({ eachMessage: collecting(seen) });

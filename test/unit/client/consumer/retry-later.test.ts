@@ -190,7 +190,7 @@ describeInBoth('a record whose handler fails', () => {
     expect(sizes).toEqual([2_000_000, 2_000_000, 2_000_000, 2_000_000]);
   });
 
-  it('and cannot be written to the retry topic stays uncommitted, and blocks only records with the same key', async () => {
+  it('stays uncommitted and blocks later records with its key while the retry topic rejects writes', async () => {
     await worldWith(['a', 'b', 'a']);
     const { api } = world.broker;
     const produce = api.produce.bind(api);
@@ -280,7 +280,7 @@ describeInBoth('a record whose handler fails', () => {
     expect(topics).toEqual(['t', 't']);
   });
 
-  it('is retried without waiting for an earlier failed record whose partition is paused', async () => {
+  it('is retried even while the retry of an earlier record is blocked by a paused partition', async () => {
     await worldWith([]);
     world.broker.addTopic('t', 2);
     const seen: string[] = [];

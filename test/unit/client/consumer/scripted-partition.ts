@@ -70,7 +70,10 @@ export class ScriptedLink implements FeedLink {
   readonly subscriptions: ScriptedSubscription[] = [];
   /** While set, new subscriptions are rejected with this error. */
   refusal: ErrorName | undefined;
-  /** New subscriptions start at this offset, because the log was truncated there. */
+  /**
+   * Set this to simulate a log that was truncated at this offset. New subscriptions then start
+   * there.
+   */
   cutAt: number | undefined;
   private readonly partition: ScriptedPartition;
   private isDead = false;

@@ -86,7 +86,7 @@ describeInBoth("a consumer's stream()", (classicOnly) => {
     expect(await world.sim.run(next)).toEqual({ done: true, value: undefined });
   });
 
-  it('ends if the application commits and disconnects the consumer inside the loop that iterates over the batches', async () => {
+  it('ends if the body of the `for await` loop commits its batch and then disconnects the consumer', async () => {
     const consumer = await subscribed(1);
     const loop = (async () => {
       for await (const batch of consumer.stream()) {

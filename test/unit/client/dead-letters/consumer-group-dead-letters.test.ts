@@ -99,7 +99,7 @@ test('many large dead-letter records can be retried in one call', async () => {
   await retryParked(broker, [...records, longest], 'orders');
 });
 
-test('a forged dead letter is not listed if its key contradicts its headers, and cannot be retried into an ordinary topic', async () => {
+test('a forged dead letter cannot be used to write a record to a topic that is not a retry topic', async () => {
   const place = { topic: 'orders', partition: '0', offset: '99', timestamp: '1' };
   const told = { ...place, 'retry-in': 'orders' };
   const headers = Object.fromEntries(

@@ -147,7 +147,7 @@ test('the socket fails when no URL responds, and reports the error for each URL'
   ]);
 });
 
-test('the socket tries the next URL when one does not respond, keeps the first connection that opens, and tries that URL first next time', () => {
+test('if the first URL does not respond, the socket connects to the next one and prefers it for later connections', () => {
   const factory = socketFactory(['ws://one:1', 'ws://two:2'], { WebSocket: PlayedSocket });
   const { events } = connect('', '', factory);
   vi.advanceTimersByTime(249);

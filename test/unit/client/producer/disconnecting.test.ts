@@ -45,7 +45,7 @@ describe('disconnect()', () => {
     await world.sim.run(Promise.all([first, sent]));
   });
 
-  it('does not prevent a producer from sending if connect() is called before the disconnect has finished', async () => {
+  it('followed immediately by connect() leaves the producer able to send', async () => {
     const producer = await world.producer();
     await world.sim.run(send(producer, 'first'));
     const disconnecting = producer.disconnect();
@@ -54,7 +54,7 @@ describe('disconnect()', () => {
     expect(world.log().values).toEqual(['first', 'x']);
   });
 
-  it('on an admin client promptly fails a request that is waiting to retry', async () => {
+  it("makes an admin client's request fail promptly if the request is waiting to retry", async () => {
     const retry = { initialRetryTime: 20_000, maxRetryTime: 30_000 };
     const admin = world.kafka({ retry }).admin();
     await world.sim.run(admin.connect());

@@ -1,4 +1,5 @@
-// Sends fail promptly, with an accurate error, and without losing or duplicating a record.
+// Goal: when a send fails, the producer reports the right error promptly, and does not lose or
+// duplicate records.
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { message, ProducerWorld, send } from './producer-world.ts';
 

@@ -1,5 +1,5 @@
-// The producer in virtual time. Method: check the final contents of the brokers' logs, and the
-// result of each `send`.
+// Tests the producer in a simulation with a virtual clock. The tests check the result of each
+// `send` and the final contents of the brokers' logs.
 import { runInNewContext } from 'node:vm';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Partitioners } from '../../../../src/client/index.ts';
@@ -264,7 +264,7 @@ describe('a produce failure', () => {
     expect(sent).toEqual([{ topicName: 't', partition: 0, errorCode: 0 }]);
   });
 
-  it('that is not retriable fails only the affected send, and the producer resends the later batches with a new epoch', async () => {
+  it('that is not retriable fails only one send, and later batches are resent with a new producer epoch', async () => {
     const producer = await world.producer({ batchBytes: 60 });
     await world.sim.run(send(producer, 'first'));
     world.latencyMs = 20;
@@ -341,7 +341,7 @@ describe('a produce failure', () => {
     expect(world.requests).toHaveLength(3);
   });
 
-  it('that lasts a minute delays the send by less than two more seconds', async () => {
+  it('that persists for a minute is retried, and the send succeeds within two seconds after the failure ends', async () => {
     const producer = await world.producer();
     let isOut = true;
     world.fault = () => (isOut ? { before: 'LEADER_NOT_AVAILABLE' } : undefined);
@@ -380,7 +380,7 @@ describe('a produce failure', () => {
 });
 
 describe('the send buffer', () => {
-  it('makes sends wait while it is full, accepts them in call order, and resolves the `ready` promise when there is space', async () => {
+  it('makes sends wait while it is full, and then accepts them in call order', async () => {
     const producer = await world.producer({ bufferBytesMax: 500 });
     await world.sim.run(send(producer, 'first'));
     const sends = upTo(10).map((n) => send(producer, n.padEnd(200)));

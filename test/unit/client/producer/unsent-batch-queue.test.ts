@@ -1,5 +1,5 @@
-// Goal: the producer sends large batches without waiting for earlier responses. When records arrive
-// slowly, it still collects several of them into one batch.
+// Tests how the producer groups records into batches. A large batch is sent immediately. A small
+// batch waits for the response to the previous batch, so that it can collect more records.
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { BatchQueue } from '../../../../src/client/producer/unsent-batch-queue.ts';
 import { Delivery } from '../../../../src/client/producer/pending-send.ts';
@@ -92,7 +92,7 @@ test('the initial buffer of a new batch is sized from the previous batch', () =>
   expect(take.mock.calls[0]![0]).toBeLessThan(4 * KIB);
 });
 
-test('one small batch, sent while nothing is in flight, does not shrink the buffer that is allocated for the next batch', () => {
+test('the next batch still gets a large buffer after an idle producer sends one small batch', () => {
   let inFlight = 3;
   const { queue, add } = makeQueue(() => inFlight);
   add(200);

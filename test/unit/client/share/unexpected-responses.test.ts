@@ -64,7 +64,7 @@ beforeEach(async () => {
   Object.assign(world.broker.api, { share });
 });
 
-it('a share consumer handles only the records that it acquired, and acknowledges acquired offsets without a record as gaps', async () => {
+it('a share consumer acknowledges an acquired offset as a gap if the fetch response has no record at that offset', async () => {
   acquire(6, 9);
   const worker = await running(() => undefined);
   await world.until(() => stored.length === 4);
@@ -115,7 +115,7 @@ it('a share consumer does not start a second handler when a new leader redeliver
   expect([handled, stored]).toEqual([1, ['0 accept']]);
 });
 
-it("a share consumer that received a record in two fetches sends the second fetch's number in its retry request", async () => {
+it('a share consumer that acquired the same record in two fetches refers to the second fetch when it requests a retry', async () => {
   acquire(0, 0);
   acquire(0, 0, batchOf(1), 2);
   const named: (number | undefined)[] = [];
@@ -148,13 +148,13 @@ it('a share consumer can release unprocessed records even while its other acknow
   await running(({ offset }) => Number(offset) >= 4 && new Promise(() => undefined));
   await world.sim.runFor(200);
   expect(stored).toEqual(['14 release', '15 release']);
-  // Check that the release is never sent again. By then the worker might have reacquired the
-  // records, and a second release would give them up by mistake.
+  // Check that the release is sent only once. A repeated release could arrive after the consumer
+  // has acquired the same records again, and would then release them by mistake.
   await world.sim.runFor(20_000);
   expect(unstarted).toHaveLength(1);
 });
 
-it('if a handler blocks the event loop for seconds, a share consumer acknowledges the handled record and releases its prefetched records unprocessed', async () => {
+it('after a handler blocks the event loop for seconds, the share consumer releases its prefetched records without processing them', async () => {
   acquire(0, 2);
   await running(() => (world.blockedMs += 6000));
   await world.until(() => stored.length === 3);

@@ -1,5 +1,5 @@
-// Goal: `kafka.table()` has the latest value of each key, whatever happened before, and stays up to
-// date. Method: complete brokers in virtual time.
+// Goal: `kafka.table()` loads the latest value of each key, and then stays up to date.
+// Method: runs the client against simulated brokers in virtual time.
 import { expect, it, vi } from 'vitest';
 import type { Producer } from '../../../../src/client/types.ts';
 import { simulate } from '../../../../src/testing/index.ts';
@@ -122,7 +122,7 @@ it('a key-value table keeps separate entries for different binary keys, even if 
   });
 });
 
-it('both `ready` and changes() of a key-value table reject if its topic does not exist', async () => {
+it('if the topic of a key-value table does not exist, its `ready` promise and its changes() iterator both reject', async () => {
   await simulate({ brokers: 1 }, async (cluster) => {
     const settings = cluster.kafka().table('settings');
     await expect(settings.ready).rejects.toMatchObject({ type: 'UNKNOWN_TOPIC_OR_PARTITION' });

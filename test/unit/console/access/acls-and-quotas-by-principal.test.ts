@@ -64,7 +64,7 @@ it('the console converts the fields of the quota form into a client quota', () =
   expect(() => limitsFrom(textOf(typed), undefined)).toThrow('Enter a user, a client id');
 });
 
-it('the form for creating a topic builds its request from the text in its fields', () => {
+it('the form for creating a topic parses its text fields into a name, a partition count and configs', () => {
   const typed = {
     name: ' a ',
     partitionCount: '3',

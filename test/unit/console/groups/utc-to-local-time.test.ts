@@ -4,7 +4,7 @@ import { withLocalTimes } from '../../../../src/console/groups/utc-to-local-time
 const NOW = Date.parse('2026-01-31T00:10:00Z');
 const time = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
 
-it('converts the times in a sentence to local time, and leaves the rest unchanged', () => {
+it('withLocalTimes replaces the UTC times in a message with local times, and leaves the other text unchanged', () => {
   const before = time.format(Date.parse('2026-01-30T23:59:58Z'));
   const after = time.format(Date.parse('2026-01-31T00:10:04Z'));
   expect(

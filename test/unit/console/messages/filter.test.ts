@@ -159,7 +159,7 @@ describe('a filter', () => {
     `);
   });
 
-  it('can be parsed from random text without any error other than FilterError, and treats quoted text literally', () => {
+  it('with random text either parses or throws a FilterError, and is taken literally when quoted', () => {
     const piece = fc.constantFrom(
       ...['key', 'value', '.', ':', '=', '!=', '<', ' ', '"', "'", '\\', '-', 'OR', '4', 'offset'],
     );

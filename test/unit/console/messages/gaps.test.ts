@@ -54,7 +54,7 @@ it.each<[Direction, number, number]>([
   ['older', END, END],
   ['older', END, 300_000_000],
 ])(
-  'the console needs only a few requests to read records across long offset gaps (direction: %s, case %#)',
+  'the console reads records that are up to a billion offsets apart with a bounded number of fetches (direction: %s, case %#)',
   async (direction, at, skippedMax) => {
     const log = sparseLog(skippedMax);
     const cursor = new PartitionCursor({

@@ -28,7 +28,10 @@ const search = (text: string, partitions = [0]) => ({
   matches: matcherOf(parseFilter(text, 0)),
 });
 
-/** The first call of the method waits for `before`, and fails if that rejects. */
+/**
+ * Creates a `Feed` whose first call to `method` is delayed until the promise from `before()`
+ * resolves. If that promise rejects, the call fails.
+ */
 function feedWith(method: 'fetch' | 'listOffsets', before: () => Promise<void>): Feed {
   let calls = 0;
   const delay = async (name: string): Promise<void> => {

@@ -23,8 +23,8 @@ function textsOf(lines: ShownLines): string[] {
 }
 
 /**
- * Generates random strings, and skips those in which the viewer would highlight an invisible
- * character in a separate span.
+ * Generates random strings, except those that the message viewer would split up to highlight an
+ * invisible character.
  */
 const seen = fc
   .string({ unit: 'grapheme' })
@@ -82,7 +82,7 @@ describe('a JSON value in the message viewer', () => {
     ]);
   });
 
-  it('is highlighted, including strings that wrap', () => {
+  it('keeps its syntax highlighting when a long string wraps onto several lines', () => {
     const lines = jsonLines(`{"a":"${'x\\"'.repeat(20)}","b":[1,true]}`, 30)!;
     const kinds = Array.from({ length: lines.count }, (_, i) =>
       lines

@@ -36,7 +36,7 @@ describe('the horizontal axis of a diagram that draws each log entry separately'
     expect(axis.x(2) - axis.x(1)).toBe(axis.x(1) - axis.x(0));
   });
 
-  it('omits the oldest log entries when the diagram is too narrow to show them all', () => {
+  it('starts at a later entry when the whole log does not fit', () => {
     const axis = axisFor(pictureOf(server(1, shortLog(Array<number>(40).fill(1), 1))), 300);
     expect(axis.first).toBe(26);
     expect(axis.x(40)).toBeLessThanOrEqual(300);

@@ -52,7 +52,7 @@ describe('the playback of a scenario', () => {
 });
 
 describe('the playback of the unscripted Raft playground', () => {
-  it('keeps playing without reaching an end', () => {
+  it('is still running after 100 seconds', () => {
     const playback = open('playground');
     playback.toggle();
     for (let second = 0; second < 100; second += 1) playback.pass(1000);

@@ -37,7 +37,7 @@ describe.each(SCENARIOS.filter(({ chapters }) => chapters.length > 0))(
   (story) => {
     const run = runOf(story.id);
 
-    it('plays through all of its chapters and finishes within the time limit', () => {
+    it('plays all of its chapters in fewer than 1,500 ticks', () => {
       expect(run.chapterStarts).toHaveLength(story.chapters.length);
       expect(run.isFull).toBe(false);
       expect(run.end).toBeLessThan(1500);
@@ -66,7 +66,7 @@ describe.each(SCENARIOS.filter(({ chapters }) => chapters.length > 0))(
 );
 
 describe('the outcome of each Raft teaching scenario', () => {
-  it('in the election scenario is a single leader, with the same committed log on all servers', () => {
+  it('election: one server becomes leader, and all servers have the same committed log', () => {
     const { servers } = lastOf('election');
     expect(servers.filter(({ role }) => role === 'leader')).toHaveLength(1);
     expect(servers.map(termsOf)).toEqual([

@@ -84,7 +84,7 @@ describe('the HTTP streams API', () => {
     expect(await (await fetch(url)).text()).toBe('a');
   });
 
-  it('responds to a duplicate append with the original offset, for a stream with a URL-encoded name', async () => {
+  it('returns the original offset for a duplicate append to a stream whose name is URL-encoded', async () => {
     const url = `${httpUrlOf(cluster)}/streams/runs%2F7`;
     expect((await fetch(url, { method: 'PUT', headers: TEXT })).status).toBe(201);
     const first = await append(url, 'a', producer(0));
@@ -119,7 +119,7 @@ describe('the HTTP streams API', () => {
     expect([names, text]).toEqual([expect.stringMatching(/^(data control )+$/), ' one\ntwo€']);
   });
 
-  it("accepts a read from one past the stream's end offset, and returns the data that is appended next", async () => {
+  it('accepts a read that starts one offset beyond the end of the stream, and later returns newly appended data', async () => {
     const offset = offsetOf(await create('document', 'snapshot'));
     const url = `${streamUrl('document')}?offset=${offset.slice(0, -1)}${Number(offset.at(-1)) + 1}`;
     expect((await fetch(url)).status).toBe(200);
@@ -145,7 +145,7 @@ describe('the HTTP streams API', () => {
     ['GET', 'missing?offset=-1&live=sse', {}, '404 STREAM_NOT_FOUND'],
     ['PATCH', 'first', {}, '405 METHOD_NOT_ALLOWED'],
   ])(
-    'rejects an invalid request with the matching error (%s %s with headers %j gets %s)',
+    'rejects a %s request for %s with headers %j, and responds with %s',
     async (method, name, headers, failure) => {
       expect(await failureOf(fetch(streamUrl(name), { method, headers }))).toBe(failure);
     },

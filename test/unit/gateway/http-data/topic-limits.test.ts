@@ -203,7 +203,7 @@ it('an HTTP read looks up its topic only once, however many partitions the topic
 });
 
 it.each(['GET', 'POST'])(
-  'refreshes stale metadata before it reports a topic as unknown to a %s request',
+  'a %s request for a topic that is missing from stale metadata succeeds after a metadata refresh',
   async (method) => {
     const { broker } = nodeOf(cluster);
     const unknown = new BrokerError('UNKNOWN_TOPIC_OR_PARTITION');
@@ -249,7 +249,7 @@ it('incomplete request bodies may use at most half of the in-flight byte limit, 
   for (let i = 0; i < 3; i += 1) expect((await post(url, 'x'.repeat(1000))).status).toBe(200);
 });
 
-it('counts streaming HTTP reads and WebSockets against the same connection limit', async () => {
+it('a streaming HTTP read counts toward the same connection limit as a WebSocket', async () => {
   await using listener = await startListener(cluster, { limits: { connectionsMax: 1 } });
   const url = `${listener.url}${PATH}?since=now`;
   const reader = await fetch(url);
@@ -288,7 +288,7 @@ it('the HTTP API responds to pipelined requests in order', async () => {
   await eventually(() => expect(client.received()).toMatch(/"offsets".*"value":"tea"/s));
 });
 
-it('does not retry a write whose outcome is unknown, and responds with 504 and written: "maybe"', async () => {
+it('the HTTP API responds with 504, and does not retry, when the outcome of a write is unknown', async () => {
   const { broker } = nodeOf(cluster);
   const errors = ['NOT_LEADER_OR_FOLLOWER', 'NETWORK_EXCEPTION', 'INVALID_RECORD'] as const;
   let attempts = 0;

@@ -60,7 +60,7 @@ it('a POST creates a missing topic, and the topic can be written and read throug
   ]);
 });
 
-it('a POST does not auto-create the topic named "streams", because an ordinary topic with that name would disable the streams feature', async () => {
+it('a POST to the records of a nonexistent topic with the reserved name "streams" returns 404 instead of creating the topic', async () => {
   const request = fetch(recordsUrl('streams'), { method: 'POST', body: 'tea' });
   expect(await failureOf(request)).toBe('404 UNKNOWN_TOPIC_OR_PARTITION');
 });

@@ -19,7 +19,7 @@ describe.each([
   );
 
   it.each(ambiguousErrors)(
-    "tells the client that the outcome is unknown when the broker's internal error is %s",
+    "indicates that the write might have succeeded if the broker's internal error is %s",
     (name) => {
       const { errorCode } = toKafkaError(new BrokerError(name));
       expect(ERRORS[errorNameOf(errorCode)].written).toBe('maybe');

@@ -19,7 +19,10 @@ const ALL = 50_000;
 const WANTED = 20_000;
 const LINGER_MS = 1000;
 
-/** Simulates an endless log: returns as much as the budget allows, and at least one batch. */
+/**
+ * A fake read from an endless log. It returns as many batches as the memory limit allows, and
+ * always at least one.
+ */
 async function readMuch({ bytesMax, room }: ReadRequest): Promise<ReadOutcome[]> {
   const batch = batchOf(LEAST / 2);
   const count = Math.max(Math.floor(room!.take(bytesMax) / batch.length), 1);
@@ -61,7 +64,7 @@ describe('many clients that fetch and do not read', () => {
     expect(memory.usedBytes).toBe(unread);
   });
 
-  it('stop holding response memory once they read again, or shortly after they disconnect', async () => {
+  it('release the memory of their responses when they resume reading, or shortly after they disconnect', async () => {
     const [first, ...others] = clients;
     const before = memory.usedBytes;
     const own = first!.connection.bufferedBytes;

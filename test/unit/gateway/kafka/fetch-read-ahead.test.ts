@@ -85,7 +85,7 @@ class World {
 }
 
 describe('a fetch from partitions with different leaders', () => {
-  it('returns the existing records of each partition, and then new ones', async () => {
+  it("returns each partition's existing and newly appended records exactly once", async () => {
     const world = new World(3);
     world.logs[0]!.append(2);
     world.logs[2]!.append();
@@ -106,7 +106,7 @@ describe('a fetch from partitions with different leaders', () => {
     expect(seen.map((offsets) => [...offsets])).toEqual([[0, 1, 2], [0, 1, 2], [0]]);
   });
 
-  it('reports the log end to a caught-up consumer without waiting for a long poll', async () => {
+  it('returns the high watermarks and no records to a caught-up consumer when the maximum wait time expires', async () => {
     const world = new World(2);
     world.logs[0]!.append(3);
     world.offsets[0] = 3;
@@ -229,7 +229,7 @@ describe('a consumer', () => {
     expect(world.take(await world.read())).toEqual([[0], []]);
   });
 
-  it('that stops fetching leaves no read-ahead timer running on the broker', async () => {
+  it('leaves no read-ahead timer running on the broker after it stops fetching', async () => {
     const world = new World(1);
     world.logs[0]!.append();
     await world.read();
@@ -280,7 +280,7 @@ describe('when the response memory is exhausted', () => {
     expect(first).toContain(0);
   });
 
-  it('prefetched records are evicted every time memory is needed, not only the first time', async () => {
+  it('newly prefetched records can be evicted again after an earlier eviction', async () => {
     const world = new World(2, 8 * BATCH_BYTES);
     world.logs[0]!.appendCopies(3, BATCH_BYTES);
     const room = { take: () => 1, keep: () => undefined };
@@ -388,7 +388,7 @@ describe('when the response memory is exhausted', () => {
 });
 
 describe('a fetch whose leader fails', () => {
-  it('does not report an outdated high watermark, and resumes when the leader recovers', async () => {
+  it('reports that the leader is unavailable, and returns new records once the leader recovers', async () => {
     const world = new World(1);
     const log = world.logs[0]!;
     const readAndWait = async () => {
@@ -414,7 +414,7 @@ it.each([
   [true, POLL_MS],
   [false, WAIT_MS],
 ])(
-  'when readUncommitted is %s, an empty fetch results in a long poll of %d ms on the partition leader',
+  'when readUncommitted is %s and there are no records, the gateway long-polls the partition leader for up to %d ms',
   async (readUncommitted, waitMsMax) => {
     const { reads, logs, leaving } = new World(1);
     const partitions = [{ topic: 'demo', partition: 0, offset: 0, readUncommitted, bytesMax: 1e6 }];

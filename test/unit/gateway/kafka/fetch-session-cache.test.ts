@@ -1,6 +1,8 @@
-// Goal: a fetch session ends when its client violates the protocol or its slot is needed, and leaks
-// nothing. Method: Kafka sessions over an empty log. test/sim/fetch-sessions checks the data that
-// clients receive.
+// Goal: a fetch session is closed when its client violates the protocol, or evicted when the cache
+// is full. A closed session leaks nothing.
+// Method: send Fetch requests for an initially empty log.
+//
+// The records that clients receive are checked in test/sim/fetch-sessions.test.ts.
 import { beforeEach, describe, expect, it } from 'vitest';
 import {
   readPartitions,
@@ -166,7 +168,7 @@ describe('when the session cache is full', () => {
     expect(error).toBe(ERRORS.FETCH_SESSION_ID_NOT_FOUND.code);
   });
 
-  it('a session is rejected or closed if it would exceed the limit on the total number of cached partitions', async () => {
+  it("a session is rejected or closed if its partitions would exceed the cache's total partition limit", async () => {
     const [client, id] = await open(3);
     expect((await open(PARTITIONS_MAX - 2))[1]).toBe(0);
     const grown = await fetch(client, { id, epoch: 1, partitions: PARTITIONS_MAX + 1 });

@@ -52,7 +52,7 @@ test('sent frames get their size prefix and are split into messages within the s
   expect(Buffer.concat(sent).equals(framed(Buffer.concat(chunks)))).toBe(true);
 });
 
-test('sending a frame as several WebSocket messages reports backpressure even if only a message in the middle hit backpressure', () => {
+test('sending a frame as three WebSocket messages reports backpressure if only the second message hits it', () => {
   const world = new World();
   const answers = [true, false, true];
   world.connection.send = () => answers.shift()!;

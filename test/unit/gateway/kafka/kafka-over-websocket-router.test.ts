@@ -210,7 +210,7 @@ test('a client that stops reading is disconnected, and the connection that forwa
   expect(world.far.closes).toHaveLength(1);
 });
 
-test('a client that is relayed to another broker is disconnected if it almost stops reading, but not if it merely reads slowly', async () => {
+test('a client that is relayed to another broker is disconnected only if its read rate falls below a minimum', async () => {
   const world = new World();
   const { connection } = await world.passedOn();
   connection.hasRoom = false;
@@ -240,14 +240,14 @@ test("a client relayed to another broker receives that broker's close code and r
   });
 });
 
-test("a client's tunnel is closed when the client disconnects", async () => {
+test('the connection that relays a client to another broker is closed when the client disconnects', async () => {
   const world = new World();
   const { connection } = await world.passedOn();
   connection.close('gone');
   expect(world.far.closes).toEqual([{ code: undefined, reason: 'gone' }]);
 });
 
-test("a broker that relays a client's connection asks the target broker to finish the requests in flight when the relaying broker shuts down", async () => {
+test("when a broker that relays a client's connection shuts down, it asks the target broker to drain that connection", async () => {
   const world = new World();
   const { connection, client } = await world.passedOn();
   client.drain();
@@ -257,7 +257,7 @@ test("a broker that relays a client's connection asks the target broker to finis
   expect(connection.closes[0]).toEqual({ code: 1001, reason: 'the broker is stopping' });
 });
 
-test('a client that asks for an unreachable broker stays on the broker it connected to, and is disconnected once the requested broker is back', async () => {
+test('if the broker that a client requests is unreachable, the local broker serves the client until the requested broker is reachable again', async () => {
   const world = new World();
   const { connection } = world.accept(3);
   connection.deliver(framed('ApiVersions'));
@@ -270,7 +270,7 @@ test('a client that asks for an unreachable broker stays on the broker it connec
   expect(connection.closes).toEqual([{ code: 1001, reason: 'broker 3 can be reached again' }]);
 });
 
-test('the broker stops polling for an unreachable broker once the client that asked for that broker is disconnected', () => {
+test('disconnecting a client whose target broker is unreachable leaves no timer running', () => {
   const world = new World();
   const { connection } = world.accept(3);
   connection.deliver(Buffer.concat([frameHeader(1), Buffer.of(0)]));
@@ -285,7 +285,7 @@ test('a client that asks for a broker id that is not in the cluster is disconnec
   ]);
 });
 
-test('a broker serves a Kafka client whose connection is proxied by another broker', async () => {
+test('a broker responds to a Kafka request that another broker proxied to it', async () => {
   const world = new World();
   const quiet = { opened: () => undefined, draining: () => undefined, ended: () => undefined };
   const tunnel = new Tunnel({ host: '198.51.100.7', port: 5 }, quiet);

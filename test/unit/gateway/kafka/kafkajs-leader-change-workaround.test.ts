@@ -41,7 +41,7 @@ function leaderOf(cluster: ClusterDescription, asked: Asked = {}): number | unde
 describe('the single broker that is reported to kafkajs as the leader of all partitions', () => {
   const clientIds = Array.from({ length: 300 }, (_, at) => `client ${at}`);
 
-  it('varies with the client id, so clients are spread across the brokers', () => {
+  it('is chosen by client id, so that clients are spread across the brokers', () => {
     const counts = new Map<number | undefined, number>();
     for (const clientId of clientIds) {
       const leader = leaderOf(clusterOf(3), { clientId });

@@ -1,5 +1,7 @@
-// Goal: for a topic that this broker does not know yet, no offset is falsely reported as committed
-// or as absent. Method: a session, and a broker whose metadata arrives when the test chooses.
+// Goal: OffsetCommit and OffsetFetch never return a wrong result for a topic id that this broker
+// does not know yet.
+// Method: a Kafka session runs against a fake broker, and the test decides when that broker learns
+// of the topic.
 import { describe, expect, it } from 'vitest';
 import type { TopicDescription } from '../../../../src/api/broker-api.ts';
 import type { OwnReplicas } from '../../../../src/broker/non-forwarding-broker-api.ts';
@@ -29,8 +31,9 @@ async function answerOf<Name extends ApiName>(
 
 describe('a topic id that becomes known while the coordinator handles the request', () => {
   /**
-   * Creates a broker that learns the topic's name only when its coordinator receives a request.
-   * `asked` collects the offsets or partitions in each such request.
+   * Creates a broker that does not know the topic id at first. The id becomes known as soon as a
+   * request reaches the group coordinator. `asked` records the offsets or partitions that the
+   * coordinator received.
    */
   function learning(): { world: SessionWorld; asked: unknown[] } {
     let isKnown = false;
@@ -58,7 +61,7 @@ describe('a topic id that becomes known while the coordinator handles the reques
     expect(topics[0]!.partitions[0]!.errorCode).toBe(ERRORS.UNKNOWN_TOPIC_ID.code);
   });
 
-  it('is reported as UNKNOWN_TOPIC_ID in the OffsetFetch response, not as a topic without a committed offset', async () => {
+  it('is still reported as UNKNOWN_TOPIC_ID in the OffsetFetch response', async () => {
     const { world, asked } = learning();
     const topics = [{ topicId: TOPIC_ID, partitionIndexes: [0] }];
     const { groups } = await answerOf(world, 'OffsetFetch', { groups: [{ groupId: 'g', topics }] });
@@ -67,7 +70,7 @@ describe('a topic id that becomes known while the coordinator handles the reques
   });
 });
 
-describe('an OffsetFetch for a topic id that the broker does not know until its metadata catches up', () => {
+describe("an OffsetFetch for a topic id that is not in the broker's metadata yet", () => {
   const answerTo = async (metadataCaughtUp: (learn: () => void) => Promise<void>) => {
     let isKnown = false;
     const learn = (): void => void (isKnown = true);
@@ -88,7 +91,7 @@ describe('an OffsetFetch for a topic id that the broker does not know until its 
     expect(topics[0]!.partitions).toMatchObject([{ errorCode: 0, committedOffset: 7 }]);
   });
 
-  it('gets a retriable error if the broker fails to update its metadata', async () => {
+  it('gets a retriable error if the broker fails to catch up with the metadata log', async () => {
     const { errorCode } = await answerTo(() =>
       Promise.reject(new BrokerError('LEADER_NOT_AVAILABLE')),
     );
@@ -139,7 +142,7 @@ describe('an OffsetFetch request for all topics of a group', () => {
   });
 
   it.each([GONE, unknown('LEADER_NOT_AVAILABLE')])(
-    "succeeds if the topic lookup first fails with $error.name and then works once the broker's metadata has caught up",
+    "succeeds if a topic lookup fails with $error.name only until the broker's metadata has caught up",
     async (before) => {
       expect(await fetched(before, KNOWN)).toEqual(WITH_OFFSETS);
     },

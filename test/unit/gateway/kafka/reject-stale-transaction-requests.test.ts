@@ -29,7 +29,8 @@ test('an EndTxn request on an older connection is stale once the producer has se
   older.added(PRODUCER, 1);
   expect([older.isLateEnd(PRODUCER), newer.isLateEnd(PRODUCER)]).toEqual([false, false]);
   newer.added(PRODUCER, 2);
-  // A delayed request on the older connection does not make it current again.
+  // Suppose that a delayed AddPartitionsToTxn now arrives on the older connection. An EndTxn on
+  // that connection must still count as stale.
   older.added(PRODUCER, 2);
   expect([older.isLateEnd(PRODUCER), newer.isLateEnd(PRODUCER)]).toEqual([true, false]);
   expect(OTHERS.map((other) => older.isLateEnd(other))).toEqual([false, false]);
@@ -43,7 +44,7 @@ test("a producer's write on an older connection is treated as stale after that p
   expect(OTHERS.map((other) => older.isLateWrite(other))).toEqual([false, false]);
 });
 
-test("a producer's requests are not treated as stale just because it uses one connection for writes and another for the coordinator", () => {
+test('a producer can use one connection for writes and another for the coordinator without its requests being treated as stale', () => {
   const { open } = listener();
   const [first, second, third] = [open(), open(), open()];
   second.added(PRODUCER, 1);
@@ -52,7 +53,7 @@ test("a producer's requests are not treated as stale just because it uses one co
   expect(second.isLateEnd(PRODUCER)).toBe(false);
 });
 
-test("a connection remembers the transaction number from each producer's latest AddPartitionsToTxn until forget() is called", () => {
+test('a connection remembers which transaction a producer last added partitions to, until forget() is called', () => {
   const { open } = listener();
   const [connection, other] = [open(), open()];
   connection.added(PRODUCER, 0);
@@ -105,7 +106,7 @@ describe("the periodic check of whether a connection's transaction coordinator h
     expect(drained).toEqual([]);
   });
 
-  test('cancels its timer when the connection closes', () => {
+  test('stops when the connection closes', () => {
     const { clock, open } = listener();
     const connection = open();
     connection.closeIfCoordinatorMoves(async () => true);

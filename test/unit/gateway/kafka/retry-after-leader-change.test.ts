@@ -182,7 +182,7 @@ describe('idempotent batches whose leader was lost', () => {
     expect(world.log).toEqual([0, 1, 2]);
   });
 
-  it('are rejected as out of order if the producer never resends a missing earlier batch', async () => {
+  it('fail with OUT_OF_ORDER_SEQUENCE_NUMBER on the new leader if an earlier batch is missing', async () => {
     const world = new LostLeader();
     world.isGone = true;
     await expect(world.write(1)).rejects.toMatchObject({
@@ -211,7 +211,7 @@ describe('a write with an unknown outcome', () => {
     expect(await receipt).toBe(RECEIPT);
   });
 
-  it('is left for the client to retry if it has no sequence number', async () => {
+  it('is not retried by the gateway if the batch has no sequence number', async () => {
     const world = new World();
     world.refusals.push('NETWORK_EXCEPTION');
     await expect(world.write(plainBatch('a'))).rejects.toMatchObject({

@@ -184,7 +184,7 @@ describe('a login', () => {
     expect(bare.closeReason).toBe('Nobody may not come in.');
   });
 
-  it('makes the broker close the connection without a response if credentials cannot be checked yet, so that the client retries', async () => {
+  it('that the broker cannot verify yet closes the connection without a response', async () => {
     const world = worldRequiringLogin();
     world.ask('SaslHandshake', 1, { mechanism: 'NAME' });
     world.ask('SaslAuthenticate', 2, { authBytes: utf8('early') });
@@ -227,7 +227,7 @@ describe('a login', () => {
     expect(world.isEnded).toBe(true);
   });
 
-  it('is rejected without closing the connection if the listener does not use authentication', async () => {
+  it('attempt on a listener without authentication gets an error response, and the connection stays open', async () => {
     const world = new SessionWorld(localBroker());
     world.ask('SaslHandshake', 1, { mechanism: 'NAME' });
     await settle();
@@ -318,7 +318,7 @@ describe('after a transactional producer has written on a newer connection', () 
     ['ann', 'closed'],
     ['eve', 'open'],
   ])(
-    'a write on the old connection closes it only if both connections belong to the same user (second user: %s, result: %s)',
+    'the broker closes the old connection on its next write, unless the users differ (new user: %s, old connection: %s)',
     async (user, state) => {
       const lateRequests = new LateRequests();
       const writeOnOlder = await connect('ann', lateRequests);

@@ -66,7 +66,7 @@ test.each([...ASSIGNORS])(
 );
 
 describe('the uniform assignor', () => {
-  test('leaves no partition with a member if another subscriber of that topic has at least two fewer partitions', () => {
+  test('never gives a member a partition that could go to another subscriber with at least two fewer partitions', () => {
     fc.assert(
       fc.property(anyGroups, ({ subscribers, counts }) => {
         const targets = uniform!(subscribers, counts);

@@ -64,7 +64,7 @@ describe('converting a classic group to the KIP-848 consumer protocol', () => {
     ]);
   });
 
-  test('lets a cooperative member keep a partition until it rejoins without that partition', () => {
+  test("does not reassign a cooperative member's partition until that member has given it up and rejoined", () => {
     const { x, a } = classic();
     x.isCooperative = true;
     a.beat();

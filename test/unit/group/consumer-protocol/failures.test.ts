@@ -13,7 +13,7 @@ import {
 } from './rig.ts';
 
 test.each(['(?i)', '\\Q\\E', '*(?i)', '{1}(?s)(?-i)'])(
-  'a subscription regex that repeats a group {1000} times is rejected as too large, even with %s before the quantifier',
+  'a subscription regex is rejected as too large even if %s separates a group from its {1000} quantifier',
   (between) => {
     expect(() => compilePattern(`(?:${'a.'.repeat(10)})${between}{1000}`)).toThrow('is too large');
   },

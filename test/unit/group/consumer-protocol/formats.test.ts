@@ -81,7 +81,7 @@ test('replaying a KIP-848 group record that is truncated or has a newer version 
   expect(image.groupIds.size).toBe(0);
 });
 
-test('a snapshot includes KIP-848 groups, and uses the new format version only while such a group exists', () => {
+test('a group snapshot preserves KIP-848 groups, and goes back to format version 1 after the last such group is deleted', () => {
   const rig = new ModernRig();
   const version = () => flotilla.group.v1.GroupSnapshot.decode(rig.image.snapshot()).version;
   const members = consumers(rig, 2);
@@ -99,7 +99,7 @@ test('a snapshot includes KIP-848 groups, and uses the new format version only w
   expect(version()).toBe(1);
 });
 
-test('KIP-848 requests and responses survive encoding and decoding, and a group listing carries the equivalent classic group state', () => {
+test('KIP-848 requests and responses survive a round trip, and a group list encodes the state under its classic name', () => {
   const rig = new ModernRig();
   const a = consumers(rig, 1)[0]!;
   const owned = a.assignment.map(({ topicId, partitions }) => ({ topicId, partitions }));

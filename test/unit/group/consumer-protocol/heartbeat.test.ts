@@ -97,7 +97,7 @@ describe('lost responses', () => {
     ]);
   });
 
-  test('a heartbeat with the previous member epoch is accepted, even twice, if it lists no partition that another member owns', () => {
+  test("a heartbeat is accepted with the last epoch that the member received, unless it claims another member's partition", () => {
     const rig = new ModernRig();
     const [a, b] = consumers(rig, 2) as [Consumer, Consumer];
     for (const count of [5, 6]) {
@@ -202,7 +202,7 @@ describe('sessions', () => {
     },
   );
 
-  test("a closed connection shortens a member's session timeout only if the member uses Flotilla's client", () => {
+  test("a closed connection shortens a member's session timeout only if its client is known to reconnect immediately", () => {
     const rig = new ModernRig();
     consumers(rig, 2);
     rig.ask({ kind: 'client-gone', groupId: 'g', memberId: 'a', how: 'closed' });
@@ -305,7 +305,7 @@ describe('offsets', () => {
     ]);
   });
 
-  test('fetching offsets requires the current member epoch, or no member id at all', () => {
+  test('an offset fetch that names a member is rejected if the member is unknown or its epoch is stale', () => {
     const rig = new ModernRig();
     consumers(rig, 2);
     const asked = [
@@ -345,7 +345,7 @@ describe('offsets', () => {
 });
 
 describe('topics', () => {
-  test('new partitions are assigned only once they have leaders, and their committed offset starts at 0', () => {
+  test("a new topic's partition is assigned only after it has a leader, and starts with a committed offset of 0", () => {
     const rig = new ModernRig(1);
     const a = consumers(rig, 1, { topics: ['t', 'u'] })[0]!;
     rig.advance(SECOND);
@@ -373,7 +373,7 @@ describe('topics', () => {
     expect([a.owned, a.epoch]).toEqual([['t/0'], 2]);
   });
 
-  test('stay assigned to their members when a new coordinator has stale metadata', () => {
+  test('stay assigned to the same consumers after a failover to a coordinator with stale metadata', () => {
     const rig = new ModernRig();
     const a = consumers(rig, 1)[0]!;
     const topic = rig.cluster.topic('t')!;
@@ -455,7 +455,7 @@ describe('bad input', () => {
     expect(new Consumer(rig, '').beat()).toMatchObject({ memberId: 'id1', memberEpoch: 1 });
   });
 
-  test('a KIP-848 heartbeat fails with UNSUPPORTED_VERSION if the coordinator has no source of topic metadata', () => {
+  test('a KIP-848 heartbeat fails with UNSUPPORTED_VERSION if the coordinator was created without cluster metadata', () => {
     expect(new Consumer(new GroupRig(), 'a').beat()).toBe('UNSUPPORTED_VERSION');
   });
 

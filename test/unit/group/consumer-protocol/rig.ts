@@ -48,7 +48,10 @@ export class TestCluster implements ConsumerGroupContext {
   };
 }
 
-/** A coordinator whose cluster has the topic `t`. */
+/**
+ * A group coordinator for tests of the new consumer protocol (KIP-848). Its cluster starts with one
+ * topic, named `t`.
+ */
 export class ModernRig extends GroupRig {
   readonly cluster: TestCluster;
 
@@ -170,7 +173,9 @@ function writePartitions(writer: ByteWriter, partitions: readonly number[]): Byt
   return writer;
 }
 
-/** Encodes an assignment of partitions of `t`. */
+/**
+ * Encodes a classic-protocol assignment that contains the given partitions of the test topic `t`.
+ */
 export function classicAssignment(
   partitions: readonly number[],
   userData = new Uint8Array(),

@@ -1,6 +1,8 @@
-// Goal: an old copy of a data directory is detected, and the current directory is never mistaken
-// for one. The directory records the versions of itself ("marks") that its broker sends to other
-// brokers. An old copy lacks the newest versions.
+// Goal: a data directory that was restored from an old backup is detected, and an up-to-date
+// directory is never mistaken for such a backup.
+//
+// A broker records version markers ("marks") in its directory and sends them to the other brokers.
+// An old backup can be detected because it lacks the newest marks.
 import { describe, expect, test } from 'vitest';
 import { StartHistory, type SeenStart } from '../../../../src/host/files/broker-start-history.ts';
 import { nodeId, uuid } from '../../../../src/model/branded-id-and-offset-types.ts';
@@ -48,7 +50,7 @@ describe('a data directory', () => {
     expect(told.filter((mark) => !history.knows(mark))).toEqual([]);
   });
 
-  test('that is a copy does not recognize the directory versions that the original recorded after the copy was made', async () => {
+  test('that was copied from another one does not contain the versions that the original recorded later', async () => {
     const disk = await newDisk();
     const history = await open(disk);
     const before = await history.markTime();
@@ -60,7 +62,7 @@ describe('a data directory', () => {
     expect([before, after, next].map((mark) => copy.knows(mark))).toEqual([true, false, false]);
   });
 
-  test('keeps its history of broker starts small, and still recognizes a start that was dropped from that history', async () => {
+  test('limits the size of its broker start history, and still recognizes the first start after 300 restarts', async () => {
     const disk = await newDisk();
     const first = await (await open(disk)).now();
     for (let start = 2; start < 300; start += 1) await (await open(disk)).now();
@@ -69,7 +71,7 @@ describe('a data directory', () => {
     expect(disk.fileAt('/data/starts')!.size).toBeLessThan(12_000);
   });
 
-  test('does not increment its count of broker starts when the update fails on a full disk', async () => {
+  test('counts a broker start only once, even if recording it first fails several times on a full disk', async () => {
     const disk = await newDisk();
     const history = await open(disk);
     disk.isFull = true;

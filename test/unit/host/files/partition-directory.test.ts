@@ -115,7 +115,7 @@ describe('the directory of a partition', () => {
     }
   });
 
-  test('is restored when its topic is reopened, after it was renamed to make room for a newer topic with the same name', async () => {
+  test('that was renamed to make room for a newer topic gets its name back when the original topic is reopened', async () => {
     const disk = await diskWithPartition();
     await preparePartitionDirectory(disk, DIRECTORY, NEW);
     await deletePartitionDirectory(disk, DIRECTORY, NEW);

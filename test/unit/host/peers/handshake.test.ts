@@ -84,8 +84,8 @@ describe('two brokers that know each other', () => {
   });
 });
 
-describe('two brokers that run in the same process', () => {
-  test('complete the handshake even if both were paused for longer than the handshake timeout', async () => {
+describe('two brokers that are suspended and resumed at the same time', () => {
+  test('complete their handshake even if the suspension lasts longer than the handshake timeout', async () => {
     await play({}, async ({ simulation, dialer, listener, clock }) => {
       const dialed = outcomeOf(dialer.dial(2));
       await sleep(clock, 1);
@@ -163,7 +163,7 @@ describe('the handshake between brokers', () => {
     });
   });
 
-  test('still accepts a broker after a one-off query from a different data directory has used the same node id', async () => {
+  test('accepts a broker even if an earlier query-only connection claimed its node id with a different data directory', async () => {
     await play({}, async ({ clock, dialer, listener }) => {
       const wrong = helloOf(1, { formatId: idOf('F', 99) });
       const answer = await askAt({ host: hostOf(2), port: PEER_PORT }, wrong, {
@@ -215,7 +215,7 @@ describe('the hello message of the broker handshake', () => {
     });
   });
 
-  test("is accepted by a peer whose data directory was reformatted, even if the sender still has the peer's old directory on record", async () => {
+  test("is accepted by a reformatted peer, even if the sender still remembers that peer's old data directory", async () => {
     await play({}, async ({ simulation, listener }) => {
       const disk = simulation.disk(hostOf(1));
       const starts = await StartHistory.open(disk, '/data', simulation.random('starts'));

@@ -26,7 +26,7 @@ test("a broker keeps running and reports the problem if a peer's configured addr
   await simulation.run(work());
 });
 
-test("the connection to a peer stays open when a second process with an old copy of that peer's data fails its handshake", async () => {
+test('a broker stays connected to a peer when a second process claims to be that peer and then aborts the handshake', async () => {
   const { simulation, clock } = simulatedWorld();
   const work = async (): Promise<void> => {
     const hosts = [await startHost(simulation, 1), await startHost(simulation, 2)];

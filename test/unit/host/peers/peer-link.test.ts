@@ -1,6 +1,7 @@
-// Goal: items sent in one turn go out together, all queues are bounded, and a lost connection is
-// reestablished. Method: the links of two brokers on a simulated network, with each item encoded as
-// its id so that frames are easy to inspect.
+// Goal: a link between brokers batches the messages that are sent in one event loop turn, keeps its
+// queues bounded, and reconnects after a lost connection.
+// Method: two brokers on a simulated network. Each message is encoded as just its id, so that
+// frames are easy to inspect.
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../../../src/model/branded-id-and-offset-types.ts';
 import type { PeerItem } from '../../../../src/host/wire/inter-broker-message-types.ts';
@@ -47,7 +48,7 @@ async function opened({ clock, link, listener }: Pair): Promise<void> {
 }
 
 describe('messages to another broker', () => {
-  test('sent in one event loop turn go out as one frame, in order, and the next turn gets another frame', async () => {
+  test('are batched in order into one frame per event loop turn', async () => {
     await play(async (pair) => {
       await opened(pair);
       for (const id of [1, 2, 3]) pair.link.send(requestItem(id));
@@ -132,7 +133,7 @@ describe('the send buffer limit of a link between brokers', () => {
     });
   });
 
-  test('allows extra space for responses, because they are never resent, and closes the connection when that space is full too', async () => {
+  test('is higher for responses than for requests, and the connection closes if responses exceed it', async () => {
     await play(async (pair) => {
       await opened(pair);
       const send = (item: (id: number, bytes: number) => PeerItem): number =>
@@ -241,7 +242,7 @@ describe('a lost connection between brokers', () => {
     });
   });
 
-  test('is reported as closed even if a newer connection has replaced it, so that its pending requests fail', async () => {
+  test('is reported as closed when a newer connection replaces it', async () => {
     await play(async (pair) => {
       await opened(pair);
       await pair.dialer.dial(2);

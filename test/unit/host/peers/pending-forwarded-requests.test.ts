@@ -93,7 +93,7 @@ describe('a forwarded request', () => {
     expect(outcome).toBe('REQUEST_TIMED_OUT');
   });
 
-  test('has an unknown outcome when the connection closes, while requests to other brokers are unaffected', async () => {
+  test('fails with NETWORK_EXCEPTION when its connection closes, without affecting requests to other brokers', async () => {
     const { requests, sent, forward, run } = rig();
     const lost = forward(PEER);
     const kept = forward(nodeId(3));

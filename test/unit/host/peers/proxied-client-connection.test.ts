@@ -59,7 +59,7 @@ async function play(script: (sides: Sides) => Promise<void>, near: Partial<Hello
 
 const bytes = (text: string): Uint8Array[] => [new TextEncoder().encode(text)];
 
-test('a tunnel carries bytes both ways, including those sent before it opened, and identifies the client', async () => {
+test('a client connection that one broker relays to another carries bytes in both directions, including bytes sent before it opened', async () => {
   await play(async ({ clock, events, arrived, open }) => {
     const { tunnel, opened } = open();
     expect(tunnel.send(bytes('early'))).toBe(false);
@@ -73,7 +73,7 @@ test('a tunnel carries bytes both ways, including those sent before it opened, a
   });
 });
 
-test('a tunnel passes the close reason and code to the other end', async () => {
+test('closing a client connection that is relayed between brokers passes the close reason and code to the other end', async () => {
   await play(async ({ clock, events, arrived, open }) => {
     const { tunnel, opened } = open();
     await opened;

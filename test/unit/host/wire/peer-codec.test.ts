@@ -164,7 +164,10 @@ const ITEMS: readonly PeerItem[] = [
 ];
 
 const BATCH = batchEntry(START, ['a', 'b']);
-/** The messages sent with every batch, which have a handwritten encoder and decoder. */
+/**
+ * Typical AppendEntries messages. They are sent for every batch, so they have a fast, handwritten
+ * encoder and decoder.
+ */
 const USUAL: readonly PeerItem[] = [
   { ...GROUP, entries: [BATCH, batchEntry(BATCH.end, ['c'])], generation: 3 },
   { ...GROUP, partition: 0, entries: [], generation: 0 },
@@ -184,8 +187,9 @@ const USUAL: readonly PeerItem[] = [
 });
 const ANSWER = ITEMS[3]!;
 /**
- * The end of the compacted offset range in the `WITH_GAP` message below. That message is encoded by
- * the handwritten encoder, but decoded by the generated protobuf code.
+ * The end of the gap in `WITH_GAP` below. A gap is a range of offsets that compaction has removed.
+ * A message with a gap is encoded by the handwritten encoder, but decoded by the generated protobuf
+ * code.
  */
 const GAP_END = position(5_000_000_000, 0);
 const WITH_GAP: PeerItem = {

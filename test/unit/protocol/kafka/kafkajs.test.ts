@@ -66,7 +66,8 @@ describe('kafkajs', () => {
       const read = decodeWholeRequest(buffer.subarray(4));
       expect(read).toMatchObject({ name, version, correlationId: 7, clientId: 'kafkajs' });
       const { body } = read as { body: Value };
-      // kafkajs builds its own batches, with its own timestamps.
+      // Leave the records out of the comparison, because kafkajs builds the batches itself and sets
+      // its own timestamps.
       expect(comparable(without(body, 'records'))).toEqual(
         comparable(without(requestValue(name, version), 'records')),
       );

@@ -1,7 +1,10 @@
-// Goal: no wire layout changes unnoticed. Method: the encoded sample value of every API, version
-// and direction is in test/golden/bytes/kafka/layouts.txt. kafka-clients 4.3.0 read each of these,
-// gave every field the same name and value, and wrote the same bytes. UPDATE_GOLDEN=1 rewrites the
-// file; commit only a difference that you understand.
+// Goal: detect any change to the Kafka wire format.
+// Method: encodes a sample request and response for every API version, and compares the bytes with
+// test/golden/bytes/kafka/layouts.txt.
+//
+// That file was verified with kafka-clients 4.3.0, which decoded each sample to the same field
+// names and values, and encoded it to the same bytes. UPDATE_GOLDEN=1 rewrites the file. Commit a
+// change only if you understand it.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import type { Api } from '../../../../src/protocol/kafka/api-definition.ts';

@@ -16,7 +16,7 @@ import { uuidToText } from '../../../../src/base/kafka-uuid-base64url.ts';
 
 export type Direction = 'request' | 'response';
 
-/** One direction of one version of one API. */
+/** The schema of either the request or the response, for one version of one Kafka API. */
 export interface Layout {
   readonly name: ApiName;
   readonly version: number;
@@ -95,8 +95,9 @@ const SCALARS: Record<ScalarKind, fc.Arbitrary<unknown>> = {
 };
 
 /**
- * A sample with a distinct value in every field and two elements in every list. In the second
- * element of a sparse sample, nullable fields are null and tagged fields are omitted.
+ * Builds a sample message with a distinct value in every field and two elements in every list. If
+ * `form` is 'sparse', the second element of each list has null in its nullable fields and omits its
+ * tagged fields.
  */
 export function sampleValue(
   { fields, version }: Layout,

@@ -172,7 +172,7 @@ describe('extra bytes after the end of a request', () => {
     }
   });
 
-  it('are optional: the request decodes without them, but not if its own last byte is missing too', () => {
+  it('can be cut off without an error, but cutting into the request itself throws MalformedBytes', () => {
     const frame = goldenBytes('kafka/librdkafka-metadata-13-all-topics');
     const [extra, tags] = [3, 1];
     expect(decodeRequest(frame.subarray(0, -extra)).kind).toBe('request');
@@ -206,8 +206,9 @@ describe('the decoder reads requests captured from librdkafka', () => {
       name: 'Metadata',
       version: 13,
       correlationId: 3,
-      // librdkafka intends `allowAutoTopicCreation` to be true. But it encodes the null topic list
-      // as four zero bytes instead of one, so the decoder reads the second zero byte as this field.
+      // librdkafka sends true for `allowAutoTopicCreation`, but it is decoded as false. The reason
+      // is that librdkafka writes four zero bytes for the null topic list instead of one. The
+      // decoder then reads the first extra byte as `allowAutoTopicCreation`.
       body: { topics: null, allowAutoTopicCreation: false },
     });
   });

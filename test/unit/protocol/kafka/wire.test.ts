@@ -81,7 +81,8 @@ describe('unsigned varints', () => {
     expect(() => reader(0xff, 0xff, 0xff, 0xff, 0x10).unsignedVarint()).toThrow('32 bits');
     expect(() => reader(0x80, 0x80, 0x80, 0x80, 0x80, 0x00).unsignedVarint()).toThrow('32 bits');
     expect(() => reader(0x80).unsignedVarint()).toThrow(MalformedBytes);
-    // Kafka accepts padded varints, because its clients reserve space for lengths.
+    // Kafka accepts a varint that uses more bytes than its value needs. Here, 1 is encoded in three
+    // bytes. A client can produce this by reserving space for a length and filling it in later.
     expect(reader(0x81, 0x80, 0x00).unsignedVarint()).toBe(1);
   });
 });

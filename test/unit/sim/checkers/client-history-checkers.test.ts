@@ -126,7 +126,7 @@ describe('HighWatermarkMonotone', () => {
   });
 });
 
-describe('NoServeCorrupt', () => {
+describe('the checker for corrupt batches in fetch responses', () => {
   function batch(): Uint8Array {
     const builder = new BatchBuilder();
     builder.append({
@@ -137,7 +137,7 @@ describe('NoServeCorrupt', () => {
     return builder.finish();
   }
 
-  test('detects a batch with a CRC mismatch, and bytes that are not exactly one complete batch', () => {
+  test('detects a batch that has a CRC mismatch or is truncated', () => {
     const checker = new NoServeCorrupt(tally());
     checker.served('orders/0', [batch(), batch()]);
     const flipped = batch();

@@ -45,7 +45,7 @@ function checkerOn(...disks: readonly (readonly KeyedRecord[])[]): LastValues {
 }
 
 describe('the checker for the last value of each key in a compacted topic', () => {
-  test('fails if only a minority of replicas have an acknowledged record or a newer one with the same key', () => {
+  test('fails if an acknowledged record is missing from most replicas, unless a newer value has replaced it', () => {
     const checker = checkerOn([A0, B1, A2], [B1, A2], []);
     checker.told(PARTITION, [1, 2, 3], A0);
     checker.told(PARTITION, [1, 2, 3], A2);

@@ -1,6 +1,7 @@
-// Goal: the checkers that read the synced bytes of disks see exactly what a power cut would leave.
-// Method: real logs on simulated disks. After every change, the incremental reading of a disk is
-// compared with one from scratch.
+// Goal: checkers that read a disk's synced bytes see exactly the data that would survive a power
+// failure.
+// Method: real logs run on simulated disks. After every change, the test compares an incremental
+// parse of the disk with a full parse.
 import { describe, expect, test } from 'vitest';
 import { offset } from '../../../../src/model/branded-id-and-offset-types.ts';
 import { isAtOrBefore, ORIGIN, position } from '../../../../src/model/log-position.ts';
@@ -35,7 +36,7 @@ describe('the synced part of a log on a simulated disk', () => {
     entries.map(({ batch, ...names }) => `${JSON.stringify(names)} ${batch?.length}`);
 
   test.each(Array.from({ length: 12 }, (_, i) => i + 1))(
-    'yields the same entries whether it is parsed after each change or all at once (seed %i)',
+    'yields the same entries whether it is read incrementally or from scratch (seed %i)',
     async (seed) => {
       const random = new SimRandom(seed, 'synced-log');
       const rig = await new LogRig(new SimDisk({ seed })).open();
@@ -183,7 +184,7 @@ describe('durability on a majority', () => {
     expect(() => checker.acknowledged(partition, 1, [valueAt(0)])).toThrow(/only \[\] have/);
   });
 
-  test('a disk that the simulation corrupted counts as having the record, but is not a majority on its own', async () => {
+  test('the checker assumes that a deliberately corrupted disk has the record, but still requires a majority of disks', async () => {
     const { synced } = await threeDisks(2, (broker) => broker === 3);
     const all = new Set([synced.isCorrupted(1, partition), synced.isCorrupted(3, partition)]);
     expect(all).toEqual(new Set([false, true]));

@@ -1,5 +1,5 @@
-// Goal: each Raft checker detects a planted violation, and accepts valid behavior. Method:
-// handwritten observations, as a replica's watcher would report them.
+// Goal: each Raft checker detects a deliberate violation, and accepts valid behavior.
+// Method: pass handwritten replica states and events to the checkers.
 import { describe, expect, test } from 'vitest';
 import { term } from '../../../../src/model/branded-id-and-offset-types.ts';
 import type { HardState, LogBase, TermRun } from '../../../../src/model/log-entry.ts';
@@ -198,8 +198,8 @@ describe('the State Machine Safety and Leader Completeness checkers', () => {
         7,
       ),
     );
-    // This short log is valid for a leader of term 1, because a leader only needs the entries that
-    // were committed in earlier terms.
+    // Broker 3 lacks some committed entries, but that is not a violation. A leader needs only the
+    // entries that were committed before its term, and this is term 1.
     completeness.elected('g', 3, { ...logOf([[1, 2]], 0), currentTerm: 1 });
   });
 

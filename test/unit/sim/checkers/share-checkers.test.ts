@@ -15,7 +15,7 @@ function checked() {
   return { checkers, deliver, story: checkers.storyOf('job') };
 }
 
-test('the checker reports a violation only if an acknowledged record is redelivered by a later fetch from the current leader', () => {
+test('the checker reports the redelivery of an acknowledged record, unless the fetch predates the acknowledgement or went to an old leader', () => {
   const { deliver, story } = checked();
   story.finished = { atMs: 10, term: 2 };
   deliver(1, 9);
@@ -23,7 +23,7 @@ test('the checker reports a violation only if an acknowledged record is redelive
   expect(() => deliver(1, 20)).toThrow(/^FinishedStaysFinished/);
 });
 
-test('the checker allows the delivery count of a record to repeat, but not to decrease or exceed the limit', () => {
+test("the delivery count checker allows a record's count to repeat, but fails if it decreases or exceeds the limit", () => {
   const { deliver } = checked();
   deliver(2, 10);
   deliver(2, 20);
@@ -45,7 +45,7 @@ test('the share group checker fails if a finished record was neither accepted no
   end()();
 });
 
-test('the checker fails if the start offset of a share partition decreases or stalls for too long', () => {
+test("the start offset checker fails if a share partition's start offset decreases or stalls for too long", () => {
   const { startOffsetMoves } = checked().checkers;
   startOffsetMoves.saw('p', 5);
   expect(() => startOffsetMoves.saw('p', 4)).toThrow(/^StartOffsetMoves: .* fell/);

@@ -7,7 +7,7 @@ it.each([
   [3, 3],
   [100, 17],
 ])(
-  'when %i client syncs compete with a background sync, the background sync waits for only %i of them',
+  'when %i client syncs and one background sync are requested, the background sync runs after %i of the client syncs',
   async (count, before) => {
     const flush = new FlushScheduler(1);
     const order: string[] = [];

@@ -141,7 +141,7 @@ describe('the reserved disk space', () => {
     expect([reserve.isFull, sizeNow()]).toEqual([true, 1]);
   });
 
-  it('stays released if it is released again while the broker is trying to reclaim it', async () => {
+  it('is not reclaimed if another request to release it arrives during the attempt to reclaim it', async () => {
     const reserve = await open();
     await reserve.giveUp();
     const looked = seconds(1);

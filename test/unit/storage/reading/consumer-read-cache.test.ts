@@ -55,7 +55,7 @@ class Disk {
 }
 
 describe('consumers of one partition', () => {
-  it('read the disk once when they are at the same offset', async () => {
+  it('share their disk reads when they fetch from the same offset', async () => {
     const disk = new Disk();
     await disk.consume();
     const alone = disk.reads;
@@ -91,7 +91,7 @@ describe('consumers of one partition', () => {
     },
   );
 
-  it('do not receive the empty result of a concurrent read that ends at a lower offset', async () => {
+  it('each get their own result when they concurrently read from the same offset up to different end offsets', async () => {
     const shared = new SharedReads({ generation: 0 });
     const batch = BATCHES[7]!;
     const read = (before: number): Promise<readonly Uint8Array[]> =>

@@ -109,12 +109,12 @@ describe('an unreadable range of a log', () => {
     ['second-to-last', 200],
     ['last', 100],
   ])(
-    'near the end of the log (in the %s write) is repaired without losing durable data, even if the power fails during the repair',
+    'in the %s write loses no durable data if the power fails during its repair',
     async (write, distance) => {
       const rig = await writtenLog();
-      // Make the writes small, so that one repair overwrites two of them at once. If a power
-      // failure tears that overwrite, nothing in the file shows that the first of the two writes
-      // was ever durable.
+      // Append small batches, so that a single repair overwrites two of them. This is the risky
+      // case: a power failure during the repair could damage both batches, and leave no evidence in
+      // the file that the first one had been synced.
       for (let count = 0; count < 6; count += 1) {
         rig.append(rig.maker.batches(1));
         await rig.recorder.synced();
@@ -128,8 +128,9 @@ describe('an unreadable range of a log', () => {
       const images: SimDisk[] = [];
       disk.onOperation((record) => {
         const isTheWrite = record.operation === 'write' && record.path === path;
-        // If the last write is the damaged one, simulate no power failure until the repair starts
-        // to overwrite it. Before that, recovery could not tell the damage from a torn write.
+        // Recovery cannot distinguish damage in the log's last write from a torn write. So in that
+        // test case, start simulating power failures only once the repair writes to the segment
+        // file.
         if (write === 'last' && !isTheWrite && images.length === 0) return;
         for (let seed = 0; seed < (isTheWrite ? 120 : 1); seed += 1) {
           images.push(disk.clone('power', { data: 'torn', seed }));
@@ -160,7 +161,7 @@ describe('an unreadable range of a log', () => {
     ['syncDirectory', 1, 'process'],
     ['syncDirectory', 2, 'power'],
   ] as const)(
-    'does not endanger later appends if its repair runs out of disk space (failing operation: %s, call number %i)',
+    'does not cause later appends to be lost if the disk fills up during its repair (failing operation: %s, call number %i)',
     async (operation, nth, crash) => {
       const rig = await writtenLog();
       const disk = rig.disk.clone('process');
@@ -198,7 +199,7 @@ describe('an unreadable range of a log', () => {
     expect(await log.repairer.firstUnreadable(ORIGIN)).toBeUndefined();
   });
 
-  test('yields no entries if a lost disk write has left only entries from an earlier term in the file', async () => {
+  test('yields no entries if a lost disk write left stale entries from an earlier term in it', async () => {
     const rig = await new LogRig(new SimDisk()).open();
     const write = async (): Promise<void> => {
       rig.append(rig.maker.batches(6));

@@ -131,7 +131,7 @@ describe('a rewrite of closed segments', () => {
     expect(await allOf(rig)).toEqual(rig.now.entries);
   });
 
-  it('returns either the old entries or the new ones to a read that is in progress', async () => {
+  it('lets a concurrent read return either all the old entries or all the new ones', async () => {
     const rig = await filled();
     const { entries } = rig.now;
     const reading = allOf(rig);
@@ -264,7 +264,7 @@ describe('a rewrite of closed segments', () => {
     expect(log.rewriter.next(ORIGIN, position(closed[0]!.to.nextOffset - 1, 0))).toBeUndefined();
   });
 
-  it('merges the segments into one when it removes all records, but not when it keeps all records', async () => {
+  it('merges them into one segment if all records are removed, and leaves several segments if all records are kept', async () => {
     const { log } = await filled();
     const { rewriter } = log;
     const range = rewriter.next(ORIGIN, log.lastPosition)!;

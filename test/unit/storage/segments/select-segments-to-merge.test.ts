@@ -16,7 +16,7 @@ it.each([
   [501, 500, false],
   [500, 1001, false],
 ])(
-  'with segment.bytes=1000, whether %d bytes of compaction output can be merged with a following segment of %d bytes is %s',
+  'with segment.bytes=1000, a compacted segment of %d bytes can be merged with a following segment of %d bytes: %s',
   (copyBytes, bytes, expected) => {
     expect(mayMerge({ first: segment(), next: segment({ bytes }), copyBytes }, settings(-1))).toBe(
       expected,
@@ -38,7 +38,7 @@ it.each([
   },
 );
 
-it('the decision to merge segments uses the creation time of a segment that has no timestamps', () => {
+it('a segment without record timestamps can be merged with a segment that was created at about the same time', () => {
   const segments = { first: segment({ maxTimestampMs: -1 }), next: segment(), copyBytes: 1 };
   expect(mayMerge(segments, settings(1000))).toBe(true);
 });
