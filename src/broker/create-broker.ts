@@ -60,7 +60,7 @@ import { readinessOf } from './diagnostics/health/readiness.ts';
 import { ClockJumps } from './replicas/protect-retention-from-clock-jumps.ts';
 import type { ProgramView } from './admin-operations/operation-context.ts';
 import { TopicSettings } from './metadata/effective-topic-settings.ts';
-import { MetadataUsers } from './access-control/users/metadata-credential-lookup.ts';
+import { MetadataUsers } from './access-control/users/look-up-credentials-in-metadata.ts';
 import { Registration } from './metadata/broker-registration.ts';
 import { WantedPartitions } from './replicas/assigned-partitions.ts';
 import { ClientQuotas } from './access-control/quotas/client-quotas.ts';

@@ -14,7 +14,7 @@
 import { invariant } from '../base/invariant.ts';
 import { BrokerError } from '../model/errors.ts';
 import { withoutSubscription, type Member } from './classic-group-member.ts';
-import { ExpiredMembers } from './expired-member-history.ts';
+import { ExpiredMembers } from './recently-expired-members.ts';
 import type { ConsumerGroup } from './consumer-protocol/consumer-group-state.ts';
 import { selectProtocol, Supporters } from './select-assignment-protocol.ts';
 import { memberRecordBytes, type RecordedGeneration } from './consumer-offsets-record-codec.ts';

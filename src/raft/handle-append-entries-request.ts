@@ -15,7 +15,7 @@ import type { AppendEntriesRequest, AppendEntriesResponse } from './messages.ts'
 import { appendEntry, follow } from './role-transitions.ts';
 import { hasLeftOutEntries } from './disk-backpressure.ts';
 import { isResetting, moveCommitIndex, send, type RaftState } from './state.ts';
-import type { PositionAndTerm } from '../model/raft-terms-by-log-range.ts';
+import type { PositionAndTerm } from '../model/raft-terms-of-log-entries.ts';
 
 /**
  * Handles an AppendEntries request of the current term. The caller has already updated this node's

@@ -20,7 +20,7 @@ import {
 } from '../model/log-position.ts';
 import { ConfigurationHistory } from './membership-configuration-history.ts';
 import type { LogIndex } from './log-index-interface.ts';
-import { TermRuns, type PositionAndTerm } from '../model/raft-terms-by-log-range.ts';
+import { TermRuns, type PositionAndTerm } from '../model/raft-terms-of-log-entries.ts';
 
 /**
  * The estimated number of bytes that a Raft control entry (a term start or a configuration) takes

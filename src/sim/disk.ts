@@ -26,7 +26,7 @@ import {
   type TreeNode,
 } from './file-tree-with-unsynced-changes.ts';
 import { never } from './simulated-process-lifetime.ts';
-import { SimFile } from './sim-file.ts';
+import { SimFile } from './disk-file-handle.ts';
 import { SimRandom } from './sim-random.ts';
 import type { Timeline } from './virtual-time-event-queue.ts';
 import { checkRename, FileInUse } from './windows-open-file-restrictions.ts';

@@ -8,7 +8,7 @@ import { Allowance, SESSION_LIMITS, SUBSCRIPTIONS_OF_ALL_MAX } from '../gateway/
 import { ByteBudget } from '../gateway/in-flight-bytes-limit.ts';
 import { createSessionMeter } from '../gateway/ws/session-metrics.ts';
 import { Session, type SessionModules } from '../gateway/ws/session.ts';
-import { FanOut } from '../gateway/ws/share-one-fetch-among-subscribers.ts';
+import { FanOut } from '../gateway/ws/coalesce-subscription-fetches.ts';
 import { PendingLogins } from '../gateway/unauthenticated-connection-limiter.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Logger } from '../platform/logger.ts';

@@ -10,7 +10,7 @@ import type { LogEntry } from '../model/log-entry.ts';
 import { isBefore, type Position } from '../model/log-position.ts';
 import { entryBytesOf, type ChangeQueue, type DirectoryWork } from './log-write-queue.ts';
 import type { FlushScheduler } from './disk/flush-scheduler.ts';
-import type { EntrySource, JournalMember } from './journal/partition-journal.ts';
+import type { EntrySource, JournalMember } from './journal/entries-for-one-partition.ts';
 import type { LogStart } from './log-checkpoint-and-marker-files.ts';
 import type { LogSettings } from './log.ts';
 import type { SpaceWaiter } from './disk/free-space-waiter.ts';

@@ -48,7 +48,7 @@ export interface MetaProperties {
   readonly directoryId: Uuid;
   /**
    * Generated each time the directory is formatted, so that a wiped directory is not mistaken for
-   * the old one (host/peers/peer-data-directory-id-store.ts).
+   * the old one (host/peers/known-directory-ids-of-peers.ts).
    */
   readonly formatId: Uuid;
   /**

@@ -5,7 +5,7 @@
 import type { Offset, Term } from '../model/branded-id-and-offset-types.ts';
 import type { Configuration, LogBase, LogEntry, TermRun } from '../model/log-entry.ts';
 import { earlier, isAtOrBefore, isBefore, later, type Position } from '../model/log-position.ts';
-import { TermRuns } from '../model/raft-terms-by-log-range.ts';
+import { TermRuns } from '../model/raft-terms-of-log-entries.ts';
 
 export interface PlacedConfiguration {
   /** The end position of the configuration entry in the log. */

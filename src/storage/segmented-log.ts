@@ -32,7 +32,7 @@ import {
   type LogChange,
 } from './log-write-queue.ts';
 import { replaceFile } from './disk/checksummed-binary-file.ts';
-import type { JournalMember } from './journal/partition-journal.ts';
+import type { JournalMember } from './journal/entries-for-one-partition.ts';
 import { findTimestampIn, type FoundTimestamp } from './reading/find-record-by-timestamp.ts';
 import { encodeLogStart, RESET, type LogStart } from './log-checkpoint-and-marker-files.ts';
 import { LogReader } from './reading/segment-file-reader.ts';
@@ -49,7 +49,7 @@ import { encodePartitionIdentity } from './segments/segment-block-header.ts';
 import { isDiskFault, isOutOfSpace, SpaceWaiter } from './disk/free-space-waiter.ts';
 import { SegmentFiles } from './segments/segment-files.ts';
 import { SegmentRewriter } from './segments/segment-rewriter.ts';
-import { unless } from './disk/best-effort-operation.ts';
+import { unless } from './disk/log-and-ignore-expected-errors.ts';
 import { priorityDiskOf, type SegmentedLogOptions } from './segmented-log-options.ts';
 import { LogOutline } from './raft-term-and-membership-history.ts';
 

@@ -23,9 +23,8 @@ describe.each([
   ['memory', () => bucket.store()],
   ['a directory', () => new DirectoryStore(join(directory, 'bucket'))],
 ])('an object store that keeps its objects in %s', (_, open) => {
-  test.each(Object.entries(OBJECT_STORE_CASES))(
-    'passes the shared test case: %s',
-    (_name, run) => run(open, 25),
+  test.each(Object.entries(OBJECT_STORE_CASES))('passes the shared test case: %s', (_name, run) =>
+    run(open, 25),
   );
 });
 

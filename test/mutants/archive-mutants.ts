@@ -44,7 +44,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'the archive of a compacted topic is extended although compaction has overtaken it',
     'skipped-record',
     ['broker/archive/partition-upload-cycle.ts', 'isCompacted && !part.isIntact', 'false'],
-    'no longer contains a key that was',
+    'drops a key that was deleted during',
   ),
   'upload-races-compaction': mutant(
     'compaction continues while the whole log is uploaded',
@@ -86,7 +86,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
       'if (partitions.length === 0) return catalog;',
       'if (at === 0) return catalog;',
     ],
-    'rewinds a committed offset',
+    'lowers a committed offset to the end',
   ),
   'owner-not-checked': mutant(
     'a broker writes to a bucket that lacks the owner object of its cluster',
@@ -164,7 +164,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
       'ageOf(sinceMs) < limits.keepMs',
       'ageOf(sinceMs) < 0',
     ],
-    'can restore a deleted topic during a',
+    'can restore a deleted topic until the',
   ),
   'unknown-prefix-deleted': mutant(
     'the controller deletes the objects under a key prefix just because no topic has that id',
@@ -179,7 +179,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
         if (id.length === 22 && !isKnown) await store.delete(key);
       }`,
     ],
-    'can restore a deleted topic during a',
+    'can restore a deleted topic until the',
   ),
   'archive-counts-skipped-time': mutant(
     'retention deletes archived records early after the wall clock jumps ahead',
@@ -195,7 +195,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'a partition whose objects were all deleted looks as if it had expired',
     'lost-file',
     ['broker/archive/partition-upload-cycle.ts', 'await head.ensureMarker();', ''],
-    'fails reads with a storage error if',
+    'returns KAFKA_STORAGE_ERROR for reads if its manifest',
   ),
   'block-checksum-skipped': mutant(
     'a corrupt block of the archive is served',
@@ -278,6 +278,6 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'a restore fills the disks with the history of a tiered topic',
     'full-disk',
     ['broker/broker.ts', 'archive()?.throttleImport(replica);', ''],
-    'is restored under a new name only',
+    'is not fully restored under a new',
   ),
 };

@@ -443,7 +443,7 @@ export const BROKER_MUTANTS: Mutants = {
     ],
     finders: [
       { kind: 'swarm', seedsMax: 3, firstSeed: 5 },
-      tests('sim/addresses.test.ts', 'does not stop brokers from reconnecting if'),
+      tests('sim/addresses.test.ts', 'data directories were formatted with the correct'),
     ],
   },
   'lost-mark-is-none': {

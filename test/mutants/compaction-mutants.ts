@@ -59,7 +59,7 @@ export const COMPACTION_MUTANTS: Mutants = {
       {
         kind: 'tests',
         file: 'sim/tombstones.test.ts',
-        title: 'after two brokers are restored from backups',
+        title: 'after two of three brokers are restored',
       },
     ],
   },

@@ -92,7 +92,7 @@ export const CONSUMER_MUTANTS: Mutants = {
     what: 'a classic member without an assignment keeps its group from being converted (KAFKA-17733)',
     faults: ['refused-member'],
     edits: edit(
-      'classic-consumer-protocol-codec',
+      'classic-member-metadata-codec',
       'if (assignment.length === 0) return { topics: [], hasUserData: false };',
       '',
     ),
@@ -135,7 +135,7 @@ export const CONSUMER_MUTANTS: Mutants = {
       'more <= room && haveLeaders(step, group, topic)',
       'more <= room',
     ),
-    finders: [unit('heartbeat', 'only once they have leaders')],
+    finders: [unit('heartbeat', 's partition is assigned only after it')],
   },
   'working-group-shown-empty': {
     what: 'tools that support only classic groups see no members in an active group (redpanda-data/console #1815)',

@@ -65,6 +65,6 @@ export const FORMATION_MUTANTS: Mutants = {
         replace: '',
       },
     ],
-    finders: [scenario('succeeds if the first broker creates a')],
+    finders: [scenario('s disk is wiped after it creates')],
   },
 };

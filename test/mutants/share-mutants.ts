@@ -97,12 +97,12 @@ export const SHARE_MUTANTS: Mutants = {
     faults: ['lost-job'],
     edits: [
       {
-        file: 'group/share/store-and-alter-delivery-progress.ts',
+        file: 'group/share/delivery-state-request-handlers.ts',
         search: "id.partition >= topic.oldPartitions ? 'start' : wished",
         replace: 'wished',
       },
     ],
-    finders: [delivery('at the beginning of partitions and topics that were')],
+    finders: [delivery('at the first record of any partition')],
   },
   'latest-found-twice': {
     what: 'the leader does not store the start offset of the group',
@@ -121,7 +121,7 @@ export const SHARE_MUTANTS: Mutants = {
     faults: ['job-returns'],
     edits: [
       {
-        file: 'group/share/store-and-alter-delivery-progress.ts',
+        file: 'group/share/delivery-state-request-handlers.ts',
         search: "token === '' || stored?.token !== token",
         replace: 'stored === undefined',
       },

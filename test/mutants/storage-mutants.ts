@@ -381,14 +381,18 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['half-change'],
     edits: [
       {
-        file: 'storage/journal/partition-journal.ts',
+        file: 'storage/journal/entries-for-one-partition.ts',
         search:
           'await put().catch((error: unknown) => (isOutOfSpace(error) ? Promise.reject(error) : put()));',
         replace: '',
       },
     ],
     finders: [
-      { kind: 'tests', file: 'unit/storage/journal.test.ts', title: 'never brings back truncated' },
+      {
+        kind: 'tests',
+        file: 'unit/storage/journal.test.ts',
+        title: 'does not restore truncated entries after a',
+      },
     ],
   },
   'journal-gone-too-early': {

@@ -167,7 +167,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
         replace: 'pending: [],',
       },
     ],
-    finders: [events('is restored from snapshots after a restart')],
+    finders: [events('stays open across a restart from snapshots')],
   },
   'batches-overtake': {
     what: 'each batch is verified separately, without waiting for earlier ones',
@@ -340,6 +340,6 @@ export const TRANSACTION_MUTANTS: Mutants = {
         replace: 'isNeeded ? batch : undefined',
       },
     ],
-    finders: [lastValues('markers are kept for a replica that is down')],
+    finders: [lastValues('compaction keeps transaction markers while a replica')],
   },
 };

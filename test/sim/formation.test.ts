@@ -138,26 +138,29 @@ describe('a running cluster', () => {
       5,
     ],
     ['prefers the replacement if it is in the same rack as the lost broker', 'c', true, 5],
-  ])('considers racks when it replaces a broker whose disk was wiped: it %s', (_title, newRack, isSpareRunning, expected) => {
-    const world = new SeededPods(1, 4);
-    const [first, , lost, spare] = world.pods as [Pod, Pod, Pod, Pod];
-    for (const [at, pod] of world.pods.entries()) pod.settings['broker.rack'] = 'abcc'[at];
-    return world.run(async () => {
-      await startAll(world);
-      const { admin, metadata } = first.node!.memberParts;
-      const topic = { name: 'orders', partitionCount: 1, replicationFactor: 3 };
-      await first.node!.broker.createTopic(topic);
-      const moves = [{ topic: 'orders', partition: 0, replicas: [1, 2, 3].map(nodeId) }];
-      await admin.change({ kind: 'move-partitions', moves, reason: 'test' });
-      await pause(world.simulation, 5000);
-      if (!isSpareRunning) world.kill(spare);
-      world.wipe(lost);
-      lost.settings['broker.rack'] = newRack;
-      world.start(lost);
-      await world.until(() => metadata.image.brokerState(nodeId(3)) === 'removed');
-      expect(placementsOf(metadata.image)[0]!.replicas).toEqual([1, 2, expected]);
-    });
-  });
+  ])(
+    'considers racks when it replaces a broker whose disk was wiped: it %s',
+    (_title, newRack, isSpareRunning, expected) => {
+      const world = new SeededPods(1, 4);
+      const [first, , lost, spare] = world.pods as [Pod, Pod, Pod, Pod];
+      for (const [at, pod] of world.pods.entries()) pod.settings['broker.rack'] = 'abcc'[at];
+      return world.run(async () => {
+        await startAll(world);
+        const { admin, metadata } = first.node!.memberParts;
+        const topic = { name: 'orders', partitionCount: 1, replicationFactor: 3 };
+        await first.node!.broker.createTopic(topic);
+        const moves = [{ topic: 'orders', partition: 0, replicas: [1, 2, 3].map(nodeId) }];
+        await admin.change({ kind: 'move-partitions', moves, reason: 'test' });
+        await pause(world.simulation, 5000);
+        if (!isSpareRunning) world.kill(spare);
+        world.wipe(lost);
+        lost.settings['broker.rack'] = newRack;
+        world.start(lost);
+        await world.until(() => metadata.image.brokerState(nodeId(3)) === 'removed');
+        expect(placementsOf(metadata.image)[0]!.replicas).toEqual([1, 2, expected]);
+      });
+    },
+  );
 
   it('does not readmit two of its three brokers if both were wiped at the same time', () =>
     withCluster(async (world, a, b, c) => {

@@ -11,7 +11,7 @@ import { shareGroupDescribe } from '../../src/gateway/kafka/handlers/share-group
 import {
   encodeAssignment,
   encodeSubscription,
-} from '../../src/group/consumer-protocol/classic-consumer-protocol-codec.ts';
+} from '../../src/group/consumer-protocol/classic-member-metadata-codec.ts';
 import { ERRORS } from '../../src/model/errors.ts';
 import { commitOf, errorOf, joinRequest } from '../support/group-member.ts';
 import { userWith } from '../support/guarded-users.ts';

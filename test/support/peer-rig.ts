@@ -10,7 +10,7 @@ import {
   type Refusal,
 } from '../../src/host/peers/handshake.ts';
 import type { Hello } from '../../src/host/peers/handshake-frame-codec.ts';
-import { PeerIdentities } from '../../src/host/peers/peer-data-directory-id-store.ts';
+import { PeerIdentities } from '../../src/host/peers/known-directory-ids-of-peers.ts';
 import type { PeerItem } from '../../src/host/wire/inter-broker-message-types.ts';
 import { PeerLink, type PeerLinkOptions } from '../../src/host/peers/peer-link.ts';
 import { StartHistory } from '../../src/host/files/broker-start-history.ts';

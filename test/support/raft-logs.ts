@@ -20,7 +20,7 @@ import {
   showPosition,
   type Position,
 } from '../../src/model/log-position.ts';
-import type { PositionAndTerm } from '../../src/model/raft-terms-by-log-range.ts';
+import type { PositionAndTerm } from '../../src/model/raft-terms-of-log-entries.ts';
 import type { LogContent } from './raft-disk.ts';
 import { replicaOf } from './raft-world.ts';
 

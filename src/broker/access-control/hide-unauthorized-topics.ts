@@ -6,7 +6,7 @@ import {
   decodeAssignment,
   encodeAssignment,
   encodeSubscription,
-} from '../../group/consumer-protocol/classic-consumer-protocol-codec.ts';
+} from '../../group/consumer-protocol/classic-member-metadata-codec.ts';
 import type { GroupDescription, GroupMemberDescription } from '../../api/group/requests.ts';
 import { topicsOf } from '../../group/decode-member-metadata.ts';
 

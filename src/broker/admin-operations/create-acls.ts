@@ -1,7 +1,7 @@
 import type { Acl } from '../../model/acl.ts';
 import { aclEntry } from '../access-control/acl/store-acls-in-metadata.ts';
 import { checkAcl } from '../access-control/acl/validate-acl.ts';
-import { aclOf, changeAcls, permissionsChanged } from './shared-acl-functions.ts';
+import { aclOf, changeAcls, permissionsChanged } from './convert-find-and-change-acls.ts';
 import { operation } from './define-admin-operation.ts';
 import { DONE, requestIn } from './request-response-protobuf-codecs.ts';
 

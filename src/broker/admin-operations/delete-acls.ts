@@ -6,7 +6,7 @@ import {
   filterOf,
   findAcls,
   permissionsChanged,
-} from './shared-acl-functions.ts';
+} from './convert-find-and-change-acls.ts';
 import { operation } from './define-admin-operation.ts';
 import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
 

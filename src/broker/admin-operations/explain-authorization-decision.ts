@@ -3,7 +3,7 @@ import type {
   AccessDecision,
   AccessQuery,
 } from '../access-control/acl/access-query-and-decision-types.ts';
-import { aclOf, filterOf, incomplete } from './shared-acl-functions.ts';
+import { aclOf, filterOf, incomplete } from './convert-find-and-change-acls.ts';
 import { operation } from './define-admin-operation.ts';
 import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
 

@@ -1,4 +1,4 @@
-import { byController } from './membership-and-placement-operations.ts';
+import { byController } from './define-controller-operation.ts';
 
 /**
  * Finalizes a rolling upgrade. After that, brokers of an older version can no longer take part in

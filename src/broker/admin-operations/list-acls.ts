@@ -1,4 +1,4 @@
-import { aclOf, filterOf, findAcls } from './shared-acl-functions.ts';
+import { aclOf, filterOf, findAcls } from './convert-find-and-change-acls.ts';
 import { operation } from './define-admin-operation.ts';
 import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
 

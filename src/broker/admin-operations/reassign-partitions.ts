@@ -1,6 +1,6 @@
 import type { CopyRate } from '../../model/replication-throttle-rate.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
-import { byController } from './membership-and-placement-operations.ts';
+import { byController } from './define-controller-operation.ts';
 
 export interface MoveOptions {
   /** Why the partitions are being moved, as human-readable text of at most 200 characters. */

@@ -1,4 +1,4 @@
-import { byController } from './membership-and-placement-operations.ts';
+import { byController } from './define-controller-operation.ts';
 
 export const setBrokerState = byController('set-broker-state', ({ nodeId, state }) => ({
   resource: `broker ${nodeId}`,

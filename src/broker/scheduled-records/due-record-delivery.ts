@@ -40,7 +40,7 @@ import {
   messageOf,
   pendingKey,
   type Claim,
-} from './schedule-topic-record-codec.ts';
+} from './internal-topic-record-codec.ts';
 import { messageBytesMax, rejectionOf } from './validate-schedule-requests.ts';
 
 export type Outcome = 'delivered' | 'dropped' | 'postponed' | 'unverified';

@@ -10,7 +10,7 @@ import {
   isClaimKey,
   partitionOfClaim,
   topicIdOf,
-} from './schedule-topic-record-codec.ts';
+} from './internal-topic-record-codec.ts';
 
 /**
  * A partition to which scheduled records will be delivered. It is tracked as long as it has records

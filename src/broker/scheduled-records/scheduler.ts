@@ -28,7 +28,7 @@ import {
   encodeStored,
   messageOf,
   pendingKey,
-} from './schedule-topic-record-codec.ts';
+} from './internal-topic-record-codec.ts';
 import { COUNT_MAX, messageBytesMax } from './validate-schedule-requests.ts';
 
 export interface SchedulerModules extends DispatcherModules {

@@ -10,7 +10,7 @@ import type { LoginFlags } from '../connect/read-credentials.ts';
 import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { renderJson } from '../output/table.ts';
 import { installNatives } from '../load-compression-codecs-and-crc32c.ts';
-import { measureCeil } from './minimal-replicated-log/measure-baseline-throughput.ts';
+import { measureCeil } from './minimal-replicated-log/measure-throughput.ts';
 import type { BenchFlags, CeilFlags, ConsumeFlags } from './option-types.ts';
 import { benchConsume, renderConsumeReport, type ConsumeModules } from './consume-benchmark.ts';
 import { E2E_CONNECTIONS, openE2eSender } from './end-to-end-latency.ts';

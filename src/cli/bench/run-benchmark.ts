@@ -7,10 +7,7 @@ import type { Clock } from '../../platform/clock.ts';
 import { CliError } from '../cli-error.ts';
 import { isBrokerError, type Connect } from '../connect/cluster-client.ts';
 import type { Durability } from './minimal-replicated-log/batched-fsync-file-writer.ts';
-import {
-  measureCeil,
-  type CeilReport,
-} from './minimal-replicated-log/measure-baseline-throughput.ts';
+import { measureCeil, type CeilReport } from './minimal-replicated-log/measure-throughput.ts';
 import { runLoad, type LoadOptions, type LoadResult, type Send } from './load-generator.ts';
 import type { MachineReport } from './machine-info.ts';
 import type { BenchReport, CeilComparison, ClientReport } from './benchmark-report-types.ts';

@@ -11,7 +11,7 @@ import { endpointOf } from '../../broker/advertised-addresses.ts';
 import {
   listenersOfSilentClients,
   SILENT_CLIENTS,
-} from '../../config/optional-client-cert-warning.ts';
+} from '../../config/warn-if-client-cert-is-optional.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import { isOpenToAll, OPEN_TO_ALL } from '../../nodejs/data-directory-permissions.ts';
 import { diskSpace } from '../../nodejs/disk-space.ts';

@@ -9,7 +9,7 @@ import {
   partitionOfClaim,
   topicIdOf,
   type Stored,
-} from '../../broker/scheduled-records/schedule-topic-record-codec.ts';
+} from '../../broker/scheduled-records/internal-topic-record-codec.ts';
 import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { SCHEDULE_TOPIC } from '../../model/topic-partition.ts';

@@ -13,7 +13,7 @@ import type { Direction } from './reader/partition-cursor.ts';
 import { findPositions } from './reader/resolve-start-offsets.ts';
 import { installCodecs, type Row } from './reader/decode-records-to-rows.ts';
 import { retryingSource } from './reader/retry-broker-reads.ts';
-import type { Source, TopicSource } from './reader/topic-fetch-client-interface.ts';
+import type { Source, TopicSource } from './reader/broker-fetch-interface.ts';
 
 export interface FeedQuery {
   readonly partitions: readonly number[];

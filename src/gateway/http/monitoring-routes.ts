@@ -13,14 +13,14 @@ import { movesNow } from '../../broker/reassignments/list-reassignments-with-pro
 import { brokersAtWork } from '../../broker/admin-operations/report-load-per-broker.ts';
 import { timeOf } from '../../model/parse-time.ts';
 import { brokerThrough, clusterThrough } from '../advertised-broker-addresses.ts';
-import { ADMINISTRATION, allowedOn, OF_ONE_BROKER } from './acl-user-quota-and-broker-routes.ts';
+import { ADMINISTRATION, allowedOn, OF_ONE_BROKER } from './admin-routes.ts';
 import { json, type HttpResponse } from './response-builders.ts';
 import { consoleFile, frontPage } from './console-index-html.ts';
 import { showTopic, showTopicSummaries } from '../../broker/diagnostics/topic-http-responses.ts';
 import { explain, showGroup } from './consumer-group-response.ts';
 import type { NamedRoute, Route, RouteModules } from './route-types.ts';
 import { SCHEDULED_ROUTE } from './scheduled-records-route.ts';
-import { SCHEMA_ROUTE } from './schema-registry-lookup-route.ts';
+import { SCHEMA_ROUTE } from './get-schema-by-id-route.ts';
 import { showTransactions } from './open-transactions-response.ts';
 
 const TEXT = 'text/plain; charset=utf-8';

@@ -51,7 +51,7 @@ import { authenticate, checkHost, principalWithoutLogin } from './host-check-and
 import { errorResponse, httpError, type HttpResponse } from './response-builders.ts';
 import { isWebSocketUpgrade, OtherUpgrades } from './ignore-non-websocket-upgrades.ts';
 import { findRoute, isPublic } from './monitoring-routes.ts';
-import { streamsApi } from './streams/streams-api.ts';
+import { streamsApi } from './streams/durable-streams-routes.ts';
 import { topicsApi } from './topics/topic-records-route.ts';
 import { viewsOf } from './serve-json-api-over-websocket.ts';
 

@@ -30,7 +30,7 @@ import type { Offset } from '../../model/branded-id-and-offset-types.ts';
 import { endFor } from '../../partition/read-records-below-high-watermark.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import { recordsCountAt } from '../../record/batch-header.ts';
-import type { FetchReceiver } from './share-one-fetch-among-subscribers.ts';
+import type { FetchReceiver } from './coalesce-subscription-fetches.ts';
 import { readStateOf } from './subscription-frame-encoder.ts';
 import type { ReadPosition } from './subscription-position.ts';
 import { Stall } from './subscription-stall-tracker.ts';

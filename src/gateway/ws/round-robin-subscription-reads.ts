@@ -21,8 +21,8 @@ import type { flotilla } from '../../protocol/generated/flotilla.js';
 import type { Allowance, SessionLimits } from './limits.ts';
 import type { Answer } from './execute-request.ts';
 import { ReadPosition } from './subscription-position.ts';
-import type { FanOut } from './share-one-fetch-among-subscribers.ts';
-import { SubscriptionReads } from './subscription-fetch-with-acl-check.ts';
+import type { FanOut } from './coalesce-subscription-fetches.ts';
+import { SubscriptionReads } from './authorize-subscription-fetches.ts';
 import {
   READ_BYTES_MAX,
   Subscription,

@@ -59,7 +59,7 @@ import { SessionAccess } from '../session-authorization.ts';
 import { ShareCalls } from './share-group-requests.ts';
 import { Throttle } from '../quota-throttle.ts';
 import type { SessionMeter } from './session-metrics.ts';
-import type { FanOut } from './share-one-fetch-among-subscribers.ts';
+import type { FanOut } from './coalesce-subscription-fetches.ts';
 import type { SharedViews } from '../shared-json-response-cache.ts';
 import type { PendingLogins } from '../unauthenticated-connection-limiter.ts';
 import { sizeOf, usedBy } from './request-quota-cost.ts';

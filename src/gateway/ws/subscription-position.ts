@@ -23,8 +23,8 @@ import {
 } from '../../model/branded-id-and-offset-types.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { baseOffsetAt, lastOffsetDeltaAt, leaderEpochAt } from '../../record/batch-header.ts';
-import type { FetchReceiver } from './share-one-fetch-among-subscribers.ts';
-import type { SubscriptionReads } from './subscription-fetch-with-acl-check.ts';
+import type { FetchReceiver } from './coalesce-subscription-fetches.ts';
+import type { SubscriptionReads } from './authorize-subscription-fetches.ts';
 
 export type RecoveryAction =
   /**

@@ -20,12 +20,12 @@ import { Allowance, SUBSCRIPTIONS_OF_ALL_MAX } from './limits.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
 import { rejectUpgrade } from './reject-upgrade.ts';
 import { Session, type SessionModules } from './session.ts';
-import { FanOut, SLICE_PUSHES } from './share-one-fetch-among-subscribers.ts';
+import { FanOut, SLICE_PUSHES } from './coalesce-subscription-fetches.ts';
 import { SharedViews, type ViewSource } from '../shared-json-response-cache.ts';
 import { withStreamViews } from '../durable-streams-for-console.ts';
 import type { StreamService } from '../../broker/durable-streams/durable-streams-interface.ts';
 import { PendingLogins, pendingLoginsWithin } from '../unauthenticated-connection-limiter.ts';
-import { ServerConnection } from './connection-with-frame-cache.ts';
+import { ServerConnection } from './server-side-connection.ts';
 import type { WsConnection } from './ws-connection.ts';
 
 export interface GatewayLimits extends AddressLimitsOptions {

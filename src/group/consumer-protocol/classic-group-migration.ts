@@ -29,7 +29,7 @@ import {
   encodeAssignment,
   identified,
   named,
-} from './classic-consumer-protocol-codec.ts';
+} from './classic-member-metadata-codec.ts';
 import { ConsumerGroup, ConsumerMember } from './consumer-group-state.ts';
 import { grantedAt, NO_GRANTS } from './partition-set.ts';
 import { consumerRecord, type Profile } from './consumer-offsets-record-codec.ts';

@@ -22,7 +22,7 @@ import {
   decodeSubscription,
   identified,
   type ClassicSubscription,
-} from './classic-consumer-protocol-codec.ts';
+} from './classic-member-metadata-codec.ts';
 import type { ConsumerGroup, ConsumerMember } from './consumer-group-state.ts';
 import { afterLoss, classicAssignmentOf, downgradeIfDue } from './classic-group-migration.ts';
 import { admit, remove, replace, update } from './add-update-remove-members.ts';

@@ -9,7 +9,7 @@ import type {
   GroupMemberDescription,
   MemberSigns,
 } from '../../api/group/requests.ts';
-import { encodeSubscription, named, sortedNames } from './classic-consumer-protocol-codec.ts';
+import { encodeSubscription, named, sortedNames } from './classic-member-metadata-codec.ts';
 import type { ConsumerGroup, ConsumerMember } from './consumer-group-state.ts';
 import { classicAssignmentOf } from './classic-group-migration.ts';
 import { intervalOf } from './long-poll-heartbeats.ts';

@@ -9,7 +9,7 @@ import { invalid } from '../validate-requests.ts';
 import { isWellFormed } from '../../base/well-formed-unicode.ts';
 import { requireCapacity } from './size-limits.ts';
 import { setProgress } from './update-and-persist-group-state.ts';
-import { sortedNames } from './classic-consumer-protocol-codec.ts';
+import { sortedNames } from './classic-member-metadata-codec.ts';
 import {
   STATIC_LEAVE_EPOCH,
   JOIN_EPOCH,

@@ -5,7 +5,7 @@
 import { BrokerError } from '../../model/errors.ts';
 import type { ConsumerHeartbeatResponse } from '../../api/group/requests.ts';
 import type { CoordinatorStep } from '../coordinator-state-and-pending-changes.ts';
-import { named } from './classic-consumer-protocol-codec.ts';
+import { named } from './classic-member-metadata-codec.ts';
 import type { ConsumerGroup, ConsumerMember, HeldHeartbeat } from './consumer-group-state.ts';
 import { topicIdIn } from './partition-set.ts';
 import { reconcile } from './reconcile-member-assignment.ts';

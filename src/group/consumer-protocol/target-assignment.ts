@@ -5,7 +5,7 @@ import type { CoordinatorStep } from '../coordinator-state-and-pending-changes.t
 import { ASSIGNORS, DEFAULT_ASSIGNOR, type Subscriber } from './assignors.ts';
 import { isStateFull, partitionsMax } from './size-limits.ts';
 import { raiseEpoch, setAssigned, setEpoch, setTarget } from './update-and-persist-group-state.ts';
-import { encodeAssignment, named } from './classic-consumer-protocol-codec.ts';
+import { encodeAssignment, named } from './classic-member-metadata-codec.ts';
 import type { ConsumerGroup, ConsumerMember } from './consumer-group-state.ts';
 import { areSamePartitions, numberIn, topicIdIn } from './partition-set.ts';
 import type { KnownTopic } from './coordinator-context.ts';

@@ -25,7 +25,7 @@ import {
   setOffsets,
   showOffsets,
   writeStates,
-} from './store-and-alter-delivery-progress.ts';
+} from './delivery-state-request-handlers.ts';
 import { ShareStep, type ShareGroupContext } from './coordinator-request-context.ts';
 
 const NO_BYTES = new Uint8Array();

@@ -52,7 +52,7 @@ export interface StartMark {
 export interface SeenStart extends StartMark {
   /**
    * The id that was generated when that broker's data directory was formatted. A broker that
-   * returns with a different id is rejected (see peer-data-directory-id-store.ts).
+   * returns with a different id is rejected (see known-directory-ids-of-peers.ts).
    */
   readonly formatId: Uuid;
 }

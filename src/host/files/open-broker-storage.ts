@@ -9,7 +9,7 @@ import { DescriptorRetryDisk } from '../../storage/disk/retry-on-too-many-open-f
 import { Reserve } from '../../storage/disk/reserved-space.ts';
 import type { HostOptions } from '../multi-raft-options.ts';
 import { removeDeletedDirectories } from './partition-directory.ts';
-import { PeerIdentities } from '../peers/peer-data-directory-id-store.ts';
+import { PeerIdentities } from '../peers/known-directory-ids-of-peers.ts';
 import { ReplicaFiles } from './replica-directory-lifecycle.ts';
 import { ReplicaMarks } from './removed-replica-marker-files.ts';
 import { StartHistory } from './broker-start-history.ts';

@@ -7,7 +7,7 @@ import { ByteWriter } from '../../base/byte-writer.ts';
 import { uuidToBytes, uuidToText } from '../../base/kafka-uuid-base64url.ts';
 import type { Address } from '../../platform/network.ts';
 import { nodeId, NODE_ID_MAX, uuid, type Uuid } from '../../model/branded-id-and-offset-types.ts';
-import type { PeerIdentity } from './peer-data-directory-id-store.ts';
+import type { PeerIdentity } from './known-directory-ids-of-peers.ts';
 import type { SeenStart, StartMark } from '../files/broker-start-history.ts';
 
 /** A client whose connection is tunneled from one broker to another (proxied-client-connection.ts). */

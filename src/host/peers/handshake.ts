@@ -25,7 +25,7 @@ import {
   type PassedClient,
   type RefusalCause,
 } from './handshake-frame-codec.ts';
-import { rejoinAdvice, type PeerIdentities } from './peer-data-directory-id-store.ts';
+import { rejoinAdvice, type PeerIdentities } from './known-directory-ids-of-peers.ts';
 import type { SeenStart, StartHistory } from '../files/broker-start-history.ts';
 
 /**

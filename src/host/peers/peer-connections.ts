@@ -26,7 +26,7 @@ import {
 import { decodePeerFrame, encodePeerFrame } from '../wire/peer-codec.ts';
 import { UnknownPeers, type MetadataView } from './accept-peers-missing-from-metadata.ts';
 import type { Hello } from './handshake-frame-codec.ts';
-import type { PeerIdentities } from './peer-data-directory-id-store.ts';
+import type { PeerIdentities } from './known-directory-ids-of-peers.ts';
 import type { PartitionItem, PeerItem, PeerRequest } from '../wire/inter-broker-message-types.ts';
 import { PeerLink, type PeerLinkModules, type PeerLinkOptions } from './peer-link.ts';
 import type { Piece } from '../wire/snapshot-chunks.ts';

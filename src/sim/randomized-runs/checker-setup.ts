@@ -9,7 +9,7 @@ import { BoundedQueues } from '../checkers/bounded-queues.ts';
 import { ByteEqualLogs } from '../checkers/byte-equal-logs.ts';
 import { ConfigChangeHolds } from '../checkers/no-deletion-after-cleanup-disabled.ts';
 import { DamageIsReported } from '../checkers/disk-corruption-is-reported.ts';
-import { DurableBeforeAck } from '../checkers/durable-before-ack.ts';
+import { DurableBeforeAck } from '../checkers/acked-batches-are-durable.ts';
 import { GroupOffsetMonotone } from '../checkers/committed-offset-never-decreases.ts';
 import { ConsumerCheckers } from '../checkers/groups/consumer-protocol-checkers.ts';
 import { HistoryCheckers } from '../checkers/client-history-checkers.ts';

@@ -3,7 +3,7 @@
  * a simulated operator.
  */
 import { commitForEver } from './offset-commit-workload.ts';
-import { runKafkaClient } from './kafka-clients.ts';
+import { runKafkaClient } from './kafka-wire-protocol-workload.ts';
 import { consumeForEver, produceForEver } from './real-client-library-workload.ts';
 import { writeCompacted } from './compacted-topic-workload.ts';
 import { runConsumerGroup } from './groups/consumer-group-workload.ts';

@@ -21,7 +21,7 @@ import { StorageRefused } from '../unusable-directory-error.ts';
 import { FrameBuilder } from './encode-journal-write.ts';
 import { JOURNAL_FILES, readBounds, type JournalBounds } from './detect-missing-journal-files.ts';
 import { JournalFiles, SPARE, type WriteObserver } from './journal-files.ts';
-import { JournalMember, type JournalLink, type JournalWrite } from './partition-journal.ts';
+import { JournalMember, type JournalLink, type JournalWrite } from './entries-for-one-partition.ts';
 import {
   keyOf,
   readJournal,

@@ -26,7 +26,7 @@ import {
 } from '../log-checkpoint-and-marker-files.ts';
 import { LogDamage } from '../log.ts';
 import { LogOutline } from '../raft-term-and-membership-history.ts';
-import type { FilesEnd, JournalMember } from '../journal/partition-journal.ts';
+import type { FilesEnd, JournalMember } from '../journal/entries-for-one-partition.ts';
 import type { Configuration } from '../../model/log-entry.ts';
 import type { Disk } from '../../platform/disk.ts';
 import type { Logger } from '../../platform/logger.ts';

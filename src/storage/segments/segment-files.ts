@@ -41,7 +41,7 @@ import {
   SWAP,
   type LogStart,
 } from '../log-checkpoint-and-marker-files.ts';
-import type { JournalMember } from '../journal/partition-journal.ts';
+import type { JournalMember } from '../journal/entries-for-one-partition.ts';
 import { LayoutLock } from '../segment-deletion-lock.ts';
 import type { Compacted, LogSettings, LogRange } from '../log.ts';
 import type { NewestSegment } from './newest-segment-marker-file.ts';

@@ -7,7 +7,7 @@ import { isSamePosition, showPosition, type Position } from '../../../src/model/
 import {
   encodeIdentities,
   PeerIdentities,
-} from '../../../src/host/peers/peer-data-directory-id-store.ts';
+} from '../../../src/host/peers/known-directory-ids-of-peers.ts';
 import { BATCH_HEADER_BYTES, batchSizeAt, stampCrc } from '../../../src/record/batch-header.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
 import { LogDamage } from '../../../src/storage/log.ts';

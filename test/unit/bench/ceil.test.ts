@@ -10,7 +10,7 @@ import {
   FrameSplitter,
   makeFrame,
 } from '../../../src/cli/bench/minimal-replicated-log/checksummed-frame-codec.ts';
-import { measureCeil } from '../../../src/cli/bench/minimal-replicated-log/measure-baseline-throughput.ts';
+import { measureCeil } from '../../../src/cli/bench/minimal-replicated-log/measure-throughput.ts';
 import { NodeClock } from '../../../src/nodejs/clock.ts';
 
 test('frames are reassembled however the stream is split into chunks', () => {

@@ -2,7 +2,7 @@
 // Method: the change commits, and the metadata partition then loses its leader before this broker
 // has caught up with the change.
 import { expect, test } from 'vitest';
-import { changeAcls } from '../../../src/broker/admin-operations/shared-acl-functions.ts';
+import { changeAcls } from '../../../src/broker/admin-operations/convert-find-and-change-acls.ts';
 import type { OperationContext } from '../../../src/broker/admin-operations/operation-context.ts';
 import { changeEntries } from '../../../src/broker/admin-operations/write-users-quotas-and-group-configs.ts';
 import { MetadataImage } from '../../../src/metadata/image.ts';

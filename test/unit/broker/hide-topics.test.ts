@@ -7,7 +7,7 @@ import { withoutHiddenTopics } from '../../../src/broker/access-control/hide-una
 import {
   encodeAssignment,
   encodeSubscription,
-} from '../../../src/group/consumer-protocol/classic-consumer-protocol-codec.ts';
+} from '../../../src/group/consumer-protocol/classic-member-metadata-codec.ts';
 import type { GroupDescription, GroupMemberDescription } from '../../../src/api/group/requests.ts';
 import { ORDERS } from '../../support/transaction-samples.ts';
 

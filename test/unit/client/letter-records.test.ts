@@ -74,7 +74,7 @@ test('the original records of several dead letters are read with a single fetch 
 });
 
 test.each(['UNKNOWN_TOPIC_OR_PARTITION', 'TOPIC_AUTHORIZATION_FAILED'] as const)(
-  "looking up a dead letter's original record returns \"gone\" if the fetch from the source topic fails with %s",
+  'looking up a dead letter\'s original record returns "gone" if the fetch from the source topic fails with %s',
   async (error) => {
     expect(await source(error).find(letterOf(recordAt(6)))).toBe('gone');
   },

@@ -105,13 +105,10 @@ describe('client options', () => {
     options.map((name) => [kind as keyof typeof names, name] as const),
   );
 
-  it.each(cases)(
-    'accept null but reject an empty string (%s option %s)',
-    (kind, name) => {
-      expect(() => make[kind]({ [name]: '' })).toThrow(`Invalid ${name}`);
-      expect(() => make[kind]({ [name]: null })).not.toThrow();
-    },
-  );
+  it.each(cases)('accept null but reject an empty string (%s option %s)', (kind, name) => {
+    expect(() => make[kind]({ [name]: '' })).toThrow(`Invalid ${name}`);
+    expect(() => make[kind]({ [name]: null })).not.toThrow();
+  });
 
   it.each(['Kafka', 'producer', 'consumer'] as const)(
     'inside the `retry` option of %s() are validated',

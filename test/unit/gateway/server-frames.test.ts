@@ -11,8 +11,8 @@ import {
   type GatewayModules,
   type ListenerContext,
 } from '../../../src/gateway/ws/upgrade-handler.ts';
-import { SLICE_PUSHES } from '../../../src/gateway/ws/share-one-fetch-among-subscribers.ts';
-import { ServerConnection } from '../../../src/gateway/ws/connection-with-frame-cache.ts';
+import { SLICE_PUSHES } from '../../../src/gateway/ws/coalesce-subscription-fetches.ts';
+import { ServerConnection } from '../../../src/gateway/ws/server-side-connection.ts';
 import { WsConnection } from '../../../src/gateway/ws/ws-connection.ts';
 import { SUBPROTOCOL } from '../../../src/protocol/client-frame.ts';
 import { brokerWith, recordingLogger } from './broker.ts';

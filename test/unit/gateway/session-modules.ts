@@ -4,7 +4,7 @@ import { Allowance, SESSION_LIMITS, type SessionLimits } from '../../../src/gate
 import { ByteBudget } from '../../../src/gateway/in-flight-bytes-limit.ts';
 import type { SessionModules } from '../../../src/gateway/ws/session.ts';
 import { createSessionMeter } from '../../../src/gateway/ws/session-metrics.ts';
-import { FanOut } from '../../../src/gateway/ws/share-one-fetch-among-subscribers.ts';
+import { FanOut } from '../../../src/gateway/ws/coalesce-subscription-fetches.ts';
 import { PendingLogins } from '../../../src/gateway/unauthenticated-connection-limiter.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
 import type { Logger } from '../../../src/platform/logger.ts';

@@ -94,12 +94,9 @@ describe('the heartbeat of a lock holder', () => {
   it.each([
     ['was written long ago', at(1e12 - 20_000, 1e12 - 20_000, 30_000), limits],
     ['was written before a reboot', at(1e12 - 20_000, 1e12 - 20_000, 9e9), elsewhere],
-  ])(
-    'has expired if it %s and is older than the time limit',
-    (_, last, known) => {
-      expect(isLongBefore(last, now, known)).toBe(true);
-    },
-  );
+  ])('has expired if it %s and is older than the time limit', (_, last, known) => {
+    expect(isLongBefore(last, now, known)).toBe(true);
+  });
 
   it.each([
     ['the clock has since been set forward', at(1e12 - 1e9, 1e12 - 1e9, 49_500), limits],

@@ -26,14 +26,11 @@ describe('RaftLog', () => {
     { at: '(9,0)^3', found: '(3,0)^1' },
     { at: '(2,0)^3', found: '(0,0)^0' },
     { at: '(9,0)^0', found: '(0,0)^0' },
-  ])(
-    'greatestBoundary($at) returns $found',
-    ({ at, found }) => {
-      const { log } = logOf('1*3 s4 4*2 4*3');
-      const { position, term } = log.greatestBoundary(pointFrom(at))!;
-      expect(`${showPosition(position)}^${term}`).toBe(found);
-    },
-  );
+  ])('greatestBoundary($at) returns $found', ({ at, found }) => {
+    const { log } = logOf('1*3 s4 4*2 4*3');
+    const { position, term } = log.greatestBoundary(pointFrom(at))!;
+    expect(`${showPosition(position)}^${term}`).toBe(found);
+  });
 
   it('returns undefined from greatestBoundary() if the given position or term is earlier than the start of the log', () => {
     const { log } = logOf('2', '(3,0)^2');

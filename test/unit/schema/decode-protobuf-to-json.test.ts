@@ -194,7 +194,7 @@ it("the decoded JSON shows Protobuf's well-known types as the standard Protobuf 
   expect(shown(text, `00${Buffer.from(bytes).toString('hex')}`)).toEqual(json);
 });
 
-it("the decoded JSON has an \"@type\" field if the record's Protobuf message type is ambiguous", () => {
+it('the decoded JSON has an "@type" field if the record\'s Protobuf message type is ambiguous', () => {
   const text = (type: string) =>
     `message O { map<string, string> labels = 1; message Paid { string by = 1; } message Refunded { ${type} why = 1; } }`;
   const ann = '0a03616e6e';

@@ -92,17 +92,14 @@ describe('on Windows, a log', () => {
   it.each<[string, (rig: LogRig) => void]>([
     ['reset', reset],
     ['truncated', (rig) => rig.truncate(rig.boundaries[1]!)],
-  ])(
-    'stays writable if it is %s while a read is in progress',
-    async (_, change) => {
-      const { rig } = await filledLog();
-      const reading = readAll(rig);
-      await turnsOfTimers(1);
-      change(rig);
-      await expectWritable(rig);
-      await reading;
-    },
-  );
+  ])('stays writable if it is %s while a read is in progress', async (_, change) => {
+    const { rig } = await filledLog();
+    const reading = readAll(rig);
+    await turnsOfTimers(1);
+    change(rig);
+    await expectWritable(rig);
+    await reading;
+  });
 
   it('can be reset while compaction has a temporary copy of a segment open, and the copy is removed', async () => {
     const { disk, rig } = await filledLog({ segmentBytes: 1 << 23, valueBytes: 100_000 });

@@ -170,10 +170,7 @@ describe('a failing test', () => {
     [{ seed: -1 }, /seed cannot be -1/],
     [{ runs: 0 }, /cannot be 0 runs/],
     [{ brokers: 99 }, /cannot have 99 brokers/],
-  ])(
-    'names the invalid option when simulate() is called with %j',
-    async (options, text) => {
-      await expect(simulate(options, async () => {})).rejects.toThrow(text);
-    },
-  );
+  ])('names the invalid option when simulate() is called with %j', async (options, text) => {
+    await expect(simulate(options, async () => {})).rejects.toThrow(text);
+  });
 });

@@ -26,8 +26,11 @@ it.each([
     String.raw`CN=Zoë \#1,2.5.4.12=#0c024472,STREET=Weg 1,L=Ä,ST=Zürich,DC=example,DC=org`,
     'MHwxEzARBgoJkiaJk/IsZAEZFgNvcmcxFzAVBgoJkiaJk/IsZAEZFgdleGFtcGxlMRAwDgYDVQQIDAdaw7xyaWNoMQswCQYDVQQHDALDhDEOMAwGA1UECQwFV2VnIDExCzAJBgNVBAwMAkRyMRAwDgYDVQQDDAdab8OrICMx',
   ],
-])('a certificate subject is converted to the same principal name as in Kafka: %s', (name, subject) => {
-  const before = [Buffer.of(2, 1, 7), EMPTY, EMPTY, EMPTY];
-  const contents = sequence(...before, Buffer.from(subject, 'base64'), EMPTY);
-  expect(principalNameOf({ raw: sequence(contents) })).toBe(name);
-});
+])(
+  'a certificate subject is converted to the same principal name as in Kafka: %s',
+  (name, subject) => {
+    const before = [Buffer.of(2, 1, 7), EMPTY, EMPTY, EMPTY];
+    const contents = sequence(...before, Buffer.from(subject, 'base64'), EMPTY);
+    expect(principalNameOf({ raw: sequence(contents) })).toBe(name);
+  },
+);

@@ -6,7 +6,7 @@ import { listenersOf } from '../../../config/listeners.ts';
 import {
   listenersOfSilentClients,
   SILENT_CLIENTS,
-} from '../../../config/optional-client-cert-warning.ts';
+} from '../../../config/warn-if-client-cert-is-optional.ts';
 import { warnOfJoinedSuperUsers } from '../../../config/super-users.ts';
 import { requiresAuthentication } from '../../../config/validate-tls-settings.ts';
 import type { BrokerConfig } from '../../../config/resolved-config.ts';

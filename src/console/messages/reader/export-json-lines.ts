@@ -8,7 +8,7 @@ import { MergedReader, type Progress, type ReadOptions } from './merge-partition
 import { PartitionCursor, type Kept } from './partition-cursor.ts';
 import type { PartitionPosition } from './resolve-start-offsets.ts';
 import type { ReadRecord } from './decode-records-to-rows.ts';
-import type { TopicSource } from './topic-fetch-client-interface.ts';
+import type { TopicSource } from './broker-fetch-interface.ts';
 
 export interface ExportOptions extends ReadOptions {
   readonly source: TopicSource;

@@ -1,6 +1,6 @@
 import { BrokerError } from '../../../model/errors.ts';
 import { recordsIn, type ReadRecord } from './decode-records-to-rows.ts';
-import { isOutOfRange, type TopicSource } from './topic-fetch-client-interface.ts';
+import { isOutOfRange, type TopicSource } from './broker-fetch-interface.ts';
 
 /** Fetches one complete record. */
 export async function readMessage(

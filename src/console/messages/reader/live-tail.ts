@@ -8,7 +8,7 @@ import type { TopicPartition } from '../../../model/topic-partition.ts';
 import { baseOffsetAt, lastOffsetDeltaAt, recordsCountAt } from '../../../record/batch-header.ts';
 import type { Matches } from '../filter/compile-to-predicate.ts';
 import { recordsIn, rowOf, type Row } from './decode-records-to-rows.ts';
-import type { Source, TopicSource } from './topic-fetch-client-interface.ts';
+import type { Source, TopicSource } from './broker-fetch-interface.ts';
 
 export interface TailOptions {
   readonly source: TopicSource;

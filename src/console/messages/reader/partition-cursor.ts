@@ -8,7 +8,7 @@ import { BrokerError } from '../../../model/errors.ts';
 import { baseOffsetAt, lastOffsetDeltaAt, recordsCountAt } from '../../../record/batch-header.ts';
 import type { PartitionPosition } from './resolve-start-offsets.ts';
 import { recordsIn, type ReadRecord } from './decode-records-to-rows.ts';
-import { isOutOfRange, type TopicSource } from './topic-fetch-client-interface.ts';
+import { isOutOfRange, type TopicSource } from './broker-fetch-interface.ts';
 
 export type Direction = 'newer' | 'older';
 

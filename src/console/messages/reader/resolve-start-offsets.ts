@@ -1,5 +1,5 @@
 import type { Position } from '../parse-start-position.ts';
-import { forEach, type Range, type TopicSource } from './topic-fetch-client-interface.ts';
+import { forEach, type Range, type TopicSource } from './broker-fetch-interface.ts';
 
 /** A read position in a partition, with the partition's offset range. */
 export interface PartitionPosition extends Range {

@@ -1,5 +1,5 @@
 import { BrokerError } from '../../../model/errors.ts';
-import type { Source, UseSource } from './topic-fetch-client-interface.ts';
+import type { Source, UseSource } from './broker-fetch-interface.ts';
 
 /**
  * How long to retry before giving up. This is longer than an election or a broker restart takes.

@@ -3,7 +3,7 @@
  */
 import { hexLines } from './hex-dump.ts';
 import { jsonLines } from './json-pretty-printer.ts';
-import type { ShownLines } from './build-text-lines-on-demand.ts';
+import type { ShownLines } from './virtual-scroll-lines.ts';
 import { textLines } from './wrap-plain-text-lines.ts';
 
 export type View = 'json' | 'text' | 'hex';

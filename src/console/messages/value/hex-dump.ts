@@ -1,4 +1,4 @@
-import type { ShownLines } from './build-text-lines-on-demand.ts';
+import type { ShownLines } from './virtual-scroll-lines.ts';
 
 /** Shows offset, hex bytes and ASCII, like `hexdump -C`. `perLine` must be a multiple of 8. */
 export function hexLines(bytes: Uint8Array, perLine = 16): ShownLines {

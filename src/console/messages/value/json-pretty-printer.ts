@@ -10,7 +10,7 @@ import {
   type ShownLines,
   type Span,
   type SpanKind,
-} from './build-text-lines-on-demand.ts';
+} from './virtual-scroll-lines.ts';
 import { withInvisibleCharacters } from './highlight-invisible-characters.ts';
 
 const INDENT = 2;

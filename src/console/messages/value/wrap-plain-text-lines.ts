@@ -1,4 +1,4 @@
-import { cutBefore, NumberList, type ShownLines } from './build-text-lines-on-demand.ts';
+import { cutBefore, NumberList, type ShownLines } from './virtual-scroll-lines.ts';
 import { withInvisibleCharacters } from './highlight-invisible-characters.ts';
 
 /** Splits plain text into lines, wrapping those longer than `columns`. */

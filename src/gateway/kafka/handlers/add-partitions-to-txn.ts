@@ -4,7 +4,7 @@
  */
 import { BrokerError, ERRORS } from '../../../model/errors.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
-import { byPartition } from '../per-topic-partition-lists.ts';
+import { byPartition } from '../partitions-by-topic.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
 import { NO_ERROR } from '../error-codes.ts';
 import { addToTransaction, transactionError } from '../transaction-routing-and-errors.ts';

@@ -11,7 +11,7 @@ import type { WantedMove } from '../../../metadata/broker-and-reassignment-reque
 import { BrokerError, type ErrorName } from '../../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../../model/topic-partition.ts';
 import type { LocalBroker } from '../../../broker/non-forwarding-broker-api.ts';
-import { byPartition, byTopic } from '../per-topic-partition-lists.ts';
+import { byPartition, byTopic } from '../partitions-by-topic.ts';
 import type { Handler } from '../handler-types.ts';
 import { adminError, NO_ERROR, type Rejection } from '../error-codes.ts';
 

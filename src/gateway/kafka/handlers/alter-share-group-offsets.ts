@@ -2,7 +2,7 @@
  * AlterShareGroupOffsets v0: sets the start offsets of an empty share group. Any broker can handle
  * it.
  */
-import { byPartition } from '../per-topic-partition-lists.ts';
+import { byPartition } from '../partitions-by-topic.ts';
 import type { Handler } from '../handler-types.ts';
 import { groupError, NO_ERROR, outcomeOf } from '../error-codes.ts';
 import { topicIdsOf } from '../topic-id-lookup-and-errors.ts';

@@ -4,7 +4,7 @@
  */
 import type { RequestBody } from '../../../protocol/kafka/api-registry.ts';
 import type { TopicPartition } from '../../../model/topic-partition.ts';
-import { byTopic } from '../per-topic-partition-lists.ts';
+import { byTopic } from '../partitions-by-topic.ts';
 import { refusalOf } from '../../../broker/access-control/authorizer-types.ts';
 import type { Handler } from '../handler-types.ts';
 import { adminError, NO_ERROR } from '../error-codes.ts';

@@ -7,7 +7,7 @@ import { refusalOf } from '../../../broker/access-control/authorizer-types.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import type { PartitionProgress } from '../../../api/share/requests.ts';
-import { byPartition, byTopic } from '../per-topic-partition-lists.ts';
+import { byPartition, byTopic } from '../partitions-by-topic.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
 import { forEachGroup } from '../group-describe-responses.ts';
 import { groupError, NO_ERROR } from '../error-codes.ts';

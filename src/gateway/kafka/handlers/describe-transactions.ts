@@ -1,6 +1,6 @@
 /** DescribeTransactions v0: the state of transactional ids that this broker coordinates. */
 import type { ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
-import { byTopic } from '../per-topic-partition-lists.ts';
+import { byTopic } from '../partitions-by-topic.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
 import { groupError, NO_ERROR } from '../error-codes.ts';
 

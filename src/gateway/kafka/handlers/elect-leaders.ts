@@ -9,7 +9,7 @@ import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import type { PartitionLeadership } from '../../../api/broker-api.ts';
 import type { LocalBroker } from '../../../broker/non-forwarding-broker-api.ts';
-import { byTopic } from '../per-topic-partition-lists.ts';
+import { byTopic } from '../partitions-by-topic.ts';
 import type { Handler } from '../handler-types.ts';
 import { adminError, errorNamed, NO_ERROR } from '../error-codes.ts';
 

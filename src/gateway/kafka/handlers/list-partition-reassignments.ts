@@ -5,7 +5,7 @@
 import type { MovingPartition } from '../../../api/views/reassignments.ts';
 import { listMoves } from '../../../broker/admin-operation-registry.ts';
 import type { RequestBody } from '../../../protocol/kafka/api-registry.ts';
-import { byTopic } from '../per-topic-partition-lists.ts';
+import { byTopic } from '../partitions-by-topic.ts';
 import type { Handler } from '../handler-types.ts';
 import { adminError, NO_ERROR } from '../error-codes.ts';
 

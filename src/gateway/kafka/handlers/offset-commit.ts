@@ -9,7 +9,7 @@
 import type { LocalBroker } from '../../../broker/non-forwarding-broker-api.ts';
 import type { OffsetToCommit, PartitionOutcome } from '../../../api/group/requests.ts';
 import { BrokerError, ERRORS } from '../../../model/errors.ts';
-import { byPartition } from '../per-topic-partition-lists.ts';
+import { byPartition } from '../partitions-by-topic.ts';
 import type { Handler } from '../handler-types.ts';
 import { groupErrorCode, groupError } from '../error-codes.ts';
 import { identityOf, offsetsOf } from '../group-request-conversion.ts';

@@ -4,7 +4,7 @@
  */
 import type { PartitionOutcome } from '../../../api/group/requests.ts';
 import { ERRORS } from '../../../model/errors.ts';
-import { byPartition } from '../per-topic-partition-lists.ts';
+import { byPartition } from '../partitions-by-topic.ts';
 import type { Handler } from '../handler-types.ts';
 import { groupErrorCode, groupError, NO_ERROR } from '../error-codes.ts';
 import { WAIT_FOR_COORDINATOR } from '../group-request-conversion.ts';

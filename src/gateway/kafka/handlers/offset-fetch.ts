@@ -11,7 +11,7 @@ import { refusalOf } from '../../../broker/access-control/authorizer-types.ts';
 import type { CommittedOffset } from '../../../api/group/requests.ts';
 import { BrokerError, ERRORS } from '../../../model/errors.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
-import { byPartition, byTopic } from '../per-topic-partition-lists.ts';
+import { byPartition, byTopic } from '../partitions-by-topic.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
 import { groupError, NO_ERROR } from '../error-codes.ts';
 import { WAIT_FOR_COORDINATOR } from '../group-request-conversion.ts';

@@ -3,7 +3,7 @@
  * also adds the group to the transaction.
  */
 import { BrokerError } from '../../../model/errors.ts';
-import { byPartition } from '../per-topic-partition-lists.ts';
+import { byPartition } from '../partitions-by-topic.ts';
 import type { Handler } from '../handler-types.ts';
 import { groupErrorCode } from '../error-codes.ts';
 import { identityOf, offsetsOf } from '../group-request-conversion.ts';

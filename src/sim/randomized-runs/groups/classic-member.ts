@@ -5,7 +5,7 @@
 import {
   encodeAssignment,
   encodeSubscription,
-} from '../../../group/consumer-protocol/classic-consumer-protocol-codec.ts';
+} from '../../../group/consumer-protocol/classic-member-metadata-codec.ts';
 import type { JoinGroupResponse, SyncGroupRequest } from '../../../api/group/requests.ts';
 import { assignedPartitions } from '../../../group/decode-member-metadata.ts';
 import { pause } from '../shared-simulation-state.ts';

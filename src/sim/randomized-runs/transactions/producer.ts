@@ -18,7 +18,7 @@ import type { SimRandom } from '../../sim-random.ts';
 import type { TableRecord } from '../write-then-tombstone-record-keys.ts';
 import { BALANCES } from '../derive-plan-from-seed.ts';
 import { pause, type SwarmWorld } from '../shared-simulation-state.ts';
-import { Caller, type Call, type Result } from './request-sender.ts';
+import { Caller, type Call, type Result } from './send-and-retry-producer-requests.ts';
 import { BALANCES_PARTITION, INPUT, OUTPUT_PARTITIONS } from './topic-and-broker-setup.ts';
 
 const TIMEOUT_MS = [400, 3000] as const;

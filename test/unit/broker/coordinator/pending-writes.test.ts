@@ -49,13 +49,16 @@ it('coordinator writes are reported as committed in order, each when its last ba
 it.each([
   ['at the same offset', batchAt(0, TERM + 1)],
   ['at a later offset', batchAt(1)],
-])("a coordinator's uncommitted write fails if a batch from another leader is committed %s", (_, batch) => {
-  const { writes, committed, failures } = setUp();
-  writes.append([batchAt(0)], 'lost');
-  writes.applied(batch);
-  expect([committed, failures]).toEqual([[], ['another leader has taken over']]);
-  expect(writes.close()).toEqual(['lost']);
-});
+])(
+  "a coordinator's uncommitted write fails if a batch from another leader is committed %s",
+  (_, batch) => {
+    const { writes, committed, failures } = setUp();
+    writes.append([batchAt(0)], 'lost');
+    writes.applied(batch);
+    expect([committed, failures]).toEqual([[], ['another leader has taken over']]);
+    expect(writes.close()).toEqual(['lost']);
+  },
+);
 
 it('a coordinator write fails if the replica rejects the append', () => {
   const { writes, failures } = setUp(() => {

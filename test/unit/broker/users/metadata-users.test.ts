@@ -2,7 +2,7 @@
 // connections can trigger logins. A login ends when its user is removed.
 // Method: a user store that counts its full scans.
 import { expect, it } from 'vitest';
-import { MetadataUsers } from '../../../../src/broker/access-control/users/metadata-credential-lookup.ts';
+import { MetadataUsers } from '../../../../src/broker/access-control/users/look-up-credentials-in-metadata.ts';
 import { encodeCredential } from '../../../../src/broker/access-control/users/scram-credential-codec.ts';
 import { newVersion } from '../../../support/new-version.ts';
 

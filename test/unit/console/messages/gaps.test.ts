@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import type { FetchRequest } from '../../../../src/api/broker-api.ts';
 import { PartitionCursor } from '../../../../src/console/messages/reader/partition-cursor.ts';
 import type { Direction } from '../../../../src/console/messages/reader/partition-cursor.ts';
-import type { Source } from '../../../../src/console/messages/reader/topic-fetch-client-interface.ts';
+import type { Source } from '../../../../src/console/messages/reader/broker-fetch-interface.ts';
 import { offset, term } from '../../../../src/model/branded-id-and-offset-types.ts';
 import {
   baseOffsetAt,

@@ -6,7 +6,7 @@ import type { FetchRequest, ListOffsetsRequest } from '../../../../src/api/broke
 import type {
   Source,
   TopicSource,
-} from '../../../../src/console/messages/reader/topic-fetch-client-interface.ts';
+} from '../../../../src/console/messages/reader/broker-fetch-interface.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import { offset, term } from '../../../../src/model/branded-id-and-offset-types.ts';
 import { BatchBuilder } from '../../../../src/record/batch-builder.ts';

@@ -4,7 +4,7 @@ import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import type { FlotillaConnection } from '../../../../src/client/connection/connect-from-nodejs.ts';
 import { matcherOf } from '../../../../src/console/messages/filter/compile-to-predicate.ts';
 import { parseFilter } from '../../../../src/console/messages/filter/parse-filter.ts';
-import type { Source } from '../../../../src/console/messages/reader/topic-fetch-client-interface.ts';
+import type { Source } from '../../../../src/console/messages/reader/broker-fetch-interface.ts';
 import { Feed } from '../../../../src/console/messages/paging-search-and-live-tail-state.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import { startCluster, type TestCluster } from '../../../../src/testing/index.ts';

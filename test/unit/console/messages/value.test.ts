@@ -7,7 +7,7 @@ import {
   previewOf,
 } from '../../../../src/console/messages/value/detect-content-type.ts';
 import { jsonLines } from '../../../../src/console/messages/value/json-pretty-printer.ts';
-import type { ShownLines } from '../../../../src/console/messages/value/build-text-lines-on-demand.ts';
+import type { ShownLines } from '../../../../src/console/messages/value/virtual-scroll-lines.ts';
 import { textLines } from '../../../../src/console/messages/value/wrap-plain-text-lines.ts';
 import { withInvisibleCharacters } from '../../../../src/console/messages/value/highlight-invisible-characters.ts';
 

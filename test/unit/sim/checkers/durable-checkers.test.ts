@@ -8,7 +8,7 @@ import { isAtOrBefore, ORIGIN, position } from '../../../../src/model/log-positi
 import { iterateRecords, type RecordView } from '../../../../src/record/iterate-records.ts';
 import { ByteEqualLogs } from '../../../../src/sim/checkers/byte-equal-logs.ts';
 import { GuaranteeViolation, Tally } from '../../../../src/sim/checkers/checker-base-class.ts';
-import { DurableBeforeAck } from '../../../../src/sim/checkers/durable-before-ack.ts';
+import { DurableBeforeAck } from '../../../../src/sim/checkers/acked-batches-are-durable.ts';
 import { DurableBeforeCommit } from '../../../../src/sim/checkers/durable-before-commit.ts';
 import { LogMatching } from '../../../../src/sim/checkers/log-matching.ts';
 import {

@@ -14,7 +14,7 @@ import {
   position,
   type Position,
 } from '../../../src/model/log-position.ts';
-import { TermRuns, type PositionAndTerm } from '../../../src/model/raft-terms-by-log-range.ts';
+import { TermRuns, type PositionAndTerm } from '../../../src/model/raft-terms-of-log-entries.ts';
 
 const ROOT = { position: ORIGIN, term: term(0) };
 

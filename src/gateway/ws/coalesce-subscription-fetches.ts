@@ -74,7 +74,7 @@ export class FanOut {
 
   /**
    * Fetches records for `receiver`, or joins an identical fetch that is already in flight.
-   * Permissions are checked in subscription-fetch-with-acl-check.ts, not here.
+   * Permissions are checked in authorize-subscription-fetches.ts, not here.
    */
   fetch(request: FetchRequest, receiver: FetchReceiver): void {
     if (this.latest === undefined || !isSameFetch(this.latest.request, request)) {

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import {
   encodeIdentities,
   PeerIdentities,
-} from '../../../../src/host/peers/peer-data-directory-id-store.ts';
+} from '../../../../src/host/peers/known-directory-ids-of-peers.ts';
 import { nodeId, uuid } from '../../../../src/model/branded-id-and-offset-types.ts';
 import { SimDisk } from '../../../../src/sim/disk.ts';
 import { StorageRefused } from '../../../../src/storage/unusable-directory-error.ts';

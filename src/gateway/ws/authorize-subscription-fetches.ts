@@ -10,7 +10,7 @@ import {
   keepKeys,
 } from '../../broker/access-control/restrict-access-by-record-key.ts';
 import type { KeyPattern } from '../../record/filter-batch-by-key.ts';
-import type { FanOut, FetchReceiver } from './share-one-fetch-among-subscribers.ts';
+import type { FanOut, FetchReceiver } from './coalesce-subscription-fetches.ts';
 
 export class SubscriptionReads implements FetchReceiver {
   private readonly fanOut: FanOut;
