@@ -135,7 +135,7 @@ export const CONSUMER_MUTANTS: Mutants = {
       'more <= room && haveLeaders(step, group, topic)',
       'more <= room',
     ),
-    finders: [unit('heartbeat', 's partition is assigned only after it')],
+    finders: [unit('heartbeat', 'partition is assigned only after it')],
   },
   'working-group-shown-empty': {
     what: 'tools that support only classic groups see no members in an active group (redpanda-data/console #1815)',

@@ -65,6 +65,6 @@ export const FORMATION_MUTANTS: Mutants = {
         replace: '',
       },
     ],
-    finders: [scenario('s disk is wiped after it creates')],
+    finders: [scenario('disk is wiped after it creates')],
   },
 };
