@@ -398,8 +398,9 @@ function lazyBrokerProbe(node: BrokerNode): () => Promise<readonly string[]> {
 }
 
 /**
- * Starts two background tasks. One admits new brokers to the cluster, and the other replaces
- * brokers that have lost their data. Resolves with a function that stops the second task.
+ * Registers the handler that admits new brokers to the cluster, and starts a background task that
+ * replaces brokers that have lost their data. Resolves with a function that stops the background
+ * task.
  */
 async function startSelfHealing({ memberParts }: BrokerNode): Promise<() => void> {
   const { admitBrokers } = await import('./broker/cluster-formation/admit-new-brokers.ts');

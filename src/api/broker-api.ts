@@ -263,7 +263,8 @@ export interface ListOffsetsRequest extends TopicPartition {
    *
    * `record` finds the first record at or after offset `from`, and also returns the timestamp of
    * its batch. This lookup reads only one batch. If compaction has removed all records from that
-   * batch, it returns the offset after the batch and no timestamp.
+   * batch, it returns the offset after the batch and no timestamp. If that offset is the end of the
+   * readable log, it returns no offset either.
    */
   readonly at:
     | { readonly kind: 'earliest' }

@@ -31,7 +31,7 @@ export const COOKIE = '__Host-flotilla';
 /**
  * Returns the principal that the request authenticates as. Returns undefined if the request has no
  * credentials or the listener requires none. Rejects with a BrokerError if the credentials in the
- * `Authorization` header are invalid.
+ * `Authorization` header are invalid, or if authentication fails with a retriable error.
  */
 export async function principalOf(
   request: IncomingMessage,

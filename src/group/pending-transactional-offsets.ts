@@ -24,7 +24,7 @@ const ENDED_MAX = 20_000;
 
 export class PendingOffsets {
   /**
-   * Maps each producer id to the sequence number of its last transaction that ended in this
+   * Maps each producer id to the transaction number of its last transaction that ended in this
    * __consumer_offsets partition. The least recently updated entry comes first.
    */
   readonly ended = new Map<number, number>();

@@ -21,8 +21,8 @@ import { freeBytes } from './disk-space.ts';
 import { NodeFile } from './disk-file-handle.ts';
 
 /**
- * The owner can read and write the files. The owner's Unix group, which might include a backup job,
- * can read them if the data directory's own permissions let it in. Other users have no access.
+ * The owner can read and write the files. Users in a file's Unix group, such as a backup job, can
+ * read the file if they have permission to enter the data directory. Other users have no access.
  */
 const FILE_MODE = 0o640;
 const DIRECTORY_MODE = 0o750;

@@ -339,8 +339,9 @@ export class Replica {
    * Handles a retry of a batch that was already appended. Resolves when the original batch is
    * committed.
    *
-   * If retention has already deleted the original batch, this waits only until the commit index
-   * reaches the start of the log.
+   * If retention has already deleted the original batch, this waits until the commit index reaches
+   * the start of the log. At that point, all earlier entries are committed, including the original
+   * batch.
    */
   awaitWritten(
     batch: Pick<ProducedBatch, 'baseOffset' | 'count' | 'leaderEpoch'>,

@@ -11,7 +11,8 @@ export interface RaftOptions {
   readonly drawElectionTicks: () => number;
   /**
    * The lower bound of the randomized election timeout. After a message from the leader, a server
-   * rejects vote requests for this many ticks (leader stickiness). Default 30.
+   * ignores vote requests from other candidates for this many ticks (leader stickiness). Default
+   * 30.
    */
   readonly electionTicksMin?: number;
   /**

@@ -6,8 +6,9 @@
  *       ^            |-------> archiving --dead letter--> finished
  *       +- delayed <-+ release, end of the lock or of the connection
  *
- * The tracker limits only the number of unfinished records, so one slow record does not stall the
- * partition. (Kafka stops delivering 2,000 records after the first unfinished one.)
+ * The tracker holds only the unfinished records and limits their number, so one slow record does
+ * not stall the partition. In Kafka, a slow record can stall it, because delivery cannot get more
+ * than 2,000 records ahead of the first unfinished record.
  *
  * A delivery attempt is counted when it ends, so acquiring a record needs no write. The new count
  * is stored before the record is redelivered, so a leader change never lowers the attempt number.
@@ -52,8 +53,9 @@ export interface Lease {
   /**
    * If true, this delivery counts as an attempt only after the member has renewed the lock.
    *
-   * This is set when a record is on its last attempt. Such a record might be crashing consumers, so
-   * the member finishes all its other records first. The lock can expire during that wait, and the
+   * This is set for the last attempt of a record that is suspected of crashing consumers, because
+   * its previous attempt ended without an acknowledgment. The member finishes all its other records
+   * before it processes such a record. The lock can expire during that wait. Without this flag, the
    * record would then use up its last attempt without being processed.
    */
   readonly isProvisional?: boolean | undefined;
@@ -176,7 +178,8 @@ export class Delivery {
 
   /**
    * True if the number of unfinished records is below its limit, so that another record can be
-   * acquired for its first delivery.
+   * acquired for its first delivery. Up to `delayedMax` records that are waiting for a retry do not
+   * count toward the limit.
    */
   get hasRoom(): boolean {
     const { unfinishedMax, delayedMax } = this.modules.rules();

@@ -24,7 +24,8 @@ export interface TcpConnectionOptions extends CertifiedIdentity {
   readonly sentFrameBytesMax?: number;
   /**
    * The timeout for receiving the rest of a partly received frame. The timer restarts if at least
-   * PROGRESS_BYTES_MIN bytes arrived during that time. Default: no timeout.
+   * `PROGRESS_BYTES_MIN` bytes (base/incomplete-frame-limits.ts) arrived during that time. Default:
+   * no timeout.
    */
   readonly frameMsMax?: number;
   /**

@@ -29,11 +29,10 @@ function countTimers(delayMs: number): { started: number; fired: number } {
 }
 
 it('a share consumer finishes its jobs while the broker shuts down, and the broker waits only until they are done', async () => {
-  // The broker should stop as soon as the jobs are done, without waiting for the drain timeout. So
-  // the test checks that the drain timer never fires, and uses an unusual delay to identify that
-  // timer.
-  //
-  // A longer timeout cannot make the test time out instead, because the setting's maximum is 60 s.
+  // The broker should stop as soon as the jobs are done, without waiting for the drain timeout. The
+  // test cannot rely on its own timeout to detect that wait, because the drain timeout is at most
+  // 60 s, which is shorter than the test timeout. So the test checks that the drain timer never
+  // fires, and uses an unusual delay to identify that timer.
   const drainMs = 59_999;
   const drainTimers = countTimers(drainMs);
   const config = { 'websocket.drain.ms': drainMs };

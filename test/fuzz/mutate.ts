@@ -174,8 +174,9 @@ export function mutate(draft: Draft, material: Material): void {
 }
 
 /**
- * Picks the byte range to mutate. If the seed input records its field boundaries, the range is
- * usually one of those fields. Otherwise the range is random.
+ * Picks the byte range to mutate, starting from a random mark of the seed input. If that mark
+ * records where its field ends, the range is the whole field. Otherwise the range has a random
+ * length. If there is no usable mark, the range also starts at a random position.
  */
 function regionOf(draft: Draft, { random, seed }: Material): [start: number, end: number] {
   const mark: Mark | undefined = seed.marks.length > 0 ? random.pick(seed.marks) : undefined;

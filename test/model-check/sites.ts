@@ -24,8 +24,9 @@ interface Site {
   readonly inbox: readonly number[];
   steps: Steps | undefined;
   /**
-   * Caches the results of `send`, which adds a message to this inbox and thereby produces another
-   * site. Maps the message's number to the number of the resulting site.
+   * Caches the results of `send`, which adds a packet to this inbox and thereby produces another
+   * site. Maps each packet (a message with its sender and receiver, encoded as one number) to the
+   * number of the resulting site.
    */
   readonly sent: Map<number, number>;
   readonly codes: (number | undefined)[];

@@ -1,5 +1,5 @@
-// Goal: a broker deletes no data because its wall clock is weeks ahead, whether the clock jumps
-// while the broker is running or while it is stopped.
+// Goal: a wall clock that is weeks ahead does not cause a broker to delete data. This holds whether
+// the clock jumps while the broker is running or while it is stopped.
 // Method: change the wall clock of one simulated broker.
 import { expect, test } from 'vitest';
 import { iterateRecords } from '../../src/record/iterate-records.ts';

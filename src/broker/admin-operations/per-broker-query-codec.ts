@@ -1,6 +1,7 @@
 /**
- * Converts the broker id and unwraps the result of an admin query about one specific broker. The
- * query can be sent to any broker in the cluster.
+ * Helpers for admin queries about one specific broker. They encode and decode that broker's id, and
+ * extract its response from the result. A client can send such a query to any broker in the
+ * cluster.
  */
 import { BrokerError } from '../../model/errors.ts';
 import { nodeId, type NodeId } from '../../model/branded-id-and-offset-types.ts';

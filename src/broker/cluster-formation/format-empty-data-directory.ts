@@ -126,8 +126,8 @@ class Formation {
   private member: { readonly name: string; readonly seenMs: number } | undefined;
   /**
    * True if a seed broker announced, with a `prepare` request, that it is about to create a
-   * cluster. The seed statuses that this broker has already collected might then be stale. So this
-   * broker must not format its directory based on them. Each new attempt clears the flag.
+   * cluster. The seed statuses that this broker has already collected might then be stale, so it
+   * must not use them to join a cluster. Each new attempt clears the flag.
    */
   private isFenced = false;
   private isFormatting = false;

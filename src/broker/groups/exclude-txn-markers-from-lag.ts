@@ -77,8 +77,9 @@ export class EmptyTails {
   }
 
   /**
-   * Returns the first offset of the consecutive transaction markers at the end of the committed
-   * log. Returns the high watermark if the log does not end with a marker.
+   * Returns an offset from which the committed log contains only transaction markers, or the high
+   * watermark if the log does not end with a marker. Only each producer's last marker is tracked,
+   * so there can be more markers directly before the returned offset.
    */
   private markersFrom(replica: Replica): number {
     const end = replica.highWatermark;

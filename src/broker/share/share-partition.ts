@@ -220,7 +220,8 @@ export class SharePartition implements Writer {
 
   /**
    * Queues a write to the share coordinator, to check that this leader's delivery state is still
-   * current. The coordinator rejects the write if the state is stale.
+   * current. The coordinator rejects the write if this leader's fencing token for the partition is
+   * no longer valid.
    */
   confirm(): void {
     if (this.delivery !== undefined) this.modules.writes.add(this);

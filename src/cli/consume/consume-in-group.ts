@@ -1,7 +1,7 @@
 /**
- * `flotilla consume -g` reads as a member of a consumer group. It commits the offsets of exactly
- * the records that it has written to standard output. So the next member to read a partition
- * neither repeats nor skips a record.
+ * `flotilla consume -g` reads as a member of a consumer group. It commits offsets only for records
+ * that it has written to standard output. So after a clean exit, the next member to read a
+ * partition continues with the first record that was not printed.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { countOf, showBytes } from '../../base/format-units.ts';

@@ -29,8 +29,9 @@ export interface Entry {
   readonly offset: number;
   readonly disposition: Disposition;
   /**
-   * If set, the broker ignores this acknowledgement for a record that was delivered by a fetch with
-   * a higher sequence number.
+   * If set, the broker does not apply this acknowledgement to a record that was delivered by a
+   * fetch with a higher sequence number. It skips the record if `isUnstarted` is set, and otherwise
+   * returns INVALID_RECORD_STATE.
    *
    * Suppose that the worker releases a record from fetch 5, and the release is delayed. Meanwhile,
    * fetch 6 delivers the record again. With `upToFetch` set to 5, the late release does not affect

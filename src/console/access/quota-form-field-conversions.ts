@@ -29,9 +29,9 @@ function field(label: string, unit: number): LimitField {
 }
 
 /**
- * Builds a quota change from the form. `entity`, if given, overrides the form's user and client id.
- * If the quota would have neither a user nor a client id, this throws an Error whose message can be
- * shown in the form.
+ * Builds a quota change from the form. The user and the client id each come from `entity` if it has
+ * that field, and otherwise from the form. If the quota would have neither a user nor a client id,
+ * this throws an Error whose message can be shown in the form.
  */
 export function limitsFrom(
   text: (field: string) => string,

@@ -215,7 +215,7 @@ function isSame(a: StoredMember, b: StoredMember): boolean {
  * A member can subscribe to a topic before it exists. This function finds the subscribed topics
  * that have since been created, and adds them to the group's stored state.
  *
- * If `among` is given, the function does nothing unless at least one of those topics exists and is
+ * If `among` is given, the function does nothing unless at least one topic in `among` exists and is
  * not stored yet.
  */
 export function findAwaitedTopics(share: ShareStep, among?: readonly string[]): void {

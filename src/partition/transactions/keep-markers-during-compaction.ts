@@ -7,7 +7,8 @@
  *
  * The transaction's own marker might already be gone, and the kept marker might have a different
  * outcome. That is harmless. A transaction's marker is removed only after every replica has
- * rewritten its batches as non-transactional, and markers have no effect on such batches.
+ * rewritten that transaction's batches as non-transactional, and markers have no effect on such
+ * batches.
  *
  * Each replica also keeps the markers that the other replicas' snapshots need, because a new
  * replica can get its snapshot from one leader and its log from another

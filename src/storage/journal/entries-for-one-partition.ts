@@ -46,8 +46,8 @@ export interface JournalWrite extends WriteObserver {
  */
 export interface EntrySource {
   /**
-   * Returns the next entries to write to the journal. It returns at least one entry, and no more
-   * than one journal header can describe.
+   * Returns the next entries to write to the journal. It returns as many entries as fit under one
+   * journal header, and always at least one.
    *
    * If there is nothing left to write, it returns undefined, and the journal does not call
    * `started` or `ended`.

@@ -1,6 +1,6 @@
 /**
- * The consumer group clients of the chaos test. One group member uses Flotilla's client, and
- * another uses kafkajs. A third client continuously fetches a group's committed offsets.
+ * The consumer group clients of the chaos test. Some group members use Flotilla's client, and
+ * others use kafkajs. A separate client continuously fetches the groups' committed offsets.
  */
 import { Kafka as KafkaJS, logLevel as kafkaLogLevel } from 'kafkajs';
 import { setTimeout as sleep } from 'node:timers/promises';

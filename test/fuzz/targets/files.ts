@@ -59,9 +59,9 @@ export function repairFrame(frame: Uint8Array): void {
 }
 
 /**
- * Builds a seed input for the fuzzer that consists of `prefix` followed by `file`. The fuzzer is
- * allowed to mutate a 4-byte integer at any position after the file's first 32 bytes. Those 32
- * bytes hold the frame header and the partition's identity.
+ * Builds a seed input for the fuzzer that consists of `prefix` followed by `file`. The file's first
+ * 32 bytes hold the frame header and the partition's identity. Every later position is marked as
+ * the possible start of a 4-byte integer, so that the fuzzer targets it with integer mutations.
  */
 function framedSeed(prefix: readonly number[], file: Uint8Array): Seed {
   const marks = Array.from({ length: Math.max(0, file.length - 32) }, (_, i): Mark => {

@@ -366,9 +366,9 @@ export class GroupWorld {
   }
 
   /**
-   * Checks a record that the coordinator wrote. The group's generation must never decrease. An
-   * offset tombstone is allowed only while the group is empty, whether the offset was deleted or
-   * has expired.
+   * Checks a record that the coordinator wrote. The group's generation must not decrease unless the
+   * group was deleted. An offset tombstone is allowed only while the group is empty, whether the
+   * offset was deleted or has expired.
    */
   private checkRecord({ key, value }: GroupRecord): void {
     const decoded = decodeKey(key);

@@ -138,9 +138,9 @@ describe('if the producer state checkpoint cannot be stored', () => {
     const { rig, entry } = await withTransaction();
     const restore = (committed: number): Promise<void> =>
       rig.producers.restoring([entry], position(committed, 0));
-    // A repair must store a checkpoint first. The first call cannot store one, because it passes
-    // commit index 1 and the producer state is already committed up to 2. The second call fails
-    // because the disk is full.
+    // A repair must store a checkpoint before it restores a transactional batch. The first call
+    // cannot store one, because it passes commit index 1 and the producer state is already
+    // committed up to 2. The second call fails because the disk is full.
     await expect(restore(1)).rejects.toThrow('cannot be stored');
     rig.disk.failNext('write', CHECKPOINT, 'no-space');
     await expect(restore(2)).rejects.toThrow('cannot be stored');

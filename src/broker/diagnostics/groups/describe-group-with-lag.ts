@@ -248,8 +248,9 @@ function measure(
 }
 
 /**
- * Adds the timestamp of the first unread record to each lagging partition. If `readsAll` is true,
- * the record is looked up with `read_uncommitted`.
+ * Adds the timestamp of the first unread record to lagging partitions. The number of lookups is
+ * limited (see `AGES_MAX`). `readsAll` is true if the group is known to use `read_uncommitted`, in
+ * which case the lookups use that isolation level too.
  */
 async function withAges(
   broker: GroupViewApi,

@@ -14,8 +14,8 @@ import { clockTime, type Finding } from '../../../api/views/group-diagnostic-fin
 const TAKING_OVER_MS = 3000;
 
 /**
- * Returns a diagnosis if a coordinator failover is the likely reason why a member has stopped
- * sending heartbeats.
+ * Returns a diagnosis if a coordinator failover is the likely reason why a member's heartbeats are
+ * not arriving. The member is then probably still sending them to the previous coordinator.
  *
  * `coordinators` lists the brokers that have coordinated the group, oldest first. `atMs` is when
  * the missing heartbeats were noticed.
