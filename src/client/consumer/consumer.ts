@@ -36,10 +36,7 @@ export class FlotillaConsumer {
   private readonly config: ConsumerConfig;
   private readonly createOwnership: CreateOwnership;
   private readonly topics: SubscribedTopics;
-  /**
-   * The paused partitions. A partition can be paused before `run` is called, and stopping the
-   * consumer clears all pauses.
-   */
+  /** The paused partitions. Stopping the consumer clears all pauses. */
   private pauses = new PausedPartitions();
   private readonly seeks = new PartitionMap<FeedStart>();
   private readonly handlers = new PartitionMap<Set<Promise<void>>>();
