@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import { ARCHIVE_SETTINGS } from './archive-settings.ts';
 import { GROUP_KIND_SETTINGS } from './group-settings.ts';
-import { LOG_SETTINGS } from './log-settings.ts';
+import { LOG_SETTINGS } from './log-storage-settings.ts';
 import { SECURITY_SETTINGS } from './security-settings.ts';
 import { parseSeed, SEEDS_MAX } from './parse-seed-addresses.ts';
 import type { Setting } from './setting-definition.ts';

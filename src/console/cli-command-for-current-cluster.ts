@@ -1,5 +1,5 @@
 /** Adapts suggested CLI commands so that they connect to the cluster that served this page. */
-import { withBroker } from '../model/append-urls-to-suggested-commands.ts';
+import { withBroker } from '../model/broker-urls-in-cli-hints.ts';
 
 const DEFAULT_ADDRESSES = ['127.0.0.1:8081', 'localhost:8081'];
 

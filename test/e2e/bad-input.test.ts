@@ -96,7 +96,7 @@ async function refusal(work: Promise<unknown>): Promise<BrokerError> {
 const SUBSCRIBE = { topic: 'orders', partition: 0, earliest: {} } as const;
 
 describe('a subscription', () => {
-  it('id that does not exist is rejected with INVALID_REQUEST in addCredit and unsubscribe requests', async () => {
+  it('that does not exist causes addCredit and unsubscribe requests to fail with INVALID_REQUEST', async () => {
     const raw = await RawClient.open();
     const credit = await raw.errorOf(2, { addCredit: { subscription: 77, bytes: 1, records: 1 } });
     expect(credit).toMatchObject({ errorName: 'INVALID_REQUEST', retriable: false });

@@ -1,6 +1,6 @@
 /**
- * A stub broker that accepts every request, so that the gateways encode the responses of all
- * handlers.
+ * A stub broker that accepts every request. Fuzzed requests therefore also reach the code that
+ * encodes successful responses.
  */
 import type { BrokerApi } from '../../src/api/broker-api.ts';
 import type { LocalBroker } from '../../src/broker/non-forwarding-broker-api.ts';

@@ -278,6 +278,6 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'a restore fills the disks with the history of a tiered topic',
     'full-disk',
     ['broker/broker.ts', 'archive()?.throttleImport(replica);', ''],
-    'is not fully restored under a new',
+    'makes the restore pause while its uploads fail',
   ),
 };

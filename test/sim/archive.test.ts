@@ -619,7 +619,7 @@ describe('a tiered topic', () => {
       expect(await world.offset('orders', 'earliest')).toBe(world.localStart('orders'));
     }));
 
-  test('is not fully restored under a new name until uploads to the archive stop failing', () =>
+  test('that is the target of a restore makes the restore pause while its uploads fail', () =>
     withArchive({}, async (world) => {
       await tier(world, 300);
       world.bucket.faultOf = (method) => (method === 'put' ? 'fail' : undefined);

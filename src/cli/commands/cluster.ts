@@ -4,7 +4,7 @@ import { brokerUrl, schemeOf } from '../../client/connection/broker-url.ts';
 import { resolveBrokerUrls, type BrokerOption } from '../connect/broker-urls.ts';
 import { withNext, type Check } from '../doctor/check-result.ts';
 import { groupChecks, groupsOf } from '../doctor/group-checks.ts';
-import { withBroker } from '../../model/append-urls-to-suggested-commands.ts';
+import { withBroker } from '../../model/broker-urls-in-cli-hints.ts';
 import { interruption } from '../shutdown-signals.ts';
 import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
 import {

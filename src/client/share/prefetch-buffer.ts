@@ -8,7 +8,7 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Delivery } from './acquired-record.ts';
 
 /**
- * Records are prefetched only if the last job finished within this time. The prefetch count is
+ * Records are prefetched only if the last job took less than this time. The prefetch count is
  * adjusted so that the worker empties the buffer in about this time.
  */
 const QUICK_MS = 25;

@@ -27,7 +27,7 @@ it('the cache key of a schema request includes the subject, so requests for diff
   expect(queryThatCounts('/v1/schemas/7', 'x=1&subject=own-key')).toBe('subject=own-key');
 });
 
-it('a client can look up a schema by GUID only if it has permission to read a topic', async () => {
+it('a client can look up a schema by GUID only if it passes the access check', async () => {
   const id = 'abababab-0000-4000-8000-abababababab';
   const route = findRoute(`/v1/schemas/${id}`)!;
   const ask = (check: () => void) =>

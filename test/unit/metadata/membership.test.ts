@@ -357,7 +357,7 @@ describe('moving a partition', () => {
     },
   );
 
-  it('writes nothing if validateOnly is set, and rejects a request that exceeds the reason length limit or broker.partitions.max', () => {
+  it('writes nothing if validateOnly is set, and rejects a request whose `reason` field is too long or that exceeds broker.partitions.max', () => {
     const metadata = withDemo();
     const request = { kind: 'move-partitions', moves: [to(0, 4)], reason: 'r' } as const;
     const written = metadata.log.length;

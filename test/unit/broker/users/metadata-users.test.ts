@@ -1,5 +1,5 @@
 // Goal: the cost of a login does not depend on the number of users, because unauthenticated
-// connections can trigger logins. A login ends when its user is removed.
+// connections can trigger logins. Listeners are notified when a user is removed.
 // Method: a user store that counts its full scans.
 import { expect, it } from 'vitest';
 import { MetadataUsers } from '../../../../src/broker/access-control/users/look-up-credentials-in-metadata.ts';
