@@ -37,7 +37,7 @@ async function ownProcess(): Promise<number> {
   await using cluster = await ClusterProcesses.format({ brokers: 1, settings: SETTINGS });
   const startedAtMs = performance.now();
   cluster.startAll();
-  await cluster.until('the first record', async () => {
+  await cluster.until('the first record is acknowledged', async () => {
     await produceFirst(cluster.kafkaAddresses[0]!);
     return true;
   });

@@ -58,16 +58,18 @@ export class NumberedProducer {
    * still be in flight.
    */
   async receiptAfterEpoch(leaderEpoch: number): Promise<Receipt> {
-    return await this.cluster.until(`a receipt after epoch ${leaderEpoch}`, () =>
-      Promise.resolve(this.firstOfEpoch.find((receipt) => receipt.leaderEpoch > leaderEpoch)),
+    return await this.cluster.until(
+      `a record is acknowledged after leader epoch ${leaderEpoch}`,
+      () => Promise.resolve(this.firstOfEpoch.find((receipt) => receipt.leaderEpoch > leaderEpoch)),
     );
   }
 
   /** Waits until `count` more records are acknowledged. */
   async progress(count: number): Promise<void> {
     const wanted = this.receipts.length + count;
-    await this.cluster.until(`${count} more receipts of ${this.partition.partition}`, () =>
-      Promise.resolve(this.receipts.length >= wanted),
+    await this.cluster.until(
+      `${count} more records are acknowledged for partition ${this.partition.partition}`,
+      () => Promise.resolve(this.receipts.length >= wanted),
     );
   }
 

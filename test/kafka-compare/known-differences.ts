@@ -124,7 +124,7 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   },
   {
     sentence: ERROR_RESPONSE_FIELDS,
-    where: /^DescribeQuorum 2, .*(not there|another topic): nodes/,
+    where: /^DescribeQuorum 2, .*(does not exist|another topic): nodes/,
   },
   {
     sentence: ERROR_RESPONSE_FIELDS,

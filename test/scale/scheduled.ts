@@ -185,7 +185,7 @@ async function deliverWhile(
     };
     for (let offset = 0; ;) {
       const isLast = !isReading;
-      const { batches } = await cluster.until('a fetch', () =>
+      const { batches } = await cluster.until('a fetch succeeds', () =>
         cluster.ask((client) => client.fetch({ ...request, offset })),
       );
       for (const record of batches.flatMap((batch) => [...iterateRecords(batch)])) {
@@ -199,7 +199,9 @@ async function deliverWhile(
   });
   try {
     await faults();
-    await cluster.until('all records', async () => seen.every((times) => times.length > 0));
+    await cluster.until('all records have arrived', async () =>
+      seen.every((times) => times.length > 0),
+    );
     // Keep reading for as long as a failover can take. A new leader might deliver a duplicate after
     // it has loaded the scheduled records.
     await sleep(FAILOVER_MS_MAX);

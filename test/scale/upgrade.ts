@@ -94,7 +94,7 @@ async function upgradeFromThreads(tell: (line: string) => void): Promise<string>
   await cluster.stopBroker(2);
   if (cluster.nodeIds.some(hasJournals)) throw new Error('thread journals are left');
   return (
-    `three brokers running ${WITH_THREADS.commit} with threads, 2 of them upgraded to this release under load (one after kill -9): ` +
+    `three brokers running ${WITH_THREADS.commit} with threads=2, all upgraded to this release under load (one after kill -9): ` +
     `${showCount(figures.acknowledged)} records acknowledged, 0 lost, ${figures.refused} rejected, ${figures.unknown} with an unknown outcome; no thread journal is left`
   );
 }

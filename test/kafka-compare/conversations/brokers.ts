@@ -57,7 +57,7 @@ async function quorum(side: Side): Promise<void> {
   });
   await inVersions(side, 'DescribeQuorum', {
     'of the metadata partition': () => of(METADATA_TOPIC, 0),
-    'of a partition that is not there': () => of(METADATA_TOPIC, 1),
+    'of a partition that does not exist': () => of(METADATA_TOPIC, 1),
     'of another topic': () => of('a', 0),
   });
   await inVersions(side, 'UnregisterBroker', { 'an unknown broker': () => ({ brokerId: 9 }) });
