@@ -38,8 +38,14 @@ export class Disks {
     if (status !== 0 && !stderr.includes('No space left')) throw new Error(stderr);
   }
 
+  /**
+   * Frees the space that `fill` took. The deletion is synced, because a later power failure could
+   * otherwise bring the ballast file back. The broker's own syncs may not commit it, since they
+   * mostly follow writes to preallocated files.
+   */
   free(nodeId: number): void {
     rmSync(this.ballastOf(nodeId), { force: true });
+    execFileSync('sync', [this.rootOf(nodeId)]);
   }
 
   /**
