@@ -23,6 +23,8 @@ export const cases: ConsoleCases = (rig) => {
     let connections = 0;
     page.on('websocket', () => (connections += 1));
     await live(page).waitFor();
+    // The console can link to the other brokers only after it has loaded the list of brokers.
+    await page.getByRole('heading', { name: 'Brokers' }).waitFor();
     while (proxy.cut(0));
     await expect.poll(() => connections).toBeGreaterThan(0);
     await live(page).waitFor();

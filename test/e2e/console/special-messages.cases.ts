@@ -98,6 +98,8 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByRole('button', { name: 'Retry' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Retry' }).click();
     await expect.poll(() => handled).toEqual(['tea']);
+    // The consumer can handle the record before the console has the response and closes the dialog.
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
     // Retry the same record again, as a user might do from a second tab that is out of date.
     await page.getByRole('button', { name: 'Retry' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Retry' }).click();
