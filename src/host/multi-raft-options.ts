@@ -74,6 +74,8 @@ export interface HostLimits {
    */
   readonly tailCacheBytes: number;
   readonly cacheBytesMax: number;
+  /** The memory for the indexes of closed segments, of all partitions together. */
+  readonly indexCacheBytesMax: number;
   /**
    * How often the leader of a compacted partition checks the other replicas' compaction progress.
    * Default: 5 s.

@@ -77,6 +77,7 @@ export class ReplicaLogs {
   private readonly flush: FlushScheduler;
   private readonly readHandles: ReadHandles;
   private readonly cacheBudget: CacheBudget;
+  private readonly indexCache: CacheBudget;
 
   private constructor(
     options: HostOptions,
@@ -89,6 +90,7 @@ export class ReplicaLogs {
     this.flush = flush;
     this.journal = journal;
     this.cacheBudget = new CacheBudget(options.limits.cacheBytesMax);
+    this.indexCache = new CacheBudget(options.limits.indexCacheBytesMax);
     this.readHandles = new ReadHandles(modules.disk, READ_FILES_MAX);
   }
 
@@ -115,10 +117,11 @@ export class ReplicaLogs {
 
   /**
    * Called periodically. Releases the cache of each log that has not been written to since the last
-   * call.
+   * call, and each index of a closed segment that has not been used since then.
    */
   releaseIdleCaches(): void {
     this.cacheBudget.releaseIdle();
+    this.indexCache.releaseIdle();
   }
 
   /**
@@ -214,6 +217,7 @@ export class ReplicaLogs {
       readHandles: this.readHandles,
       ...(isMetadataPartition ? {} : { reserve }),
       cacheBudget: this.cacheBudget,
+      indexCache: this.indexCache,
       isClosedToOlder,
       logger,
       tailCacheBytes: this.options.limits.tailCacheBytes,

@@ -461,8 +461,11 @@ export class Producers {
     const { log } = this.modules;
     const heldMax = this.options.uncommittedMaxAtLoad ?? UNCOMMITTED_MAX_AT_LOAD;
     this.checkpoint = { at: from, isStored: Promise.resolve(true) };
-    let at = log.boundaryAtOrBefore(position(from, 0));
+    let at = position(from, 0);
+    while (!log.isIndexLoaded(at)) await log.loadIndex(at);
+    at = log.boundaryAtOrBefore(at);
     while (isBefore(at, log.lastPosition)) {
+      while (!log.isIndexLoaded(at)) await log.loadIndex(at);
       const { end } = log.boundaryAfter(at, LOAD_BYTES);
       for (const entry of await log.readEntries(at, end)) {
         if (entry.kind === 'batch') this.add(entry.bytes);

@@ -35,6 +35,7 @@ import { PendingAcks } from './produce-requests-awaiting-commit.ts';
 import { PendingTransfers } from './pending-leadership-transfers.ts';
 import { endOffsetOf, type ProducedBatch } from './idempotent-producer-state-table.ts';
 import type { Producers } from './idempotent-producer-state.ts';
+import { RaftLogIndex } from './raft-log-index.ts';
 import { PendingReads } from './pending-read-index-requests.ts';
 import {
   refuseUnlessLeader,
@@ -64,6 +65,7 @@ export class Replica {
   private readonly reads = new PendingReads();
   readonly repairs: ReplicaRepair;
   private readonly sender: EntrySender;
+  private readonly index: RaftLogIndex;
   private readonly applier: Applier | undefined;
   private readonly appliedWaiters = new AppliedWaiters();
   private readonly transfers = new PendingTransfers();
@@ -94,10 +96,16 @@ export class Replica {
     this.acks = new PendingAcks(options.raft.electionTicksMax);
     this.waiters = new HighWatermarkWaiters(modules.clock, options.waitersMax);
     const hardState = modules.hardState.read(this.key) ?? NEVER_VOTED;
+    this.index = new RaftLogIndex({
+      log: modules.log,
+      termAt: (position) => this.raft.termAt(position),
+      loaded: (deferred) => this.indexLoaded(deferred),
+      failed: (reason) => this.fail(reason),
+    });
     this.raft = new Raft(
       { ...options.raft, self: options.self },
       { hardState, log: modules.log.recovered },
-      modules.log,
+      this.index,
     );
     this.repairs = new ReplicaRepair({
       ...modules,
@@ -217,6 +225,15 @@ export class Replica {
   }
 
   step(input: Input): void {
+    if (input.kind !== 'received' || !this.index.defer(input)) this.stepNow(input);
+  }
+
+  private indexLoaded(deferred: Input | undefined): void {
+    if (deferred !== undefined) this.stepNow(deferred);
+    else if (!this.stopped) this.scheduleEffects();
+  }
+
+  private stepNow(input: Input): void {
     if (this.fault !== undefined || this.stopped) return;
     this.wake();
     try {

@@ -10,6 +10,11 @@ import type { Position } from '../model/log-position.ts';
  */
 export interface LogIndex {
   /**
+   * False while the boundaries after `position` are being loaded from disk. The leader sends no
+   * entries from there until then. The host drains the core again when they are loaded.
+   */
+  isReady?(position: Position): boolean;
+  /**
    * Returns the greatest known entry boundary at or before `position`. It is never before the start
    * of the log.
    */

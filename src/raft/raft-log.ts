@@ -146,6 +146,11 @@ export class RaftLog {
     return { position, term: this.termAt(position)! };
   }
 
+  /** True if `boundaryAfter` can keep to its byte limit at `from` (`LogIndex.isReady`). */
+  isReady(from: Position): boolean {
+    return isAtOrBefore(this.handedOver, from) || this.index.isReady?.(from) !== false;
+  }
+
   /**
    * Returns the longest range of whole entries that starts at `from` and fits in `bytesMax`, but at
    * least one entry. Unlike `LogIndex.boundaryAfter`, this also covers the entries that have not

@@ -21,6 +21,7 @@ function appendEntries(raft: RaftState, peer: Peer): void {
   const { log, settings } = raft;
   const { progress } = peer;
   if (progress.kind === 'probe' && !progress.isOutstanding) {
+    if (!log.isReady(progress.nextIndex)) return;
     progress.isOutstanding = true;
     const bytesMax = Math.min(settings.appendBytesMax, copyBytesAllowed(peer));
     progress.carried = sendRange(raft, peer, progress.nextIndex, bytesMax);
@@ -31,7 +32,8 @@ function appendEntries(raft: RaftState, peer: Peer): void {
     isBefore(progress.nextIndex, log.lastPosition) &&
     progress.inflight.length < settings.inflightMessagesMax &&
     progress.inflightBytes < settings.inflightBytesMax &&
-    copyBytesAllowed(peer) > 0
+    copyBytesAllowed(peer) > 0 &&
+    log.isReady(progress.nextIndex)
   ) {
     const window = settings.inflightBytesMax - progress.inflightBytes;
     const bytesMax = Math.min(settings.appendBytesMax, window, copyBytesAllowed(peer));

@@ -86,6 +86,14 @@ export interface Log {
   reset(base: LogBase, logStartOffset: Offset, state: Uint8Array): void;
 
   /**
+   * False if `position` is in a closed segment whose index is not in memory. `boundaryAtOrBefore`
+   * and `boundaryAfter` then know only the two ends of that segment, so call `loadIndex` first.
+   * Reads load the index themselves.
+   */
+  isIndexLoaded(position: Position): boolean;
+  /** Loads the index for `position`. A later load can evict it again. */
+  loadIndex(position: Position): Promise<void>;
+  /**
    * Returns the last known boundary between log entries that is at or before `position`. The Raft
    * core calls this method and `boundaryAfter` through `LogIndex`
    * (raft/log-index-interface.ts).

@@ -31,6 +31,11 @@ export interface SegmentedLogOptions {
   readonly tailCacheBytes?: number;
   /** The cache memory limit that all logs of a broker share. */
   readonly cacheBudget?: CacheBudget;
+  /**
+   * The memory limit for the indexes of closed segments, which all logs of a broker share. If
+   * undefined, the log keeps a small cache of its own.
+   */
+  readonly indexCache?: CacheBudget;
   readonly indexIntervalBytes?: number;
   /**
    * True if older Flotilla versions can no longer start on this data directory. It is then safe for

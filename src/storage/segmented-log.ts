@@ -24,7 +24,7 @@ import {
   showPosition,
   type Position,
 } from '../model/log-position.ts';
-import type { CacheMember } from './reading/log-cache-memory-limit.ts';
+import { CacheBudget, type CacheMember } from './reading/log-cache-memory-limit.ts';
 import {
   ChangeQueue,
   entryBytesOf,
@@ -58,6 +58,7 @@ export type { SegmentedLogOptions } from './segmented-log-options.ts';
 const TAIL_CACHE_BYTES = 4 * 1024 * 1024;
 export const INDEX_INTERVAL_BYTES = 4096;
 const OWN_READ_HANDLES = 4;
+const OWN_INDEX_CACHE_BYTES = 1024 * 1024;
 const IN_ORDER = { mayOvertake: false };
 /**
  * Lets a task run ahead of a write that is waiting for disk space. Retention uses this because it
@@ -122,6 +123,7 @@ export class SegmentedLog implements Log {
         ...options,
         priorityDisk: priorityDiskOf(options),
         handles,
+        indexCache: options.indexCache ?? new CacheBudget(OWN_INDEX_CACHE_BYTES),
         space: this.space,
         journaled: journal,
       },
@@ -188,7 +190,9 @@ export class SegmentedLog implements Log {
     const disk = priorityDiskOf(options);
     const found = { ...options, disk, identity, indexIntervalBytes, journaled: journal };
     const recovered = await recoverDirectory(found);
-    return new SegmentedLog(options, recovered, journal);
+    const log = new SegmentedLog(options, recovered, journal);
+    await log.files.lock.run(() => log.files.storeIndexes());
+    return log;
   }
 
   /** Loads the entries that an earlier process had written only to the journal. */
@@ -310,6 +314,14 @@ export class SegmentedLog implements Log {
     this.execute();
   }
 
+  isIndexLoaded(position: Position): boolean {
+    return this.view.isIndexLoaded(position);
+  }
+
+  loadIndex(position: Position): Promise<void> {
+    return this.view.loadIndex(position);
+  }
+
   boundaryAtOrBefore(position: Position): Position {
     const { position: base } = this.base;
     return later(base, this.view.boundaryAtOrBefore(position) ?? base);
@@ -340,8 +352,8 @@ export class SegmentedLog implements Log {
     return this.view.batches({ from, before, bytesMax }, () => this.writer.resets);
   }
 
-  findTimestamp(timestampMs: number, before: Offset): Promise<FoundTimestamp | undefined> {
-    const from = Math.max(this.files.offsetBefore(timestampMs), this.logStartOffset);
+  async findTimestamp(timestampMs: number, before: Offset): Promise<FoundTimestamp | undefined> {
+    const from = Math.max(await this.files.offsetBefore(timestampMs), this.logStartOffset);
     return findTimestampIn(this, { timestampMs, from: offset(from), before });
   }
 

@@ -29,6 +29,7 @@ import { FlushScheduler } from '../../src/storage/disk/flush-scheduler.ts';
 import { Journal } from '../../src/storage/journal/shared-write-ahead-journal.ts';
 import type { LogSettings, LogRange } from '../../src/storage/log.ts';
 import { newLogStart } from '../../src/storage/log-checkpoint-and-marker-files.ts';
+import { CacheBudget } from '../../src/storage/reading/log-cache-memory-limit.ts';
 import { SegmentedLog } from '../../src/storage/segmented-log.ts';
 import { configurationOf, EntryMaker, GROUP, SETTINGS, SILENT } from './log-entries.ts';
 import { LogRecorder } from './log-recorder.ts';
@@ -89,6 +90,7 @@ export interface OpenOptions {
   readonly id?: PartitionId;
   readonly settings?: LogSettings;
   readonly tailCacheBytes?: number;
+  readonly indexCache?: CacheBudget;
   readonly logger?: Logger;
 }
 
@@ -109,6 +111,8 @@ export async function openLog(disk: Disk, options: OpenOptions = {}): Promise<Se
     logger: options.logger ?? SILENT,
     tailCacheBytes: options.tailCacheBytes ?? 600,
     indexIntervalBytes: INDEX_INTERVAL_BYTES,
+    // Room for two indexes, so that most reads of closed segments have to load one.
+    indexCache: options.indexCache ?? new CacheBudget(1500),
   });
   if (journal !== undefined) {
     const close = log.close.bind(log);

@@ -170,6 +170,14 @@ export class MemoryLog implements Log {
     this.listener?.persisted(end, term);
   }
 
+  isIndexLoaded(): boolean {
+    return true;
+  }
+
+  loadIndex(): Promise<void> {
+    return Promise.resolve();
+  }
+
   boundaryAtOrBefore(position: Position): Position {
     return isBefore(position, this.base.position)
       ? this.base.position

@@ -45,6 +45,7 @@ export function hostOptions(
       // The cache is small because V8 grows the heap in proportion to live data, so each cached
       // byte can cost three bytes of process memory.
       cacheBytesMax: 16 * 1024 * 1024,
+      indexCacheBytesMax: 32 * 1024 * 1024,
       ...limits,
     },
   };

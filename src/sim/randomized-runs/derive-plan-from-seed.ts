@@ -403,6 +403,7 @@ function drawNarrowLimits(random: SimRandom): Partial<HostLimits> {
     producerCheckpointBytes: random.integer(1000, 8000),
     tailCacheBytes: random.integer(0, 2000),
     cacheBytesMax: random.integer(1000, 4000),
+    indexCacheBytesMax: 2000,
   };
 }
 

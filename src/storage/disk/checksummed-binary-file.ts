@@ -23,10 +23,11 @@ export interface FrameKind {
   readonly name: string;
 }
 
-export function encodeFrame(kind: FrameKind, body: ByteWriter): Uint8Array {
+/** `tag` is a 16-bit value whose meaning depends on the kind of file. `decodeFrame` ignores it. */
+export function encodeFrame(kind: FrameKind, body: ByteWriter, tag = 0): Uint8Array {
   const frame = new ByteWriter(body.length + FRAME_OVERHEAD_BYTES);
   for (let i = 0; i < 4; i += 1) frame.uint8(kind.magic.charCodeAt(i));
-  frame.uint16(kind.version).uint16(0).uint32(body.length).bytes(body.written());
+  frame.uint16(kind.version).uint16(tag).uint32(body.length).bytes(body.written());
   frame.uint32(crc32c(frame.written()));
   return frame.finish();
 }

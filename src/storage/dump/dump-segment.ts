@@ -142,8 +142,8 @@ export function dumpIndexFiles(
 ): void {
   try {
     const identity = files.index.subarray(12, 12 + PARTITION_IDENTITY_BYTES);
-    const { segment: indexed, runs } = decodeIndexFiles(files, identity, 1);
-    const { offsets, filePositions, timestamps, timeOffsets } = indexed.index;
+    const { segment: indexed, runs, index } = decodeIndexFiles(files, identity, 1);
+    const { offsets, filePositions, timestamps, timeOffsets } = index;
     output.line(
       'file',
       `${showEnds(indexed.start, indexed.end)} bytes ${indexed.bytes} epochs ${runs.length} ` +

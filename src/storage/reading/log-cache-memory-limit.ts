@@ -7,6 +7,8 @@
  * share) cannot be dropped, so the total can stay above the limit. A log with only such entries is
  * skipped until it has written some of them to its own files. Otherwise every write would make all
  * logs try in vain to free memory.
+ *
+ * A second budget limits the indexes of closed segments (segments/segment-indexes.ts).
  */
 import { invariant } from '../../base/invariant.ts';
 
@@ -61,7 +63,7 @@ export class CacheBudget {
   /** The sentinel of the LRU list. The least recently used cache comes right after it. */
   private readonly ring = new LruNode({ release: () => 0 });
 
-  private readonly bytesMax: number;
+  readonly bytesMax: number;
 
   constructor(bytesMax: number) {
     invariant(bytesMax > 0, 'a budget is positive');

@@ -7,6 +7,7 @@ import { endOffsetOf } from './find-record-by-timestamp.ts';
 import type { LogReader } from './segment-file-reader.ts';
 import type { BatchRange, RecentEntries } from './log-tail-cache.ts';
 import type { SegmentFiles } from '../segments/segment-files.ts';
+import type { Segment } from '../segments/segment.ts';
 import { SharedReads } from './consumer-read-cache.ts';
 
 export interface LogViewModules {
@@ -27,14 +28,30 @@ export class LogView {
     this.shared = new SharedReads(files.gate, cacheBudget);
   }
 
+  isIndexLoaded(position: Position): boolean {
+    const segment = this.coldSegmentAt(position);
+    return segment === undefined || this.files.indexes.peek(segment) !== undefined;
+  }
+
+  async loadIndex(position: Position): Promise<void> {
+    await this.files.findIndexed(() => this.coldSegmentAt(position));
+  }
+
+  /** The segment that has the entry after `position`, unless that entry is in memory. */
+  private coldSegmentAt(position: Position): Segment | undefined {
+    if (isAtOrBefore(this.recent.start, position)) return undefined;
+    return this.files.segments.findLast((one) => isAtOrBefore(one.start, position));
+  }
+
   /**
    * Rounds `position` down to the nearest point that is known to lie between two entries. Returns
    * undefined if no such point is known. The result can be before the start of the log.
    */
   boundaryAtOrBefore(position: Position): Position | undefined {
     if (isAtOrBefore(this.recent.start, position)) return this.recent.boundaryAtOrBefore(position);
-    const segment = this.files.segments.findLast((one) => isAtOrBefore(one.start, position));
-    return segment?.floor(position).position;
+    const segment = this.coldSegmentAt(position);
+    if (segment?.index === undefined) return segment?.start;
+    return segment.floor(segment.index, position).position;
   }
 
   boundaryAfter(
@@ -42,10 +59,13 @@ export class LogView {
     bytesMax: number,
   ): { readonly end: Position; readonly bytes: number } {
     if (isAtOrBefore(this.recent.start, from)) return this.recent.boundaryAfter(from, bytesMax);
-    const segment = this.files.segments.findLast((one) => isAtOrBefore(one.start, from));
+    const segment = this.coldSegmentAt(from);
     if (segment === undefined) return { end: this.recent.start, bytes: 0 };
-    const start = segment.floor(from);
-    const reached = segment.reach(from, start.filePosition, bytesMax);
+    const { index } = segment;
+    if (index === undefined)
+      return { end: earlier(segment.end, this.recent.start), bytes: segment.bytes };
+    const start = segment.floor(index, from);
+    const reached = segment.reach(index, from, start.filePosition, bytesMax);
     return {
       // Stop where the entries in memory begin. Beyond that, the files may still have entries that
       // were already truncated in memory.

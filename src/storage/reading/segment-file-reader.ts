@@ -67,11 +67,12 @@ export class LogReader {
         at = from;
         while (isBefore(at, upTo)) {
           const segment = this.segmentAfter(at);
+          const index = await this.files.indexes.of(segment);
           const start = at;
           // Limit the read to the requested range. Reading ahead would waste I/O, and could fail on
           // a bad sector that the caller does not need.
-          const reading = { fileBytes: segment.ceiling(upTo) };
-          await this.walk(segment, segment.floor(at).filePosition, reading, (run) => {
+          const reading = { fileBytes: segment.ceiling(index, upTo) };
+          await this.walk(segment, segment.floor(index, at).filePosition, reading, (run) => {
             for (const entry of this.open(run)) {
               if (isAtOrBefore(entry.end, at)) continue;
               const part = partOf(entry, at, upTo);
@@ -107,13 +108,14 @@ export class LogReader {
         const isEnough = (): boolean => found.length > 0 && room < REMAINING_BYTES_MIN;
         while (next < range.before) {
           const segment = this.segmentHolding(next);
+          const index = await this.files.indexes.of(segment);
           const start = next;
           const at = { nextOffset: next, ordinal: 0 };
-          const from = segment.floor(at).filePosition;
+          const from = segment.floor(index, at).filePosition;
           const wantedBytes = Math.min(Math.max(room, 0) + SLACK_BYTES, READ_BYTES);
           // Entries are checksummed in groups, so a partly read group cannot be verified. End the
           // read at a position from the index, which is always a group boundary.
-          const firstReadBytes = segment.reach(at, from, wantedBytes).filePosition - from;
+          const firstReadBytes = segment.reach(index, at, from, wantedBytes).filePosition - from;
           await this.walk(segment, from, { firstReadBytes, isEnough }, (run) => {
             for (const entry of this.open(run)) {
               // Skip entries before the wanted offset, and Raft's own entries, which do not consume

@@ -60,7 +60,7 @@ export class LogRepairer implements Repairer {
   async firstUnreadable(from: Position): Promise<LogRange | undefined> {
     let left = READ_BYTES;
     for (let at = from, isFirst = true; ; isFirst = false) {
-      const place = this.rangeAt(at);
+      const place = await this.rangeAt(at);
       if (place === undefined || left <= 0) return undefined;
       if (!(await this.isReadable(place))) return { from: place.from, to: place.to };
       if (!isFirst) left -= place.bytes;
@@ -70,11 +70,11 @@ export class LogRepairer implements Repairer {
 
   async readableOf({ from, to }: LogRange): Promise<readonly LogEntry[]> {
     const found: LogEntry[] = [];
-    let place = this.rangeAt(from);
+    let place = await this.rangeAt(from);
     while (place !== undefined && isBefore(place.from, to)) {
       const bytes = await this.readWithZeroFill(place);
       found.push(...intactEntries(bytes, this.modules.identity));
-      place = this.rangeAt(place.to);
+      place = await this.rangeAt(place.to);
     }
     // Filter out stale entries. If the disk lost a write, the file can still hold the older entries
     // that the write should have replaced. They look valid, so they would hide the fact that data
@@ -101,7 +101,7 @@ export class LogRepairer implements Repairer {
     const { prev: start } = entries[0]!;
     await rewriter.replace(start, async (from) => {
       if (isSamePosition(from, start)) return entries;
-      const reached = files.reach(from, COPY_BYTES);
+      const reached = await files.reach(from, COPY_BYTES);
       const to = isBefore(from, start) ? earlier(reached, start) : reached;
       return this.readOrFetch({ from, to }, fetch);
     });
@@ -126,7 +126,7 @@ export class LogRepairer implements Repairer {
     }
     let to = from;
     while (isBefore(to, wanted.to)) {
-      const place = this.rangeAt(to);
+      const place = await this.rangeAt(to);
       if (place === undefined) throw new LogDamage('the log was reset during a repair', 'gone');
       if (await this.isReadable(place)) {
         if (isBefore(from, to)) break;
@@ -142,7 +142,7 @@ export class LogRepairer implements Repairer {
   private async write(entries: readonly LogEntry[]): Promise<unknown> {
     const { files } = this.modules;
     const start = entries[0]?.prev ?? ORIGIN;
-    const place = this.rangeAt(start);
+    const place = await this.rangeAt(start);
     // A truncation or retention may have removed the range in the meantime.
     if (place === undefined || !isSamePosition(place.from, start)) return undefined;
     if (this.coversExactly(entries, place)) {
@@ -170,13 +170,14 @@ export class LogRepairer implements Repairer {
     return isSamePosition(at, to);
   }
 
-  private rangeAt(position: Position): LocatedRange | undefined {
-    const { segments } = this.modules.files;
-    const segment = segments.find(({ end }) => isBefore(position, end));
-    if (segment === undefined) return undefined;
+  private async rangeAt(position: Position): Promise<LocatedRange | undefined> {
+    const { files } = this.modules;
+    const found = await files.findIndexed((all) => all.find(({ end }) => isBefore(position, end)));
+    if (found === undefined) return undefined;
+    const { segment, index } = found;
     const start = isBefore(position, segment.start) ? segment.start : position;
-    const floor = segment.floor(start);
-    const next = segment.reach(start, floor.filePosition, 0);
+    const floor = segment.floor(index, start);
+    const next = segment.reach(index, start, floor.filePosition, 0);
     return {
       segment,
       from: floor.position,

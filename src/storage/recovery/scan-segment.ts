@@ -191,7 +191,7 @@ class Scanner {
   }
 }
 
-function maxTimestampOf(entries: readonly LogEntry[]): number {
+export function maxTimestampOf(entries: readonly LogEntry[]): number {
   let max = -1;
   for (const entry of entries) {
     if (entry.kind === 'batch') max = Math.max(max, maxTimestampAt(entry.bytes));

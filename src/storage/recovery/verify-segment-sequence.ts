@@ -16,8 +16,8 @@ import {
   logPath,
   TIME_INDEX_SUFFIX,
 } from './finish-log-reset-or-segment-rewrite.ts';
-import { readWholeFile, replaceFile } from '../disk/checksummed-binary-file.ts';
-import { decodeIndexFiles, type SegmentSummary } from '../segments/index-files.ts';
+import { replaceFile } from '../disk/checksummed-binary-file.ts';
+import { readIndexFiles, readIndexSummary, type SegmentSummary } from '../segments/index-files.ts';
 import {
   encodeTailRewrite,
   REWRITE,
@@ -116,7 +116,7 @@ export class SegmentChain {
       const fileBytes = await file.size();
       const source = { file, fileBytes, identity: this.options.identity };
       const isTrusted = !isLast || this.cleanStop?.lastSegment?.name === name;
-      const loaded = isTrusted ? await this.load(name, fileBytes) : undefined;
+      const loaded = isTrusted ? await this.load(name, fileBytes, isLast) : undefined;
       if (loaded !== undefined) this.link(loaded);
       else await this.scan(source, name, isLast);
     } catch (error) {
@@ -150,16 +150,20 @@ export class SegmentChain {
     return this.segments.at(-1)?.end;
   }
 
-  private async load(name: string, fileBytes: number): Promise<SegmentSummary | undefined> {
-    const { disk, directory, identity, indexIntervalBytes, logger } = this.options;
+  /** Only the last segment needs its index entries now, because appends add to them. */
+  private async load(
+    name: string,
+    fileBytes: number,
+    isLast: boolean,
+  ): Promise<SegmentSummary | undefined> {
+    const { disk, directory, logger } = this.options;
     const isIndexed =
       this.names.has(`${name}${INDEX_SUFFIX}`) && this.names.has(`${name}${TIME_INDEX_SUFFIX}`);
     if (!isIndexed) return undefined;
-    const index = await readWholeFile(disk, `${directory}/${name}${INDEX_SUFFIX}`);
-    const timeIndex = await readWholeFile(disk, `${directory}/${name}${TIME_INDEX_SUFFIX}`);
-    if (index === undefined || timeIndex === undefined) return undefined;
     try {
-      const summary = decodeIndexFiles({ index, timeIndex }, identity, indexIntervalBytes);
+      const summary =
+        (isLast ? undefined : await readIndexSummary(disk, this.options, name)) ??
+        (await readIndexFiles(disk, this.options, name));
       if (summary.segment.name !== name) throw new LogDamage('it belongs to another segment');
       if (summary.segment.bytes !== fileBytes)
         throw new LogDamage('the segment has a different length');

@@ -3,29 +3,42 @@
  * docs/internals/formats/files.md). They are written when the segment is full or the log shuts down
  * cleanly. They are only caches, and are rebuilt if they do not match the segment.
  *
- * The `.index` file also lists the segment's Raft terms and configurations. So after a clean
- * shutdown, the broker can start without reading any segments.
+ * The `.index` file begins with a summary of the segment, including its Raft terms and
+ * configurations. The summary has its own checksum, so a starting broker reads neither the segment
+ * nor the index entries.
  */
-import { MalformedBytes, type ByteReader } from '../../base/byte-reader.ts';
+import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';
 import type { Term } from '../../model/branded-id-and-offset-types.ts';
 import type { TermRun } from '../../model/log-entry.ts';
 import { isBefore, isSamePosition } from '../../model/log-position.ts';
+import type { Disk } from '../../platform/disk.ts';
 import { readConfiguration, writeConfiguration } from '../../record/raft-control-batch.ts';
 import {
   checkIdentity,
   decodeBody,
   encodeFrame,
+  plainBytes,
   readPosition,
   readTerm,
+  readWholeFile,
   writePosition,
   type FrameKind,
 } from '../disk/checksummed-binary-file.ts';
+import { LogDamage } from '../log.ts';
+import {
+  INDEX_SUFFIX,
+  TIME_INDEX_SUFFIX,
+} from '../recovery/finish-log-reset-or-segment-rewrite.ts';
 import { Segment } from './segment.ts';
+import type { SparseIndex } from './sparse-index.ts';
 import type { PlacedConfiguration } from '../raft-term-and-membership-history.ts';
 
 export const INDEX_FILE: FrameKind = { magic: 'FLIX', version: 1, name: 'the index' };
 export const TIME_INDEX_FILE: FrameKind = { magic: 'FLTX', version: 1, name: 'the time index' };
+
+/** The first read of an `.index` file. It holds the summary of a segment with up to 25 terms. */
+const SUMMARY_READ_BYTES = 512;
 
 export interface SegmentSummary {
   readonly segment: Segment;
@@ -39,9 +52,13 @@ export interface SegmentSummary {
   readonly configurations: readonly PlacedConfiguration[];
 }
 
-export function encodeIndex(identity: Uint8Array, summary: SegmentSummary): Uint8Array {
+export function encodeIndex(
+  identity: Uint8Array,
+  summary: SegmentSummary,
+  index: SparseIndex,
+): Uint8Array {
   const { segment } = summary;
-  const body = new ByteWriter(256 + segment.index.offsets.length * 16);
+  const body = new ByteWriter(256 + index.offsets.length * 16);
   body.bytes(identity);
   writePosition(body, segment.start);
   writePosition(body, segment.end);
@@ -56,14 +73,15 @@ export function encodeIndex(identity: Uint8Array, summary: SegmentSummary): Uint
     writePosition(body, one.position);
     writeConfiguration(body, one.configuration);
   }
-  writePairs(body, segment.index.offsets, segment.index.filePositions);
-  return encodeFrame(INDEX_FILE, body);
+  const summaryCrc = crc16(body.written());
+  writePairs(body, index.offsets, index.filePositions);
+  return encodeFrame(INDEX_FILE, body, summaryCrc);
 }
 
-export function encodeTimeIndex(identity: Uint8Array, segment: Segment): Uint8Array {
-  const body = new ByteWriter(64 + segment.index.timestamps.length * 16);
+export function encodeTimeIndex(identity: Uint8Array, index: SparseIndex): Uint8Array {
+  const body = new ByteWriter(64 + index.timestamps.length * 16);
   body.bytes(identity);
-  writePairs(body, segment.index.timestamps, segment.index.timeOffsets);
+  writePairs(body, index.timestamps, index.timeOffsets);
   return encodeFrame(TIME_INDEX_FILE, body);
 }
 
@@ -72,23 +90,105 @@ export interface IndexFiles {
   readonly timeIndex: Uint8Array;
 }
 
+export interface IndexedSummary extends SegmentSummary {
+  readonly index: SparseIndex;
+}
+
 /** Throws LogDamage if one of the files is damaged or belongs to another partition. */
 export function decodeIndexFiles(
   files: IndexFiles,
   identity: Uint8Array,
   indexIntervalBytes: number,
-): SegmentSummary {
-  const summary = decodeBody(INDEX_FILE, files.index, (body) => {
+): IndexedSummary {
+  const decoded = decodeBody(INDEX_FILE, files.index, (body) => {
     checkIdentity(body, identity);
-    return readSummary(body, indexIntervalBytes);
+    const summary = readSummary(body, indexIntervalBytes);
+    const index = summary.segment.index!;
+    readPairs(body, index.offsets, index.filePositions);
+    return { ...summary, index };
   });
-  summary.segment.isIndexed = true;
-  const index = summary.segment.index;
   decodeBody(TIME_INDEX_FILE, files.timeIndex, (body) => {
     checkIdentity(body, identity);
-    readPairs(body, index.timestamps, index.timeOffsets);
+    readPairs(body, decoded.index.timestamps, decoded.index.timeOffsets);
   });
+  return decoded;
+}
+
+export interface IndexLocation {
+  readonly directory: string;
+  readonly identity: Uint8Array;
+  readonly indexIntervalBytes: number;
+}
+
+/** Reads both index files of a segment. Rejects with LogDamage if one is missing or damaged. */
+export async function readIndexFiles(
+  disk: Disk,
+  { directory, identity, indexIntervalBytes }: IndexLocation,
+  name: string,
+): Promise<IndexedSummary> {
+  const index = await readWholeFile(disk, `${directory}/${name}${INDEX_SUFFIX}`);
+  const timeIndex = await readWholeFile(disk, `${directory}/${name}${TIME_INDEX_SUFFIX}`);
+  if (index === undefined || timeIndex === undefined) throw new LogDamage('a file is missing');
+  const decoded = decodeIndexFiles({ index, timeIndex }, identity, indexIntervalBytes);
+  decoded.index.thin();
+  return decoded;
+}
+
+/**
+ * Reads only the summary at the start of an `.index` file, and returns a segment without its index.
+ * Resolves with undefined if the summary fails its checksum. The file is then damaged, or an older
+ * version wrote it without that checksum.
+ */
+export async function readIndexSummary(
+  disk: Disk,
+  location: IndexLocation,
+  name: string,
+): Promise<SegmentSummary | undefined> {
+  const file = await disk.open(`${location.directory}/${name}${INDEX_SUFFIX}`, 'read');
+  try {
+    for (let length = SUMMARY_READ_BYTES; ; length *= 8) {
+      const head = plainBytes(await file.read(0, length));
+      try {
+        return decodeIndexSummary(head, location);
+      } catch (error) {
+        if (error instanceof LogDamage) return undefined;
+        if (!(error instanceof MalformedBytes)) throw error;
+        if (head.length < length) return undefined;
+      }
+    }
+  } finally {
+    await file.close();
+  }
+}
+
+/** Throws MalformedBytes if `head` ends before the summary does. */
+function decodeIndexSummary(head: Uint8Array, location: IndexLocation): SegmentSummary | undefined {
+  const reader = new ByteReader(head);
+  const magic = String.fromCharCode(...reader.bytes(4));
+  if (magic !== INDEX_FILE.magic || reader.uint16() !== INDEX_FILE.version) return undefined;
+  const summaryCrc = reader.uint16();
+  reader.uint32();
+  const bodyAt = head.length - reader.remaining;
+  checkIdentity(reader, location.identity);
+  const summary = readSummary(reader, location.indexIntervalBytes);
+  if (crc16(head.subarray(bodyAt, head.length - reader.remaining)) !== summaryCrc) return undefined;
+  summary.segment.index = undefined;
+  summary.segment.isIndexed = true;
   return summary;
+}
+
+/**
+ * CRC-16/CCITT-FALSE. The frame has only 16 bits that older versions ignore. They suffice for
+ * flipped bits. A lost or misplaced sector also breaks the partition's identity, the segment's size
+ * or the chain of positions and terms, which recovery checks too.
+ */
+function crc16(bytes: Uint8Array): number {
+  let crc = 0xffff;
+  for (const byte of bytes) {
+    crc ^= byte << 8;
+    for (let bit = 0; bit < 8; bit += 1) crc = ((crc << 1) ^ (crc & 0x8000 ? 0x1021 : 0)) & 0xffff;
+  }
+  return crc;
 }
 
 function readSummary(body: ByteReader, indexIntervalBytes: number): SegmentSummary {
@@ -114,7 +214,6 @@ function readSummary(body: ByteReader, indexIntervalBytes: number): SegmentSumma
   for (let count = body.uint32(); count > 0; count -= 1) {
     configurations.push({ position: readPosition(body), configuration: readConfiguration(body) });
   }
-  readPairs(body, segment.index.offsets, segment.index.filePositions);
   return { segment, prevTerm, runs, configurations };
 }
 

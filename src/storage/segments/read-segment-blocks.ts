@@ -57,7 +57,7 @@ function parseRun(window: Uint8Array, at: number, identity: Uint8Array): ParsedR
 }
 
 export interface RunSource {
-  readonly file: DiskFile;
+  readonly file: Pick<DiskFile, 'read'>;
   /** The length of the readable part of the file, in bytes. Nothing beyond it is read. */
   readonly fileBytes: number;
   readonly identity: Uint8Array;

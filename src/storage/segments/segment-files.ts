@@ -12,7 +12,6 @@ import type { LogEntry } from '../../model/log-entry.ts';
 import { isAtOrBefore, isBefore, isSamePosition, type Position } from '../../model/log-position.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Disk, DiskFile } from '../../platform/disk.ts';
-import type { Logger } from '../../platform/logger.ts';
 import {
   finishReset,
   finishRewrite,
@@ -59,18 +58,18 @@ import {
   type SwapSource,
 } from './segment-swap-intent-file.ts';
 import { Segment } from './segment.ts';
+import { SegmentIndexes, type SegmentIndexesModules } from './segment-indexes.ts';
+import type { SparseIndex } from './sparse-index.ts';
 import { LogOutline } from '../raft-term-and-membership-history.ts';
 
 /** The dependencies of a log's segment files. */
-export interface SegmentFilesModules {
-  readonly disk: Disk;
+export interface SegmentFilesModules extends SegmentIndexesModules {
   /**
    * The Disk for operations that free space, which may use the reserved space when the disk is full
    * (reserved-space.ts).
    */
   readonly priorityDisk: Disk;
   readonly clock: Clock;
-  readonly logger: Logger;
   readonly handles: ReadHandles;
   readonly flush: Pick<FlushScheduler, 'hasClientWrites'>;
   readonly space: SpaceWaiter;
@@ -99,6 +98,7 @@ export class SegmentFiles {
    */
   segments: Segment[];
   readonly gate = new ReadGate();
+  readonly indexes: SegmentIndexes;
   /**
    * Serializes all changes to the segment files except appends. The caller must hold this lock,
    * unless it calls `cut` or `startOver`, which acquire the lock themselves.
@@ -144,6 +144,31 @@ export class SegmentFiles {
     this.newest = recovered.newest;
     this.options = options;
     this.modules = modules;
+    this.indexes = new SegmentIndexes(this, options, modules);
+  }
+
+  has(segment: Segment): boolean {
+    return !this.isClosed && this.segments.includes(segment);
+  }
+
+  /**
+   * Finds a segment and returns it with its index. If the segment leaves the log while the index is
+   * loaded, `find` is called again. Do not call this while holding the read gate.
+   */
+  async findIndexed(
+    find: (segments: readonly Segment[]) => Segment | undefined,
+  ): Promise<{ readonly segment: Segment; readonly index: SparseIndex } | undefined> {
+    for (;;) {
+      const segment = find(this.segments);
+      if (segment === undefined) return undefined;
+      try {
+        const index =
+          this.indexes.peek(segment) ?? (await this.gate.read(() => this.indexes.of(segment)));
+        if (this.segments.includes(segment)) return { segment, index };
+      } catch (error) {
+        if (this.isClosed || this.segments.includes(segment)) throw error;
+      }
+    }
   }
 
   /** The segments that are no longer written to. */
@@ -156,10 +181,12 @@ export class SegmentFiles {
    * furthest known entry boundary within `bytesMax`. If no boundary is that close, the read exceeds
    * `bytesMax` and ends at the next one.
    */
-  reach(position: Position, bytesMax: number): Position {
-    const segment = this.segments.find(({ end }) => isBefore(position, end));
-    if (segment === undefined) return this.end;
-    return segment.reach(position, segment.floor(position).filePosition, bytesMax).position;
+  async reach(position: Position, bytesMax: number): Promise<Position> {
+    const found = await this.findIndexed((all) => all.find(({ end }) => isBefore(position, end)));
+    if (found === undefined) return this.end;
+    const { segment, index } = found;
+    const { filePosition } = segment.floor(index, position);
+    return segment.reach(index, position, filePosition, bytesMax).position;
   }
 
   /** The active segment. */
@@ -181,10 +208,14 @@ export class SegmentFiles {
    * Returns the offset at which to start searching for `timestampMs`. All records before that
    * offset have earlier timestamps.
    */
-  offsetBefore(timestampMs: number): number {
-    const segment = this.segments.find((one) => one.maxTimestampMs >= timestampMs);
-    const hint = segment?.index.offsetBefore(timestampMs) ?? segment?.start.nextOffset;
-    return hint ?? this.end.nextOffset;
+  async offsetBefore(timestampMs: number): Promise<number> {
+    // Take the end now. Records that are written during the wait have not been checked.
+    const { end } = this;
+    const found = await this.findIndexed((all) =>
+      all.find((one) => one.maxTimestampMs >= timestampMs),
+    );
+    if (found === undefined) return end.nextOffset;
+    return found.index.offsetBefore(timestampMs) ?? found.segment.start.nextOffset;
   }
 
   /**
@@ -240,14 +271,26 @@ export class SegmentFiles {
     await this.closeFile();
     this.isRolled = true;
     last.isIndexed = false;
+    this.storeIndexSoon(last);
+  }
+
+  storeIndexSoon(segment: Segment): void {
     const index = async (): Promise<void> => {
       // Check that this is still one of the closed segments. It might have been replaced, deleted
       // or reopened while this task waited for the lock.
-      if (this.closed.includes(last)) await this.writeIndexFiles(last);
+      if (!this.isClosed && this.closed.includes(segment)) await this.storeIndex(segment);
     };
     // Write the index files in the background. A rejection is safe to ignore: it happens only if
     // another change to the files has failed, and the log has then already been marked as failed.
     this.lock.run(index).catch(() => undefined);
+  }
+
+  /**
+   * Writes the index files of the closed segments that lack them, or that have them in an older
+   * version's form. Their indexes can then leave memory.
+   */
+  async storeIndexes(): Promise<void> {
+    for (const segment of this.closed) if (!segment.isIndexed) await this.storeIndex(segment);
   }
 
   /**
@@ -396,6 +439,7 @@ export class SegmentFiles {
     await handles.forgetDirectory(directory);
     this.newest?.forget();
     this.segments = [];
+    this.indexes.forgetAll();
     this.outline = new LogOutline(start.base);
     this.base = start.base.position;
     this.isRolled = false;
@@ -419,10 +463,8 @@ export class SegmentFiles {
     const { disk } = this.modules;
     const { directory, identity } = this.options;
     const last = this.segments.at(-1);
-    for (const segment of this.closed) {
-      if (!segment.isIndexed && segment !== last) await this.writeIndexFiles(segment);
-    }
-    if (last !== undefined) await this.writeIndexFiles(last);
+    await this.storeIndexes();
+    if (this.open !== undefined) await this.writeIndexFiles(this.open);
     const lastSegment = last && { name: last.name, bytes: last.bytes };
     const stop = encodeCleanStop(identity, { end: this.end, lastSegment });
     await replaceFile(disk, directory, CLEAN_STOP, stop);
@@ -498,6 +540,7 @@ export class SegmentFiles {
       for (const source of sources) await handles.forgetFile(this.pathOf(source.segment));
       await space.find(() => installNewSegment(priorityDisk, directory, swap), withPriority);
       this.segments.splice(at, sources.length, segment);
+      for (const source of sources) this.indexes.forget(source.segment);
     });
     const rest = holdsAppends
       ? undefined
@@ -506,7 +549,7 @@ export class SegmentFiles {
       () => removeReplacedSegments(priorityDisk, directory, swap, rest),
       withPriority,
     );
-    await this.writeIndexFiles(segment);
+    await this.storeIndex(segment);
     return true;
   }
 
@@ -522,6 +565,7 @@ export class SegmentFiles {
   /** Closes the segment files. A file that is still being read is closed when that read ends. */
   async close(): Promise<void> {
     this.isClosed = true;
+    this.indexes.forgetAll();
     await this.closeFile();
     await this.modules.handles.forgetDirectory(this.options.directory);
   }
@@ -557,9 +601,14 @@ export class SegmentFiles {
     const { priorityDisk: disk, handles, space } = this.modules;
     const { directory, identity } = this.options;
     const path = this.pathOf(segment);
+    // The segment becomes the active one, so its index must stay in memory.
+    const index = await this.indexes.of(segment);
+    this.indexes.forget(segment);
+    segment.index = index;
+    segment.isIndexed = false;
     const { filePosition, kept } = await handles.use(path, (file) => {
       const source = { file, fileBytes: segment.bytes, identity };
-      return splitRun(path, source, { from: segment.floor(to).filePosition, to });
+      return splitRun(path, source, { from: segment.floor(index, to).filePosition, to });
     });
     await this.closeFile();
     await removeIndexFiles(disk, directory, segment.name);
@@ -604,6 +653,7 @@ export class SegmentFiles {
   private async removeSegment(segment: Segment): Promise<void> {
     const { disk, handles } = this.modules;
     this.gate.generation += 1;
+    this.indexes.forget(segment);
     // Only the last segment has an open file. Close that file if the segment being removed was the
     // last one.
     if (this.segments.every((other) => isBefore(other.start, segment.start)))
@@ -613,24 +663,33 @@ export class SegmentFiles {
     await disk.remove(this.pathOf(segment));
   }
 
+  private async storeIndex(segment: Segment): Promise<void> {
+    if (segment.isIndexed || !(await this.writeIndexFiles(segment)) || segment === this.open)
+      return;
+    segment.isIndexed = true;
+    this.indexes.cache(segment);
+  }
+
   /**
    * Writes a segment's index files. A failure is only logged, because the next start can read the
    * segment instead.
    */
-  private async writeIndexFiles(segment: Segment): Promise<void> {
+  private async writeIndexFiles(segment: Segment): Promise<boolean> {
+    const { index } = segment;
+    invariant(index !== undefined, 'an index stays in memory until it is stored');
     const { disk, logger } = this.modules;
     const { directory, identity } = this.options;
     const { runs, configurations } = this.outline.within(segment.start, segment.end);
     const prevTerm = this.outline.termAt(segment.start)!;
     const stem = `${directory}/${segment.name}`;
-    segment.isIndexed = false;
     try {
       const summary = { segment, prevTerm, runs, configurations };
-      await writeWholeFile(disk, `${stem}${INDEX_SUFFIX}`, encodeIndex(identity, summary));
-      await writeWholeFile(disk, `${stem}${TIME_INDEX_SUFFIX}`, encodeTimeIndex(identity, segment));
-      segment.isIndexed = true;
+      await writeWholeFile(disk, `${stem}${INDEX_SUFFIX}`, encodeIndex(identity, summary, index));
+      await writeWholeFile(disk, `${stem}${TIME_INDEX_SUFFIX}`, encodeTimeIndex(identity, index));
+      return true;
     } catch (error) {
       logger.warn('log-index-not-written', { path: stem, reason: String(error) });
+      return false;
     }
   }
 }

@@ -156,11 +156,15 @@ export class SegmentRewriter implements Rewriter {
   }
 
   async scan(from: Offset, to: Position): Promise<{ batches: Uint8Array[]; next: Offset }> {
-    const segment = this.modules.files.segments.find(({ end }) => from < end.nextOffset);
-    if (segment === undefined || from < segment.start.nextOffset) {
+    const { files } = this.modules;
+    const found = await files.findIndexed((all) => all.find(({ end }) => from < end.nextOffset));
+    if (found === undefined || from < found.segment.start.nextOffset) {
       throw new LogDamage(`offset ${from} is no longer in the log`, 'gone');
     }
-    const entries = await this.read(segment.floor(position(from, 0)).position, to);
+    const entries = await this.read(
+      found.segment.floor(found.index, position(from, 0)).position,
+      to,
+    );
     const batches = entries.flatMap((entry) =>
       entry.kind === 'batch' && from < entry.end.nextOffset ? [entry.bytes] : [],
     );
@@ -309,7 +313,7 @@ export class SegmentRewriter implements Rewriter {
 
   private async read(from: Position, to: Position): Promise<readonly LogEntry[]> {
     const { files, reader } = this.modules;
-    const upTo = earlier(files.reach(from, this.readBytes), to);
+    const upTo = earlier(await files.reach(from, this.readBytes), to);
     if (isAtOrBefore(upTo, from)) throw new LogDamage('the log was reset during a copy', 'gone');
     const entries = await reader.entries(from, upTo);
     const bytesEach = entries.reduce((sum, entry) => sum + entryBytesOf(entry), 0) / entries.length;

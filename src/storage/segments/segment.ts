@@ -2,6 +2,7 @@
  * The in-memory state of one segment file. This state describes the whole file, except for the
  * bytes of a write that is still in flight.
  */
+import { invariant } from '../../base/invariant.ts';
 import type { Offset } from '../../model/branded-id-and-offset-types.ts';
 import { isAtOrBefore, type Position } from '../../model/log-position.ts';
 import type { RunLocation } from './encode-segment-write.ts';
@@ -20,7 +21,6 @@ export class Segment {
    * empty.
    */
   readonly start: Position;
-  readonly name: string;
   end: Position;
   bytes = 0;
   /** The wall-clock time of the first write to the segment. */
@@ -30,18 +30,25 @@ export class Segment {
    * is only an upper bound.
    */
   maxTimestampMs = -1;
-  index: SparseIndex;
   /**
-   * True if the index files of this closed segment have been written to disk. If they have not, a
-   * clean shutdown writes them.
+   * Undefined while the index is only on disk, which is normal for a closed segment. Use
+   * `SegmentIndexes.of` to get the index of a segment that may be closed.
+   */
+  index: SparseIndex | undefined;
+  /**
+   * True if the index files of this closed segment have been written to disk. If they have not, the
+   * index stays in memory, and a clean shutdown writes them.
    */
   isIndexed = false;
 
   constructor(start: Position, indexIntervalBytes: number) {
     this.start = start;
-    this.name = segmentName(start.nextOffset);
     this.end = start;
     this.index = new SparseIndex(indexIntervalBytes);
+  }
+
+  get name(): string {
+    return segmentName(this.start.nextOffset);
   }
 
   /**
@@ -53,11 +60,13 @@ export class Segment {
   }
 
   addRun(run: RunLocation): void {
+    invariant(this.index !== undefined, 'the index of a growing segment is in memory');
     this.index.add(run.prev, run.filePosition, this.maxTimestampMs);
     this.maxTimestampMs = Math.max(this.maxTimestampMs, run.maxTimestampMs);
   }
 
   cut(end: Position, bytes: number): void {
+    invariant(this.index !== undefined, 'the index of a truncated segment is in memory');
     this.index.truncate(bytes);
     this.end = end;
     this.bytes = bytes;
@@ -67,10 +76,10 @@ export class Segment {
    * Returns the nearest indexed log position at or before `position`, together with its byte offset
    * in the file.
    */
-  floor(position: Position): KnownBoundary {
-    const found = this.index.floor(position.nextOffset);
+  floor(index: SparseIndex, position: Position): KnownBoundary {
+    const found = index.floor(position.nextOffset);
     if (found < 0) return { position: this.start, filePosition: 0 };
-    return this.known(found);
+    return boundaryAt(index, found);
   }
 
   /**
@@ -78,17 +87,22 @@ export class Segment {
    * byte `filePosition` of the file. It ends at the furthest index entry within `bytesMax` bytes,
    * or at the next index entry if none is that close.
    */
-  reach(position: Position, filePosition: number, bytesMax: number): KnownBoundary {
+  reach(
+    index: SparseIndex,
+    position: Position,
+    filePosition: number,
+    bytesMax: number,
+  ): KnownBoundary {
     if (this.bytes - filePosition <= bytesMax)
       return { position: this.end, filePosition: this.bytes };
-    const next = this.index.floor(position.nextOffset) + 1;
-    const furthest = this.index.floorOfFilePosition(filePosition + bytesMax);
+    const next = index.floor(position.nextOffset) + 1;
+    const furthest = index.floorOfFilePosition(filePosition + bytesMax);
     const chosen = Math.max(next, furthest);
     if (
-      chosen < this.index.offsets.length &&
-      !isAtOrBefore(this.known(chosen).position, position)
+      chosen < index.offsets.length &&
+      !isAtOrBefore(boundaryAt(index, chosen).position, position)
     ) {
-      return this.known(chosen);
+      return boundaryAt(index, chosen);
     }
     return { position: this.end, filePosition: this.bytes };
   }
@@ -97,18 +111,18 @@ export class Segment {
    * Returns how many bytes of the file must be read to get all entries up to the log position
    * `position`. The result is rounded up to the next index entry, or to the end of the file.
    */
-  ceiling(position: Position): number {
-    const found = this.index.floor(position.nextOffset);
-    const isExact = found >= 0 && isAtOrBefore(position, this.known(found).position);
-    return this.index.filePositions[isExact ? found : found + 1] ?? this.bytes;
+  ceiling(index: SparseIndex, position: Position): number {
+    const found = index.floor(position.nextOffset);
+    const isExact = found >= 0 && isAtOrBefore(position, boundaryAt(index, found).position);
+    return index.filePositions[isExact ? found : found + 1] ?? this.bytes;
   }
+}
 
-  private known(i: number): KnownBoundary {
-    return {
-      position: { nextOffset: this.index.offsets[i] as Offset, ordinal: 0 },
-      filePosition: this.index.filePositions[i]!,
-    };
-  }
+function boundaryAt(index: SparseIndex, i: number): KnownBoundary {
+  return {
+    position: { nextOffset: index.offsets[i] as Offset, ordinal: 0 },
+    filePosition: index.filePositions[i]!,
+  };
 }
 
 export interface KnownBoundary {

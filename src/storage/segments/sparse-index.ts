@@ -7,8 +7,24 @@
  * Raft control entries take up no offset, so several runs can start at the same offset. A
  * position's `ordinal` tells them apart by counting the control entries since the last batch. Only
  * runs that start at ordinal 0 are indexed, so each offset appears in the index at most once.
+ *
+ * A slow partition writes many small runs, so the index of a growing segment drops entries from
+ * time to time (`thin`). Its size then depends on the segment's size and not on the size of the
+ * writes.
  */
 import type { Position } from '../../model/log-position.ts';
+
+/** The index is thinned each time it has gained this many entries. */
+const THIN_EVERY_ENTRIES = 512;
+/** Thinning leaves gaps of at most this fraction of the segment, and at most `GAP_BYTES_MAX`. */
+const GAPS_MIN = 512;
+/**
+ * A read starts at an index entry, so it may have to skip this many bytes. A busy partition has
+ * such gaps anyway, because this is the size of a full run.
+ */
+const GAP_BYTES_MAX = 256 * 1024;
+/** An estimate of the heap that an empty index takes, with its place in the cache. */
+const EMPTY_BYTES = 512;
 
 export class SparseIndex {
   /**
@@ -25,9 +41,15 @@ export class SparseIndex {
   readonly timeOffsets: number[] = [];
 
   private readonly intervalBytes: number;
+  private addedSinceThinning = 0;
 
   constructor(intervalBytes: number) {
     this.intervalBytes = intervalBytes;
+  }
+
+  /** An estimate of the heap that the index takes. */
+  get heapBytes(): number {
+    return EMPTY_BYTES + 16 * (this.offsets.length + this.timestamps.length);
   }
 
   /**
@@ -41,12 +63,40 @@ export class SparseIndex {
     if (prev.ordinal !== 0) return;
     const last = this.filePositions.at(-1);
     if (last !== undefined && filePosition - last < this.intervalBytes) return;
+    if (this.addedSinceThinning >= THIN_EVERY_ENTRIES) this.thin();
+    this.addedSinceThinning += 1;
     this.offsets.push(prev.nextOffset);
     this.filePositions.push(filePosition);
     if (maxTimestampMs > (this.timestamps.at(-1) ?? -1)) {
       this.timestamps.push(maxTimestampMs);
       this.timeOffsets.push(prev.nextOffset);
     }
+  }
+
+  /** Drops each entry whose neighbors are close enough to each other. */
+  thin(): void {
+    const { offsets, filePositions, timestamps, timeOffsets } = this;
+    this.addedSinceThinning = 0;
+    const gapBytes = Math.min((filePositions.at(-1) ?? 0) / GAPS_MIN, GAP_BYTES_MAX);
+    let kept = 0;
+    for (let i = 0; i < offsets.length; i += 1) {
+      const isInner = i > 0 && i < offsets.length - 1;
+      if (isInner && filePositions[i + 1]! - filePositions[kept - 1]! <= gapBytes) continue;
+      offsets[kept] = offsets[i]!;
+      filePositions[kept] = filePositions[i]!;
+      kept += 1;
+    }
+    offsets.length = filePositions.length = kept;
+    // Keep the last time entry of each gap.
+    let keptTimes = 0;
+    for (let i = 0; i < timeOffsets.length; i += 1) {
+      const next = timeOffsets[i + 1];
+      if (next !== undefined && this.floor(next - 1) === this.floor(timeOffsets[i]! - 1)) continue;
+      timestamps[keptTimes] = timestamps[i]!;
+      timeOffsets[keptTimes] = timeOffsets[i]!;
+      keptTimes += 1;
+    }
+    timestamps.length = timeOffsets.length = keptTimes;
   }
 
   /** The index of the last entry whose offset is at or below `offset`, or -1. */

@@ -161,10 +161,10 @@ function sampleSegment(): Segment {
   segment.bytes = 4000;
   segment.createdMs = 1000;
   segment.maxTimestampMs = 2000;
-  segment.index.offsets.push(10, 20);
-  segment.index.filePositions.push(0, 2000);
-  segment.index.timestamps.push(1500, 2000);
-  segment.index.timeOffsets.push(20, 30);
+  segment.index!.offsets.push(10, 20);
+  segment.index!.filePositions.push(0, 2000);
+  segment.index!.timestamps.push(1500, 2000);
+  segment.index!.timeOffsets.push(20, 30);
   return segment;
 }
 
@@ -182,16 +182,16 @@ export const indexFiles: Target = {
     ];
     const configurations = [{ position: position(20, 4), configuration }];
     const summary = { segment, prevTerm: term(3), runs, configurations };
-    const index = encodeIndex(IDENTITY, summary);
-    const timeIndex = encodeTimeIndex(IDENTITY, segment);
+    const index = encodeIndex(IDENTITY, summary, segment.index!);
+    const timeIndex = encodeTimeIndex(IDENTITY, segment.index!);
     const prefix = [index.length >> 8, index.length & 0xff];
     return [framedSeed(prefix, joined([index, timeIndex]))];
   },
   run: (input) => {
     const summary = decodeIndexFiles(splitIndexes(input), IDENTITY, INDEX_INTERVAL_BYTES);
     requireProportion(summary, input);
-    const index = encodeIndex(IDENTITY, summary);
-    const timeIndex = encodeTimeIndex(IDENTITY, summary.segment);
+    const index = encodeIndex(IDENTITY, summary, summary.index);
+    const timeIndex = encodeTimeIndex(IDENTITY, summary.index);
     const again = decodeIndexFiles({ index, timeIndex }, IDENTITY, INDEX_INTERVAL_BYTES);
     requireSame(summary, again, 'an index');
     return accepted(`${Math.min(summary.runs.length, 4)} runs`);

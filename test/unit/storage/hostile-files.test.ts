@@ -60,9 +60,13 @@ it('a segment index whose Raft terms decrease is reported as damaged when it is 
     const segment = new Segment(ORIGIN, 200);
     segment.end = position(1, 0);
     const runs = [{ term: term(3), from: ORIGIN, to: segment.end }];
-    return encodeIndex(IDENTITY, { segment, prevTerm: term(prevTerm), runs, configurations: [] });
+    return encodeIndex(
+      IDENTITY,
+      { segment, prevTerm: term(prevTerm), runs, configurations: [] },
+      segment.index!,
+    );
   };
-  const timeIndex = encodeTimeIndex(IDENTITY, new Segment(ORIGIN, 200));
+  const timeIndex = encodeTimeIndex(IDENTITY, new Segment(ORIGIN, 200).index!);
   const decode = (prevTerm: number) =>
     decodeIndexFiles({ index: encoded(prevTerm), timeIndex }, IDENTITY, 200);
   expect(decode(3).runs).toHaveLength(1);
