@@ -25,6 +25,7 @@ export interface ClientContext {
   readonly login: LoginOptions;
   readonly connectionTimeoutMs: number;
   readonly requestTimeoutMs: number;
+  readonly probeIntervalMs: number;
   readonly retry: RetryOptions;
   /**
    * The consumer group members that were created from this `Kafka` instance. Transactions use them
@@ -48,6 +49,7 @@ export interface ClientKind<Namespace extends string> {
 }
 
 const CONNECTION_TIMEOUT_MS = 1000;
+const PROBE_INTERVAL_MS = 2000;
 export const METADATA_MAX_AGE_MS = 300_000;
 
 /** Creates a client's own Cluster, event emitter and logger, and wires them together. */
@@ -108,6 +110,7 @@ export function contextOf(config: KafkaConfig, defaults: ClientPlatform): Client
     login: config,
     connectionTimeoutMs: optionalNumber(config, 'connectionTimeout', CONNECTION_TIMEOUT_MS),
     requestTimeoutMs: optionalNumber(config, 'requestTimeout', REQUEST_TIMEOUT_MS),
+    probeIntervalMs: optionalNumber(config, 'probeIntervalMs', PROBE_INTERVAL_MS, 100),
     retry: retryOptions(config.retry),
     members: { running: new Set(), histories: new Set(), hasTransactions: false },
   };

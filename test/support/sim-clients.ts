@@ -1,6 +1,7 @@
 /** Connects the production client to simulated brokers. */
 import type { BrokerApi } from '../../src/api/broker-api.ts';
 import { Kafka } from '../../src/client/kafka.ts';
+import type { KafkaConfig } from '../../src/client/types/config.ts';
 import type { Connection } from '../../src/platform/network.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
 import { recordingLogger } from '../unit/gateway/broker.ts';
@@ -27,20 +28,27 @@ interface ClientOptions {
   readonly host?: string;
   /** Collects the client's connections. */
   readonly sockets?: Set<Connection>;
+  /** Makes the sockets hide partial frames, as a browser's do. */
+  readonly isBrowser?: boolean;
+  readonly config?: Partial<KafkaConfig>;
 }
 
 export function clientIn(
   { simulation, cluster }: World,
-  { host = 'client', sockets }: ClientOptions = {},
+  { host = 'client', sockets, isBrowser = false, config }: ClientOptions = {},
 ): Kafka {
   const network = simulation.network.node(host);
   const createSocket = async (url: string): Promise<Connection> => {
     const socket = await network.connect({ host: new URL(url).hostname, port: GATEWAY_PORT });
     sockets?.add(socket);
-    return socket;
+    return isBrowser ? Object.assign(socket, { showsOnlyFrames: true }) : socket;
   };
   return new Kafka(
-    { brokers: cluster.ids.map((id) => `ws://${hostOf(id)}:${GATEWAY_PORT}`), logLevel: 0 },
+    {
+      brokers: cluster.ids.map((id) => `ws://${hostOf(id)}:${GATEWAY_PORT}`),
+      logLevel: 0,
+      ...config,
+    },
     {
       clock: simulation.clock(host),
       random: simulation.random(host),

@@ -1,6 +1,7 @@
 /** The broker addresses: the configured ones first, then those discovered from the cluster. */
 import type { ClusterDescription } from '../../api/broker-api.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
+import type { Random } from '../../platform/random.ts';
 import type { FlotillaConnection } from '../connection/open-connection.ts';
 import { brokerUrl, schemeOf } from '../connection/broker-url.ts';
 import { KafkaJSConnectionError, KafkaJSNonRetriableError } from '../errors.ts';
@@ -26,28 +27,33 @@ const SCHEMES = new Set(['ws', 'wss', 'http', 'https']);
 export class BrokerList {
   private readonly configured: readonly string[] | BrokersFunction;
   private readonly isSecure: boolean;
+  private readonly random: Pick<Random, 'integer'>;
   private learned: readonly string[] = [];
-  private rotation = 0;
   /**
-   * Maps a broker's URL to the time at which the client switched from that broker to another one.
-   * The oldest entry comes first.
+   * Maps a broker's URL to the time until which that broker is tried last. The broker that the
+   * client left first comes first.
    */
-  private readonly leftAtMs = new Map<string, number>();
+  private readonly avoidedUntilMs = new Map<string, number>();
 
-  constructor(configured: readonly string[] | BrokersFunction, options: { isSecure: boolean }) {
+  constructor(
+    configured: readonly string[] | BrokersFunction,
+    options: { isSecure: boolean; random: Pick<Random, 'integer'> },
+  ) {
     this.configured = configured;
     this.isSecure = options.isSecure;
+    this.random = options.random;
   }
 
   /** Moves a broker to the end of the list of addresses to try, for a limited time. */
-  left(url: string, nowMs: number): void {
-    this.leftAtMs.delete(url);
-    this.leftAtMs.set(url, nowMs);
+  left(url: string, nowMs: number, forMs = LEFT_MS): void {
+    this.avoidedUntilMs.delete(url);
+    this.avoidedUntilMs.set(url, nowMs + forMs);
   }
 
   /**
-   * Returns the addresses in the order to try them. The first broker rotates on each call. Brokers
-   * that the client has switched away from come last, with the most recent one at the very end.
+   * Returns the addresses in the order to try them. The order is random, so that clients spread
+   * over the brokers. Brokers that the client has switched away from come last, with the most
+   * recent one at the very end.
    */
   async urls(nowMs: number): Promise<string[]> {
     const given = await this.given();
@@ -56,16 +62,12 @@ export class BrokerList {
         'No brokers are configured; set `brokers` to one or more URLs, such as ws://127.0.0.1:8081.',
       );
     }
-    const start = this.rotation % given.length;
-    this.rotation += 1;
-    const rotated = [...given.slice(start), ...given.slice(0, start)].map((url) =>
-      this.secured(url),
-    );
-    const all = [...new Set([...rotated, ...this.learned])];
-    for (const [url, atMs] of this.leftAtMs) {
-      if (nowMs - atMs >= LEFT_MS) this.leftAtMs.delete(url);
+    const configured = given.map((url: string) => this.secured(url));
+    const all = [...new Set([...this.shuffled(configured), ...this.shuffled(this.learned)])];
+    for (const [url, untilMs] of this.avoidedUntilMs) {
+      if (nowMs >= untilMs) this.avoidedUntilMs.delete(url);
     }
-    const left = [...this.leftAtMs.keys()].filter((url) => all.includes(url));
+    const left = [...this.avoidedUntilMs.keys()].filter((url) => all.includes(url));
     return [...all.filter((url) => !left.includes(url)), ...left];
   }
 
@@ -126,6 +128,13 @@ export class BrokerList {
       .slice(0, LEARNED_MAX)
       .map((broker) => brokerUrl(broker, cluster, scheme));
     return true;
+  }
+
+  private shuffled(urls: readonly string[]): string[] {
+    const shuffled = urls.slice(0, 1);
+    for (const url of urls.slice(1))
+      shuffled.splice(this.random.integer(0, shuffled.length), 0, url);
+    return shuffled;
   }
 
   private secured(url: string): string {

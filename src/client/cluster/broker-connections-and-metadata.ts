@@ -1,7 +1,7 @@
 /**
- * Manages a client's connection to the cluster. The client has one connection at a time, to the
- * first broker that responds. Any broker accepts any request, so if that connection is lost, the
- * client simply connects to another broker.
+ * Manages a client's connection to the cluster. The client has one connection at a time, to a
+ * randomly chosen broker. Any broker accepts any request, so if that connection is lost or goes
+ * silent, the client connects to another broker.
  *
  *   closed -- connect --> connecting --> connected -- lost or draining --> connecting ... ; disconnect --> closed
  *
@@ -40,6 +40,7 @@ import { isLoginRejected } from '../login/is-authentication-error.ts';
 import { BrokerList } from './broker-address-list.ts';
 import { InFlight } from './in-flight-request-counter.ts';
 import { type ApiName, RequestObserver, type RequestListeners } from './request-event-emitter.ts';
+import { SilentBrokerFailover } from './silent-broker-failover.ts';
 import { StatusFeed } from './connection-status.ts';
 import { TopicCache } from './topic-cache.ts';
 import { BrokerHealth } from './isolated-broker-detector.ts';
@@ -53,6 +54,7 @@ export interface ClusterOptions {
   readonly login: LoginOptions;
   readonly connectionTimeoutMs: number;
   readonly requestTimeoutMs: number;
+  readonly probeIntervalMs: number;
   readonly metadataMaxAgeMs: number;
   /**
    * How long each attempt to send a request waits for a connection. If undefined, it waits until
@@ -111,6 +113,7 @@ export class Cluster {
   readonly options: ClusterOptions;
   private readonly brokers: BrokerList;
   private readonly observer: RequestObserver;
+  private readonly failover: SilentBrokerFailover;
   private readonly feed = new StatusFeed();
   private readonly listeners = new Set<ConnectionListener>();
   private current: FlotillaConnection | undefined;
@@ -152,7 +155,8 @@ export class Cluster {
       platform.clock,
       () => this.lifetime?.signal,
     );
-    this.brokers = new BrokerList(brokers, { isSecure: options.isSecure });
+    this.brokers = new BrokerList(brokers, { isSecure: options.isSecure, random: platform.random });
+    this.failover = new SilentBrokerFailover(platform.clock);
     this.observer = new RequestObserver(platform.clock, clientId, options.listeners);
     this.topics = new TopicCache({
       clock: platform.clock,
@@ -479,10 +483,37 @@ export class Cluster {
     this.options.logger.debug('Connected', { broker: connection.url });
     void connection.closed.then((reason) => this.lost(connection, reason));
     connection.onDraining((withinMs) => this.leave(connection, withinMs));
+    const { signal } = this.lifetime;
+    connection.onSilence({
+      probeMs: this.options.probeIntervalMs,
+      silent: () => void this.leaveSilentBroker(connection, signal),
+    });
     this.brokers.follow(connection, this.options.platform.clock);
     this.feed.push({ kind: 'connected', broker: connection.url });
     this.settleRound((round) => round.resolve(connection));
     for (const { connected } of [...this.listeners]) connected(connection);
+  }
+
+  private leaveSilentBroker(connection: FlotillaConnection, signal: AbortSignal): Promise<void> {
+    const { platform, logger } = this.options;
+    const { url: broker } = connection;
+    return this.failover.run({
+      signal,
+      isNeeded: () =>
+        this.current === connection &&
+        this.connectingFor !== this.lifetime &&
+        connection.isSilent(),
+      open: () => {
+        this.brokers.left(broker, platform.clock.monotonic());
+        return this.open(signal);
+      },
+      adopt: (other) => {
+        logger.warn('The broker does not respond; switching to another connection', { broker });
+        this.feed.push({ kind: 'disconnected', reason: 'the broker does not respond' });
+        void connection.close();
+        this.adopt(other);
+      },
+    });
   }
 
   private lost(connection: FlotillaConnection, reason: string): void {
@@ -490,6 +521,7 @@ export class Cluster {
     this.current = undefined;
     this.options.logger.info('Connection lost', { broker: connection.url, reason });
     this.feed.push({ kind: 'disconnected', reason });
+    this.brokers.left(connection.url, this.options.platform.clock.monotonic(), STEADY_MS);
     void this.reconnect();
   }
 
@@ -504,7 +536,9 @@ export class Cluster {
     const { clock } = this.options.platform;
     const timer = clock.setTimer(withinMs + DRAIN_GRACE_MS, () => void connection.close());
     void connection.closed.then(() => timer.cancel());
-    this.brokers.left(connection.url, clock.monotonic());
+    // Avoid the broker only until it has stopped. Otherwise a rolling restart would collect all
+    // clients on the broker that restarts last.
+    this.brokers.left(connection.url, clock.monotonic(), withinMs + DRAIN_GRACE_MS);
     void this.reconnect();
   }
 

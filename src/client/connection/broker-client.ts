@@ -44,7 +44,7 @@ import {
 } from '../../protocol/client-frame.ts';
 import { installed } from '../lazy-loaded-group-codec.ts';
 import { helloFromWire, type ServerHello } from './handshake-response.ts';
-import { Liveness, transferMs } from './dead-connection-detector.ts';
+import { Liveness, type SilenceListener, transferMs } from './dead-connection-detector.ts';
 import { PendingRequests } from './pending-requests.ts';
 import type { AskShare } from '../share/send-share-group-request.ts';
 import { splitBatches } from './split-fetched-record-batches.ts';
@@ -93,6 +93,8 @@ type ResponseOf<Kind extends ResponseKind> = NonNullable<ServerFrame[Kind]>;
 export class BrokerClient implements api.BrokerApi {
   /** Resolves with the reason as soon as no more requests can be sent. */
   readonly closed: Promise<string>;
+  handshakeMs = 0;
+  private readonly clock: Clock;
   private readonly connection: Connection;
   private readonly options: BrokerClientOptions;
   private readonly pending: PendingRequests;
@@ -110,6 +112,7 @@ export class BrokerClient implements api.BrokerApi {
 
   constructor(connection: Connection, clock: Clock, options: BrokerClientOptions) {
     this.connection = connection;
+    this.clock = clock;
     this.options = options;
     this.pending = new PendingRequests(
       clock,
@@ -142,9 +145,10 @@ export class BrokerClient implements api.BrokerApi {
     this.liveness = new Liveness(clock, {
       silenceMs: options.silenceMsMax,
       answerMs,
-      probe: () => void this.describeCluster().catch(() => undefined),
+      probe: () => this.describeCluster().catch(() => undefined),
       giveUp: (silentMs) => this.abandon(`no response for ${silentMs} ms`),
       hasMoved: () => connection.hasMoved?.() === true,
+      isAwaited: () => this.pending.size + this.subscriptions.size > 0,
     });
   }
 
@@ -152,12 +156,14 @@ export class BrokerClient implements api.BrokerApi {
    * Sends the handshake (hello) request. All other requests must wait for its response. `login`
    * holds the login fields of the handshake.
    */
-  sendHello(clientVersion: string, login?: HelloLogin): Promise<ResponseOf<'hello'>> {
+  async sendHello(clientVersion: string, login?: HelloLogin): Promise<ResponseOf<'hello'>> {
     const version = { protocolVersionMin: PROTOCOL_VERSION, protocolVersionMax: PROTOCOL_VERSION };
     const { clientName } = this.options;
-    const signs = this.connection.showsOnlyFrames === true ? { tellOnTheWay: true } : {};
-    const hello = { clientName, clientVersion, ...version, ...login, ...signs };
-    return this.call('hello', { hello }, HELLO_MS_MAX);
+    const hello = { clientName, clientVersion, ...version, ...login, tellOnTheWay: true };
+    const startedMs = this.clock.monotonic();
+    const response = await this.call('hello', { hello }, HELLO_MS_MAX);
+    this.handshakeMs = this.clock.monotonic() - startedMs;
+    return response;
   }
 
   /**
@@ -204,6 +210,14 @@ export class BrokerClient implements api.BrokerApi {
     if (this.drainingMs === undefined) this.drainListeners.add(listener);
     else listener(this.drainingMs);
     return () => this.drainListeners.delete(listener);
+  }
+
+  onSilence(listener: SilenceListener): void {
+    this.liveness.watch(listener);
+  }
+
+  isSilent(): boolean {
+    return this.liveness.isSilent();
   }
 
   async describeCluster(): Promise<api.ClusterDescription> {
@@ -420,7 +434,11 @@ export class BrokerClient implements api.BrokerApi {
     const { correlationId, error, draining, onTheWay } = frame;
     if (error) return this.pending.reject(correlationId, responses.errorResponse.fromWire(error));
     if (draining) return this.drain(draining.withinMs ?? 0);
-    if (onTheWay) return this.liveness.expect(onTheWay.bytes ?? 0);
+    if (onTheWay) {
+      // A transport that shows partial messages needs no estimate of the transfer time.
+      if (this.connection.showsOnlyFrames === true) this.liveness.expect(onTheWay.bytes ?? 0);
+      return;
+    }
     const fault = this.subscriptions.receive(frame) ?? this.views.receive(frame);
     if (fault !== undefined) this.closeOnViolation(fault);
     else this.pending.resolve(correlationId, frame);

@@ -1,26 +1,37 @@
 /**
- * Detects a broker that disappears without closing the connection, for example after a cable is
- * pulled or a machine freezes. After a period of silence, the client sends a small request. If
- * still nothing arrives, it treats the connection as dead. WebSocket pings cannot be used, because
- * browser code can neither send nor observe them.
+ * Detects a broker that stops responding without closing the connection, for example after a cable
+ * is pulled or a process freezes. WebSocket pings cannot be used, because browser code can neither
+ * send nor observe them.
  *
- * Any incoming data counts as activity, including part of a message. Some clients cannot observe
- * partial messages, so the broker sends them the size of a large message in advance.
+ *   listening --no frame for a while--> probing --no response--> silent --deadline--> closed
+ *
+ * Any incoming data returns the detector to `listening`. A silent connection stays open, because
+ * the cause may be the client's own link. Its owner can try another broker in the meantime.
+ *
+ * A broker that is alive but cannot respond yet sends `onTheWay` notices. It also announces the
+ * size of each large message, for clients that cannot observe partial messages.
  */
 import type { Clock, Timer } from '../../platform/clock.ts';
 
 export interface LivenessOptions {
-  /** How long the broker may be silent before the client probes it. */
+  /** How long the broker may be silent before the client probes it, if nothing is awaited. */
   readonly silenceMs: number;
-  /**
-   * How long the client waits for a response to its probe request before it treats the connection
-   * as dead.
-   */
+  /** How much longer the broker may stay silent before the client closes the connection. */
   readonly answerMs: number;
-  readonly probe: () => void;
+  /** Resolves when the probe has been answered or has failed. */
+  readonly probe: () => Promise<unknown>;
   readonly giveUp: (silentMs: number) => void;
   /** True if part of a message was sent or received since the last call. */
   readonly hasMoved: () => boolean;
+  /** True while a request or subscription waits for the broker. */
+  readonly isAwaited: () => boolean;
+}
+
+export interface SilenceListener {
+  /** Replaces `silenceMs` while a request or subscription waits for the broker. */
+  readonly probeMs: number;
+  /** Called once for each period in which the broker leaves a probe unanswered. */
+  readonly silent: () => void;
 }
 
 /**
@@ -28,6 +39,10 @@ export interface LivenessOptions {
  * speed of a phone that has used up its data plan.
  */
 const RATE_MIN = 8;
+/** An announced message may arrive this many times more slowly than the previous one. */
+const SLOWDOWN_MAX = 4;
+/** The time for the response to a probe on a fast link, and the interval of later checks. */
+const CHECK_MS = 1000;
 
 /** Returns the time to allow for transferring `bytes`, assuming the slowest link. */
 export function transferMs(bytes: number): number {
@@ -37,61 +52,118 @@ export function transferMs(bytes: number): number {
 export class Liveness {
   private readonly clock: Clock;
   private readonly options: LivenessOptions;
-  /**
-   * When the broker was last known to be alive. This is set to a future time while a large message,
-   * whose size the broker announced in advance, is in transit.
-   */
-  private lastAliveMs: number;
-  private timer: Timer;
+  private listener: SilenceListener | undefined;
+  private state: 'listening' | 'probing' | 'silent' | 'stopped' = 'listening';
+  /** When the last frame or ping arrived, or the last part of a frame while probing. */
+  private aliveMs: number;
+  private probedMs = 0;
+  /** The time that the last probe took. It decays while other traffic makes probes unnecessary. */
+  private roundTripMs = 0;
+  /** The size of the announced message that is in transit, or 0. */
+  private expectedBytes = 0;
+  private msPerByte = transferMs(1);
+  private timer: Timer | undefined;
 
   constructor(clock: Clock, options: LivenessOptions) {
     this.clock = clock;
     this.options = options;
-    this.lastAliveMs = clock.monotonic();
-    this.timer = this.listen(options.silenceMs);
+    this.aliveMs = clock.monotonic();
+    this.listen();
   }
 
+  watch(listener: SilenceListener): void {
+    this.listener = listener;
+    if (this.state === 'listening') this.listen();
+  }
+
+  isSilent(): boolean {
+    if (this.state === 'silent') this.poll();
+    return this.state === 'silent';
+  }
+
+  /** Called for each frame and ping. */
   markAlive(): void {
-    this.lastAliveMs = this.clock.monotonic();
+    const nowMs = this.clock.monotonic();
+    if (this.expectedBytes > 0) {
+      const msPerByte = (SLOWDOWN_MAX * (nowMs - this.aliveMs)) / this.expectedBytes;
+      this.msPerByte = Math.min(msPerByte, transferMs(1));
+      this.expectedBytes = 0;
+    }
+    this.aliveMs = nowMs;
+    if (this.state === 'listening' || this.state === 'stopped') return;
+    this.state = 'listening';
+    this.listen();
   }
 
-  /**
-   * Extends the deadline, because the broker has announced that it is about to send a large message
-   * of this size.
-   */
+  /** Allows time for a large message that the broker has just announced. */
   expect(bytes: number): void {
-    this.lastAliveMs = this.clock.monotonic() + transferMs(bytes);
+    this.expectedBytes = bytes;
   }
 
   stop(): void {
-    this.timer.cancel();
+    this.state = 'stopped';
+    this.timer?.cancel();
   }
 
-  private listen(ms: number): Timer {
-    return this.clock.setTimer(ms, () => this.check());
+  private after(ms: number, fire: () => void): void {
+    this.timer?.cancel();
+    this.timer = this.clock.setTimer(ms, fire);
   }
 
-  private check(): void {
-    const { silenceMs, answerMs, probe, giveUp } = this.options;
-    this.poll();
-    const leftMs = this.lastAliveMs + silenceMs - this.clock.monotonic();
-    if (leftMs > 0) {
-      this.timer = this.listen(leftMs);
-      return;
-    }
-    // Always probe the broker before closing the connection. The client's machine may have been
-    // asleep, so receiving nothing does not prove that the broker is down.
-    const lastAliveMs = this.lastAliveMs;
-    this.timer = this.clock.setTimer(answerMs, () => {
-      this.poll();
-      if (this.lastAliveMs === lastAliveMs) giveUp(silenceMs + answerMs);
-      else this.check();
+  /** The time without a frame after which the client probes, while something is awaited. */
+  private get probeMs(): number {
+    return Math.min(this.listener?.probeMs ?? Infinity, this.options.silenceMs);
+  }
+
+  private msUntilProbe(): number {
+    const { silenceMs, isAwaited } = this.options;
+    const allowedMs =
+      (isAwaited() ? this.probeMs : silenceMs) + this.expectedBytes * this.msPerByte;
+    return this.aliveMs + allowedMs - this.clock.monotonic();
+  }
+
+  private listen(): void {
+    const { aliveMs } = this;
+    // Wake up at least every `probeMs`, because a request may be sent in the meantime.
+    this.after(Math.max(Math.min(this.msUntilProbe(), this.probeMs), 1), () => {
+      if (this.msUntilProbe() <= 0) return this.probe();
+      if (this.aliveMs !== aliveMs) this.roundTripMs /= 2;
+      this.listen();
     });
-    probe();
   }
 
-  private poll(): void {
-    if (this.options.hasMoved())
-      this.lastAliveMs = Math.max(this.lastAliveMs, this.clock.monotonic());
+  private probe(): void {
+    // Discard the progress so far. Only bytes that move after the probe prove anything.
+    this.options.hasMoved();
+    this.state = 'probing';
+    const probedMs = (this.probedMs = this.clock.monotonic());
+    this.after(CHECK_MS + Math.min(2 * this.roundTripMs, 4 * CHECK_MS), () => this.check(0));
+    void this.options.probe().then(() => (this.roundTripMs = this.clock.monotonic() - probedMs));
+  }
+
+  /**
+   * Counts checks instead of reading the clock. Receiving nothing while the client's event loop was
+   * blocked, or its machine was asleep, says nothing about the broker.
+   */
+  private check(missed: number): void {
+    const { silenceMs, answerMs, giveUp } = this.options;
+    if (this.poll()) return this.after(CHECK_MS, () => this.check(0));
+    const waitedMs = (missed + 1) * CHECK_MS;
+    const silentMs = Math.min(this.probedMs - this.aliveMs, silenceMs) + waitedMs;
+    const deadlineMs = silenceMs + answerMs;
+    const extraMs = this.expectedBytes * (transferMs(1) - this.msPerByte);
+    if (waitedMs >= answerMs && silentMs >= deadlineMs + extraMs) return giveUp(deadlineMs);
+    this.after(CHECK_MS, () => this.check(missed + 1));
+    if (this.state === 'silent') return;
+    this.state = 'silent';
+    this.listener?.silent();
+  }
+
+  /** Returns true if part of a message has moved. The probe's response is then behind it. */
+  private poll(): boolean {
+    if (!this.options.hasMoved()) return false;
+    this.state = 'probing';
+    this.aliveMs = this.probedMs = this.clock.monotonic();
+    return true;
   }
 }

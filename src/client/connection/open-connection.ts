@@ -9,6 +9,7 @@ import { BrokerError } from '../../model/errors.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Connection } from '../../platform/network.ts';
 import { BrokerClient } from './broker-client.ts';
+import type { SilenceListener } from './dead-connection-detector.ts';
 import type { ServerHello } from './handshake-response.ts';
 import { isLoginRejected } from '../login/is-authentication-error.ts';
 import type { Login, LoginSettings } from '../login/connection-authenticator.ts';
@@ -67,6 +68,8 @@ export interface FlotillaConnection extends BrokerApi, ShareApi {
   readonly url: string;
   /** Resolves with the reason when the connection has ended, on either side. */
   readonly closed: Promise<string>;
+  /** The round-trip time of the hello request. */
+  readonly handshakeMs: number;
   /** Sends a ClusterRequest of cluster.proto and returns the ClusterResponse. */
   administer(request: Uint8Array): Promise<Uint8Array>;
   /**
@@ -90,6 +93,13 @@ export interface FlotillaConnection extends BrokerApi, ShareApi {
    * new requests should go to another broker. Returns a function that removes the listener.
    */
   onDraining(listener: (withinMs: number) => void): () => void;
+  /**
+   * Probes the broker sooner, and reports when it does not respond. The connection stays open. It
+   * has at most one such listener.
+   */
+  onSilence(listener: SilenceListener): void;
+  /** True while the broker leaves a probe unanswered. */
+  isSilent(): boolean;
   /** Requests in flight fail with NETWORK_EXCEPTION. */
   close(): Promise<void>;
 }

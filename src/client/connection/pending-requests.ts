@@ -31,6 +31,10 @@ export class PendingRequests {
     this.isTaken = isTaken;
   }
 
+  get size(): number {
+    return this.requests.size;
+  }
+
   /** Returns a correlation id that is neither 0 nor in use. */
   nextId(): number {
     if (this.requests.size >= PENDING_MAX) {

@@ -46,6 +46,10 @@ export class Subscriptions {
     this.requests = requests;
   }
 
+  get size(): number {
+    return this.active.size;
+  }
+
   has(id: number): boolean {
     return this.active.has(id);
   }

@@ -53,6 +53,13 @@ export interface KafkaConfig extends LoginOptions {
   enforceRequestTimeout?: boolean;
 
   /**
+   * While a request or subscription waits, the client probes a broker that has sent nothing for
+   * this many ms. Without a response within a second, it tries another broker. Higher values, up
+   * to 20000, save traffic and battery, and delay the failover.
+   * @default 2000
+   */
+  probeIntervalMs?: number;
+  /**
    * A function that creates the client's WebSockets, for applications that need a custom
    * implementation. It is called with the URL and an abort signal.
    */

@@ -121,6 +121,11 @@ const HELD_FRAMES_MAX = 65_536;
  * is dead. Smaller messages arrive within eight seconds even on the slowest links.
  */
 const PROGRESS_NOTICE_BYTES_MIN = 64 * 1024;
+/**
+ * While the session cannot answer a client's probe, it sends a notice after each interval of this
+ * length in which it sent nothing else. Otherwise the client would switch to another broker.
+ */
+const BUSY_NOTICE_MS = 500;
 
 export class Session implements ConnectionHandlers, SubscriptionSession, WatchingSession {
   private readonly modules: SessionModules;
@@ -139,6 +144,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private isPaused = false;
   private clientName = '';
   private sendsProgressNotices = false;
+  private noticeTimer: Timer | undefined;
+  private hasSent = false;
   private readonly helloTimer: Timer;
   private endPendingLogin: () => void = () => undefined;
   private readonly proceed = (): void => this.resumeReading();
@@ -245,11 +252,21 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   }
 
   /**
-   * Notifies the client that the broker is still receiving its message. During a long upload, the
-   * client may see no other sign that the broker is alive.
+   * Called when the client has to wait for responses: a large message from it is still arriving,
+   * reading is paused, or it has exceeded its quota.
    */
-  coming(): void {
-    if (this.sendsProgressNotices) this.send(encodeResponse(0, { onTheWay: {} }));
+  busy(): void {
+    if (!this.sendsProgressNotices || this.noticeTimer !== undefined) return;
+    if (this.state === 'ended') return;
+    this.hasSent = false;
+    this.noticeTimer = this.modules.clock.setTimer(BUSY_NOTICE_MS, () => {
+      this.noticeTimer = undefined;
+      // A client that does not read must not make the send queue grow.
+      if (!this.hasSent && this.connection.bufferedBytes === 0) {
+        this.send(encodeResponse(0, { onTheWay: {} }));
+      }
+      if (this.isPaused || this.throttle.isWaiting) this.busy();
+    });
   }
 
   // The subscription scheduler uses the following methods to push records to this client
@@ -379,6 +396,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
         this.throttle.hold(this.clientName, used, () =>
           this.finish(correlationId, () => this.succeed(kind, correlationId, chunks)),
         );
+        if (this.throttle.isWaiting) this.busy();
       },
       (error: unknown) => {
         this.inFlight.executed(correlationId);
@@ -507,6 +525,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   }
 
   private send(response: Answer): void {
+    this.hasSent = true;
     const bytes = this.sendsProgressNotices ? sizeOf(response) : 0;
     if (bytes >= PROGRESS_NOTICE_BYTES_MIN)
       this.outbox.send(encodeResponse(0, { onTheWay: { bytes } }));
@@ -535,6 +554,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     const shouldPause = this.held.size > 0 || this.isFull();
     if (shouldPause && this.modules.budget.isExhausted) this.modules.budget.wait(this.proceed);
     if (shouldPause && this.inFlight.isFull) this.inFlight.watch();
+    if (shouldPause) this.busy();
     if (shouldPause === this.isPaused) return;
     this.isPaused = shouldPause;
     if (shouldPause) this.connection.pause();
@@ -554,6 +574,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.endPendingLogin();
     this.gone.abort(how);
     this.helloTimer.cancel();
+    this.noticeTimer?.cancel();
     this.login.stop();
     this.outbox.stop();
     this.throttle.stop();

@@ -61,12 +61,8 @@ interface ClientSession {
   /** Finishes the requests in flight, and then closes the connection. */
   drain(withinMs: number): void;
   stop(): void;
-  /**
-   * Tells the client that the broker is still alive. Called periodically while a large message from
-   * the client is still arriving, or while the broker has paused reading. In both cases the client
-   * has to wait longer than usual for a response.
-   */
-  coming?(): void;
+  /** Called for each part of a large message from the client, except the last. */
+  busy?(): void;
 }
 
 /** Accepts clients of the `kafka` subprotocol. */
@@ -120,11 +116,8 @@ const READ_RATE_MIN = 8;
  * data.
  */
 const READ_MS_MAX = 300_000;
-/**
- * A client is considered to be still sending a large message if at least this many bytes of it
- * arrived between two pings. A smaller amount could be just a pong or another small frame.
- */
-const PART_BYTES_MIN = 1024;
+/** A smaller read from the socket could be a pong instead of part of a message. */
+const PART_BYTES_MIN = 256;
 
 /**
  * Describes how a client connected: the listener with its login rules, and the URL path prefix if
@@ -361,6 +354,10 @@ export class WebSocketGateway {
       pingsReceived: 0,
     };
     this.clients.add(client);
+    stream.on('data', ({ length }: Buffer) => {
+      const isPartial = connection.receivedBytes > connection.wholeBytes;
+      if (isPartial && length >= PART_BYTES_MIN) client.session.busy?.();
+    });
     socket.on('pong', (data) => {
       client.unansweredPings = 0;
       client.readBytes = Number(data) || client.readBytes;
@@ -428,7 +425,7 @@ export class WebSocketGateway {
   }
 
   private beat(client: Client): void {
-    const { session, socket, connection, before } = client;
+    const { socket, connection, before } = client;
     const seen = seenOf(connection);
     client.before = seen;
     client.pingsReceived = 0;
@@ -443,9 +440,6 @@ export class WebSocketGateway {
     if (client.unansweredPings >= this.missedPingsMaxOf(client)) return connection.giveUp();
     client.unansweredPings += 1;
     if (socket.readyState === socket.OPEN) socket.ping(String(connection.givenBytes));
-    const partBytes = Math.min(receivedBytes, seen.receivedBytes - connection.wholeBytes);
-    const isPart = partBytes >= PART_BYTES_MIN;
-    if (connection.isPaused || isPart) session.coming?.();
   }
 
   /** How many pings the client may leave unanswered. */

@@ -289,6 +289,25 @@ describe('a slow reader', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
+  it('gets a notice every second while the session has paused reading, and none afterward', async () => {
+    const { methods, letGo } = holdingBroker();
+    start(methods);
+    ask(1, { hello: { ...HELLO.hello, tellOnTheWay: true } });
+    await settle();
+    for (let id = 10; !connection.isPaused; id += 1) ask(id, produce());
+    connection.take();
+    const noticesInOneSecond = (): number => {
+      clock.pass(500);
+      clock.pass(500);
+      return connection.take().filter(({ onTheWay }) => onTheWay).length;
+    };
+    expect(noticesInOneSecond()).toBeGreaterThan(0);
+    for (const go of letGo) go();
+    await settle();
+    noticesInOneSecond();
+    expect(noticesInOneSecond()).toBe(0);
+  });
+
   it.each([true, false])(
     'gets advance notice of a large response only if it asked for that in its handshake (asked: %s)',
     async (tellOnTheWay) => {
@@ -301,7 +320,8 @@ describe('a slow reader', () => {
       ask(10, { fetch: { topic: 'demo', bytesMax: 100_000 } });
       ask(11, { fetch: { topic: 'demo', bytesMax: 10_000 } });
       await settle();
-      session.coming();
+      session.busy();
+      clock.pass(500);
       const told = connection
         .take()
         .map(({ correlationId, onTheWay }) => onTheWay?.bytes ?? correlationId);

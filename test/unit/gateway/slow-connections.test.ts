@@ -18,6 +18,7 @@ import { ManualClock, RecordingConnection } from './recording-connection.ts';
 import { eventually } from '../../support/eventually.ts';
 
 const PING_MS = 50;
+const NOTICE_MS = 500;
 const HELLO = { protocolVersionMin: 1, protocolVersionMax: 1, tellOnTheWay: true };
 const UPGRADE = [
   'GET / HTTP/1.1',
@@ -34,7 +35,7 @@ afterEach(async () => {
   for (const end of ends.splice(0).reverse()) await end();
 });
 
-async function openGateway(clock: Clock = systemClock): Promise<HttpGateway> {
+async function openGateway(clock: Clock = systemClock, pingMs = PING_MS): Promise<HttpGateway> {
   const gateway = await startHttpGateway({
     listeners: [{ host: '127.0.0.1', port: 0 }],
     broker: brokerWith({}),
@@ -43,7 +44,7 @@ async function openGateway(clock: Clock = systemClock): Promise<HttpGateway> {
     clock,
     logger: recordingLogger(),
     meter: silentMeter,
-    limits: { pingMs: PING_MS, closeMsMax: 100 },
+    limits: { pingMs, closeMsMax: 100 },
   });
   ends.push(() => gateway.close());
   return gateway;
@@ -100,7 +101,7 @@ it('a client that does not answer pings stays connected while it uploads a large
 
 it('the broker notifies the client that it is still receiving a large request, even right after a small request', async () => {
   const clock = new ManualClock();
-  const socket = await upgraded(await openGateway(clock));
+  const socket = await upgraded(await openGateway(clock, 15_000));
   let received = Buffer.alloc(0);
   socket.on('data', (bytes) => (received = Buffer.concat([received, bytes])));
   const next = async (expectedBytes: number[]): Promise<void> => {
@@ -114,7 +115,7 @@ it('the broker notifies the client that it is still receiving a large request, e
   // Send a ping. Its pong proves that the broker has received the fragment.
   socket.write(Buffer.from([0x89, 0x80, 0, 0, 0, 0]));
   await next([0x8a, 0]);
-  clock.pass(PING_MS);
+  clock.pass(NOTICE_MS);
   const expectedBytes = Buffer.concat(encodeResponse(0, { onTheWay: {} }));
   await next([0x82, expectedBytes.length, ...expectedBytes]);
 });

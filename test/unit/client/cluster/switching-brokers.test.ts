@@ -29,6 +29,7 @@ beforeEach(async () => {
     clientId: 'c',
     connectionTimeoutMs: 1000,
     requestTimeoutMs: REQUEST_TIMEOUT_MS,
+    probeIntervalMs: 2000,
     metadataMaxAgeMs: 300_000,
     retry: {},
     listeners: {

@@ -16,6 +16,7 @@ import { BrokerError, type ErrorName } from '../../../../src/model/errors.ts';
 import { nodeId, term } from '../../../../src/model/branded-id-and-offset-types.ts';
 import type { ProduceTrace } from '../../../../src/model/produce-latency-trace.ts';
 import type { Clock, Timer } from '../../../../src/platform/clock.ts';
+import type { Random } from '../../../../src/platform/random.ts';
 import type { Connection } from '../../../../src/platform/network.ts';
 import { Simulation } from '../../../../src/sim/simulation.ts';
 import { settle } from '../../../support/settle.ts';
@@ -111,7 +112,13 @@ export class ProducerWorld {
       void this.lines.push(entry.log.message);
     const toBytes = (bytes: Uint8Array): Buffer => Buffer.from(bytes);
     const clock = this.watched(this.sim.clock(name));
-    const random = this.sim.random(name);
+    const source = this.sim.random(name);
+    const random: Random = {
+      uint32: () => source.uint32(),
+      bytes: (length) => source.bytes(length),
+      // Keeps the order of the two brokers, so that a test knows which one the client tries first.
+      integer: (low, high) => (high === 1 ? high : source.integer(low, high)),
+    };
     return { clock, random, createSocket, logCreator, toBytes };
   }
 
