@@ -2,9 +2,13 @@
  * Handles a request for a non-WebSocket upgrade as an ordinary HTTP request. For example, Java's
  * HttpClient and `curl --http2` ask for an upgrade to HTTP/2 in every plaintext request.
  *
- * A server is allowed to ignore an upgrade (RFC 9110, 7.8), but Node sends all upgrade requests to
- * the server's upgrade handler. So this module removes the upgrade headers and passes the request
- * back to the HTTP server.
+ * A server is allowed to ignore an upgrade (RFC 9110, 7.8), but Node makes that hard:
+ *
+ * - By default, it passes the request and its socket to the upgrade handler. This module then
+ *   replays the headers without the offer. That works only while the body is still in the socket,
+ *   and Node 26 consumes the body.
+ * - Newer versions can decline the offer with `shouldUpgradeCallback`, so that option is used for
+ *   requests with a body. But Node then drops whatever followed the request in the same read.
  */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
@@ -17,6 +21,17 @@ export function isWebSocketUpgrade({ headers }: IncomingMessage): boolean {
   return offered.some((protocol) => protocol.trim() === 'websocket');
 }
 
+/** The server option of that name. Older versions of Node ignore it, and always upgrade. */
+export function shouldUpgradeCallback(request: IncomingMessage): boolean {
+  const { 'content-length': length = '0', 'transfer-encoding': encoding } = request.headers;
+  if (isWebSocketUpgrade(request) || (Number(length) === 0 && encoding === undefined)) return true;
+  declined.add(request);
+  return false;
+}
+
+/** The requests that Node serves itself, because their offer was declined. */
+const declined = new WeakSet<IncomingMessage>();
+
 export class OtherUpgrades {
   private readonly server: Server;
   private readonly isEncrypted: boolean;
@@ -26,7 +41,12 @@ export class OtherUpgrades {
   constructor(server: Server, isEncrypted: boolean) {
     this.server = server;
     this.isEncrypted = isEncrypted;
-    server.on('request', ({ socket }, response) => {
+    server.on('request', (request, response) => {
+      const { socket } = request;
+      // Node checks `upgrade` after each read. If it is true once the body is complete, Node passes
+      // the following bytes to the upgrade handler instead of dropping a pipelined request.
+      if (declined.has(request))
+        Object.defineProperty(request, 'upgrade', { get: () => request.complete });
       this.responses.set(socket, response);
       response.once('close', () => {
         if (this.responses.get(socket) === response) this.responses.delete(socket);
@@ -34,12 +54,13 @@ export class OtherUpgrades {
     });
   }
 
-  /** `head` holds the bytes that followed the headers. */
+  /** `head` holds the bytes that Node has read but not parsed. */
   respondWithoutUpgrade(request: IncomingMessage, stream: Duplex, head: Uint8Array): void {
     const giveBack = (): void => {
-      if (stream.destroyed) return;
+      if (!stream.writable) return;
       stream.off('error', ignore);
-      stream.unshift(Buffer.concat([headersWithoutOffer(request), head]));
+      const replayed = declined.has(request) ? [] : [headersWithoutOffer(request)];
+      stream.unshift(Buffer.concat([...replayed, head]));
       this.server.emit(this.isEncrypted ? 'secureConnection' : 'connection', stream);
     };
     // Wait until the previous response on this connection is complete. If the connection were

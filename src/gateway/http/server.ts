@@ -49,7 +49,11 @@ import { DataServer } from './request-handling/request-dispatcher.ts';
 import { RequestBodies, type BodyLimits } from './request-handling/request-body-reader.ts';
 import { authenticate, checkHost, principalWithoutLogin } from './host-check-and-authentication.ts';
 import { errorResponse, httpError, type HttpResponse } from './response-builders.ts';
-import { isWebSocketUpgrade, OtherUpgrades } from './ignore-non-websocket-upgrades.ts';
+import {
+  isWebSocketUpgrade,
+  OtherUpgrades,
+  shouldUpgradeCallback,
+} from './ignore-non-websocket-upgrades.ts';
 import { findRoute, isPublic } from './monitoring-routes.ts';
 import { streamsApi } from './streams/durable-streams-routes.ts';
 import { topicsApi } from './topics/topic-records-route.ts';
@@ -305,6 +309,7 @@ function serverFor({ tls }: HttpListener): Server {
     maxHeaderSize: HEADER_BYTES_MAX,
     // How often Node checks the header and request timeouts. The default is 30 s.
     connectionsCheckingInterval: 2000,
+    shouldUpgradeCallback,
   };
   if (tls === undefined) return createServer(options);
   const server = createTlsServer({ ...options, ...tls.options });

@@ -1,6 +1,7 @@
 // Goal: a client can write to and read from any topic over plain HTTP, through any broker.
 // Method: send HTTP requests to an in-process cluster.
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { once } from 'node:events';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { CompressionTypes } from '../../../../src/client/kafkajs-enums.ts';
 import { partitionForKey } from '../../../../src/record/murmur2.ts';
 import { startCluster, type TestCluster } from '../../../../src/testing/index.ts';
@@ -9,7 +10,9 @@ import {
   failureOf,
   httpUrlOf,
   nodeOf,
+  rawRequest,
   startListener,
+  type RawClient,
 } from '../../../support/http-data.ts';
 
 const JSON_LINES = { 'Content-Type': 'application/x-ndjson' };
@@ -19,7 +22,17 @@ let cluster: TestCluster;
 
 beforeAll(async () => {
   cluster = await startCluster({
-    topics: { keyed: 3, events: 2, large: 1, payments: 1, growing: 1, failover: 1, empty: 1 },
+    topics: {
+      keyed: 3,
+      events: 2,
+      large: 1,
+      payments: 1,
+      growing: 1,
+      failover: 1,
+      empty: 1,
+      piped: 1,
+      split: 1,
+    },
   });
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
@@ -45,6 +58,39 @@ async function valuesOf(topic: string, query = ''): Promise<unknown[]> {
 }
 
 const valueIn = (event?: { data: string }) => (JSON.parse(event!.data) as { value: string }).value;
+
+describe('a POST that offers an upgrade to HTTP/2, as Java and curl do', () => {
+  const headersOf = (topic: string, framing: string): string =>
+    `POST /v1/topics/${topic}/records HTTP/1.1\r\nHost: localhost\r\n` +
+    'Connection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\nHTTP2-Settings: AAEAAEAA\r\n' +
+    `Content-Type: text/plain\r\n${framing}\r\n\r\n`;
+  const acknowledged = (client: RawClient): number =>
+    client.received().split('HTTP/1.1 200').length - 1;
+
+  it('is stored, and so are the requests that are pipelined behind it', async () => {
+    const requests = [
+      `${headersOf('piped', 'Content-Length: 3')}tea`,
+      `${headersOf('piped', 'Transfer-Encoding: chunked')}4\r\nmilk\r\n0\r\n\r\n`,
+      `${headersOf('piped', 'Content-Length: 5')}sugar`,
+    ];
+    using client = await rawRequest(httpUrlOf(cluster), requests.join(''));
+    await expect.poll(() => acknowledged(client)).toBe(3);
+    expect(await valuesOf('piped')).toEqual(['tea', 'milk', 'sugar']);
+  });
+
+  it('is stored if its body arrives after its headers, many times on one connection', async () => {
+    const values = Array.from({ length: 12 }, (_, i) => 'x'.repeat(i % 3 === 0 ? 300_000 : i));
+    using client = await rawRequest(httpUrlOf(cluster), '');
+    for (const [i, value] of values.entries()) {
+      const framing = `Content-Length: ${value.length}\r\nExpect: 100-continue`;
+      client.socket.write(headersOf('split', framing));
+      await once(client.socket, 'data');
+      client.socket.write(value);
+      await expect.poll(() => acknowledged(client)).toBe(i + 1);
+    }
+    expect(await valuesOf('split')).toEqual(values);
+  });
+});
 
 it('a POST creates a missing topic, and the topic can be written and read through a broker that is not its leader', async () => {
   const form = { 'Content-Type': 'application/x-www-form-urlencoded' };
