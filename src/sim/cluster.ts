@@ -31,7 +31,7 @@ import {
   type Gateways,
 } from './simulated-client-listeners.ts';
 import type { PowerCut } from './file-tree-with-unsynced-changes.ts';
-import { noMeter, traceLogger } from './trace-logger-and-no-op-metrics.ts';
+import { noMeter, strictLogger, traceLogger } from './trace-logger-and-no-op-metrics.ts';
 import type { Simulation } from './simulation.ts';
 import type { Replica } from '../partition/replica.ts';
 import type { CreateArchive } from '../broker/archive/archiver-interface.ts';
@@ -140,7 +140,7 @@ export class SimCluster {
       clock: simulation.clock(name),
       random: simulation.random(`broker/${name}`),
       network: simulation.network.node(name),
-      logger: traceLogger(log, { node: id }),
+      logger: strictLogger(traceLogger(log, { node: id })),
       meter: this.options.meterOf?.(id) ?? noMeter,
       watcher: this.options.watcherOf?.(id),
       createArchive:

@@ -27,3 +27,18 @@ export function traceLogger(
     child: (more) => traceLogger(trace, { ...fields, ...more }),
   };
 }
+
+/**
+ * A broker survives a bug in the code of a client connection (platform/connection-guard.ts), but a
+ * simulated run must still report it. This logger turns such an error into an unhandled rejection.
+ */
+export function strictLogger(logger: Logger): Logger {
+  return {
+    ...logger,
+    error: (event, fields) => {
+      logger.error(event, fields);
+      if (event === 'connection-failed') void Promise.reject(fields?.['error']);
+    },
+    child: (more) => strictLogger(logger.child(more)),
+  };
+}

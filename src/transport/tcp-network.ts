@@ -6,6 +6,7 @@ import {
   type Socket,
 } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
+import { ConnectionGuard, guardServer, INTERNAL_ERROR } from '../platform/connection-guard.ts';
 import type { Logger } from '../platform/logger.ts';
 import {
   NetworkFault,
@@ -61,10 +62,13 @@ export class TcpNetwork implements Network {
   }
 
   private createServer(accept: (connection: Connection) => void): Server {
-    const { tls } = this.options;
+    const { tls, logger } = this.options;
     if (tls === undefined) {
       return createServer({ ...SOCKET_OPTIONS, pauseOnConnect: true }, (socket) => {
-        accept(this.connectionOnAccepted(socket));
+        // The connection has replaced `socket`, so the guard of the server could not close it.
+        const connection = this.connectionOnAccepted(socket);
+        const close = (): void => connection.close(INTERNAL_ERROR);
+        new ConnectionGuard(logger, connection.remote.host, close).run(() => accept(connection));
       });
     }
     const server = createTlsServer({ ...SOCKET_OPTIONS, ...tls.options }, (socket) => {
@@ -121,6 +125,7 @@ export async function listenOn(
   address: Address,
   { connectionsMax, logger }: TcpNetworkOptions,
 ): Promise<Listener> {
+  guardServer(server, logger);
   server.maxConnections = connectionsMax;
   server.on('drop', (dropped) => {
     logger?.warn('connection-limit-reached', { remote: dropped?.remoteAddress });

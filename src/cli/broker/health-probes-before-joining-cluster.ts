@@ -56,6 +56,7 @@ export async function whileEmpty<T>(
       }),
       showsReasons: ({ protocol }) => protocol === 'PLAINTEXT' && config.anonymousAccess === 'all',
       reasons: () => reasons,
+      logger,
     });
     const network = tls?.forPeers(plain) ?? plain;
     const [disk, random] = [new NodeDisk(), new NodeRandom()];

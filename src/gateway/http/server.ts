@@ -22,6 +22,7 @@ import {
   type SecurityProtocol,
 } from '../../model/security-protocol.ts';
 import type { Clock } from '../../platform/clock.ts';
+import { guardServer, socketGuard } from '../../platform/connection-guard.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Meter } from '../../platform/metrics.ts';
 import { NetworkFault, type Address } from '../../platform/network.ts';
@@ -241,13 +242,18 @@ export async function startHttpGateway(options: HttpGatewayOptions): Promise<Htt
     // and the client would start to upload its body.
     server.on('checkContinue', (request, response) => server.emit('request', request, response));
     server.on('request', (request, response) => {
+      const guard = socketGuard(request.socket, options.logger);
+      // A response emits an error if it is written to after its end.
+      response.on('error', guard.fail);
       const listenerContext = listenerContextOf(request);
-      if (data.accept({ request, response, listener: listenerContext })) return;
-      void handleRequest({ ...options, refusals }, listenerContext, request).then((reply) => {
-        if (reply.status === 401)
-          response.setHeader('WWW-Authenticate', challengesOf(request, listenerContext));
-        write(request, response, reply);
-      });
+      if (data.accept({ request, response, listener: listenerContext, guard })) return;
+      handleRequest({ ...options, refusals }, listenerContext, request)
+        .then((reply) => {
+          if (reply.status === 401)
+            response.setHeader('WWW-Authenticate', challengesOf(request, listenerContext));
+          write(request, response, reply);
+        })
+        .catch(guard.fail);
     });
   }
   return {
@@ -278,6 +284,7 @@ async function openListeners(
   try {
     for (const listener of options.listeners) {
       const server = serverFor(listener);
+      guardServer(server, options.logger);
       server.headersTimeout = HEADERS_MS_MAX;
       server.requestTimeout = REQUEST_MS_MAX;
       server.keepAliveTimeout = KEEP_ALIVE_MS;

@@ -4,6 +4,8 @@
  */
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
+import { guardServer } from '../../platform/connection-guard.ts';
+import type { Logger } from '../../platform/logger.ts';
 import { listen, type HttpListener } from './server.ts';
 
 export interface WaitingServerOptions {
@@ -14,6 +16,7 @@ export interface WaitingServerOptions {
    */
   readonly showsReasons: (listener: HttpListener) => boolean;
   readonly reasons: () => readonly string[];
+  readonly logger: Logger;
 }
 
 const CONNECTIONS_MAX = 256;
@@ -32,6 +35,7 @@ export async function startWaitingServer(
   try {
     for (const listener of options.listeners) {
       const server = serverFor(listener, options);
+      guardServer(server, options.logger);
       server.maxConnections = CONNECTIONS_MAX;
       server.setTimeout(IDLE_TIMEOUT_MS);
       // Ignore server errors. A failed accept loses only one connection and must not end the

@@ -6,6 +6,7 @@ import type { Authorizer } from '../../broker/access-control/authorizer-types.ts
 import type { ClientQuotas } from '../../broker/access-control/quotas/client-quotas.ts';
 import type { LocalBroker } from '../../broker/non-forwarding-broker-api.ts';
 import type { Clock } from '../../platform/clock.ts';
+import { ConnectionGuard, INTERNAL_ERROR } from '../../platform/connection-guard.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Meter } from '../../platform/metrics.ts';
 import { AddressLimits } from '../per-address-connection-limits.ts';
@@ -15,6 +16,7 @@ import type { SessionConnection } from '../session-connection-type.ts';
 import { SharedFetches } from '../fetch-coalescing.ts';
 import { PendingLogins } from '../unauthenticated-connection-limiter.ts';
 import { rejectConnection } from '../reject-connection.ts';
+import { CLOSE } from '../websocket-close-codes.ts';
 import { ResponseMemory } from './fetch-memory-limit.ts';
 import { FetchSessions } from './fetch-session-cache.ts';
 import { LateRequests } from './reject-stale-transaction-requests.ts';
@@ -101,6 +103,13 @@ export class KafkaSessions {
     return this.modules.limits;
   }
 
+  /** Returns a guard for code that handles the connection outside of a session. */
+  guardOf(connection: SessionConnection): ConnectionGuard {
+    return new ConnectionGuard(this.modules.logger, connection.remote.host, () =>
+      connection.close(INTERNAL_ERROR, CLOSE.serverError),
+    );
+  }
+
   /**
    * Checks the connection limits for the client's address, and starts a session if they allow it.
    * If another listener has already counted this connection toward its limits, call `accept`
@@ -142,9 +151,9 @@ export class KafkaSessions {
     if (this.sessions.size === 0) return;
     const empty = new Promise<void>((resolve) => (this.emptied = resolve));
     const deadline = this.modules.clock.setTimer(this.drainMs, () => {
-      for (const session of [...this.sessions]) session.stop();
+      for (const session of [...this.sessions]) session.guard.run(() => session.stop());
     });
-    for (const session of [...this.sessions]) session.drain();
+    for (const session of [...this.sessions]) session.guard.run(() => session.drain());
     await empty;
     deadline.cancel();
   }

@@ -32,6 +32,8 @@ export interface ReadAheadModules {
    */
   readonly mayRead: (tp: TopicPartition) => boolean;
   readonly clock: Clock;
+  /** Ends the connection after an unexpected error. */
+  readonly fail: (error: unknown) => void;
   readonly memory: ResponseMemory;
   /**
    * The number of bytes that one fetch may still read when the gateway's memory for responses is
@@ -250,27 +252,30 @@ export class ReadAhead {
     // The first poll does not wait, so that the first response tells the client where the log ends.
     const waitMsMax = cursor.state === undefined ? 0 : this.pollMsOf(cursor);
     const request = { ...tp, offset: next, bytesMin: 1, bytesMax, waitMsMax };
-    this.modules.fetches.fetch(request).then(
-      (result) => {
-        this.arrived(cursor, result);
-        // Pause after an empty poll that returned early, to avoid a busy loop.
-        const isEarly = this.modules.clock.monotonic() < cursor.polledAtMs + waitMsMax;
-        if (result.batches.length === 0 && isEarly) this.pause(cursor);
-        else this.polled(cursor);
-      },
-      (error: unknown) => {
-        const isRejection = error instanceof BrokerError;
-        if (isRejection && TRANSIENT_ERRORS.has(error.errorName)) {
-          cursor.hasFailed = true;
-          if (cursor.bytes === 0) cursor.state = undefined;
-          return this.pause(cursor);
-        }
-        cursor.refusal = isRejection
-          ? error
-          : new BrokerError('UNKNOWN_SERVER_ERROR', String(error));
-        return this.polled(cursor);
-      },
-    );
+    this.modules.fetches
+      .fetch(request)
+      .then(
+        (result) => {
+          this.arrived(cursor, result);
+          // Pause after an empty poll that returned early, to avoid a busy loop.
+          const isEarly = this.modules.clock.monotonic() < cursor.polledAtMs + waitMsMax;
+          if (result.batches.length === 0 && isEarly) this.pause(cursor);
+          else this.polled(cursor);
+        },
+        (error: unknown) => {
+          const isRejection = error instanceof BrokerError;
+          if (isRejection && TRANSIENT_ERRORS.has(error.errorName)) {
+            cursor.hasFailed = true;
+            if (cursor.bytes === 0) cursor.state = undefined;
+            return this.pause(cursor);
+          }
+          cursor.refusal = isRejection
+            ? error
+            : new BrokerError('UNKNOWN_SERVER_ERROR', String(error));
+          return this.polled(cursor);
+        },
+      )
+      .catch(this.modules.fail);
   }
 
   /**

@@ -7,6 +7,7 @@ import { FrameAssembler, frameHeader, FrameTooLong } from '../../base/frame-asse
 import type { FrameBudget } from '../../base/inbound-frame-memory-budget.ts';
 import { FrameWatch } from '../../base/incomplete-frame-limits.ts';
 import type { Clock } from '../../platform/clock.ts';
+import type { ConnectionGuard } from '../../platform/connection-guard.ts';
 import type { Address, ConnectionHandlers } from '../../platform/network.ts';
 import { MESSAGE_BYTES_MAX } from '../../protocol/kafka/web-socket-constants.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
@@ -27,6 +28,7 @@ export interface ByteStreamLimits {
 
 export class ByteStream implements SessionConnection {
   private readonly messages: SessionConnection;
+  private readonly guard: ConnectionGuard;
   private readonly assembler: FrameAssembler;
   private readonly watch: FrameWatch;
   private readonly frameBytesMax: number;
@@ -40,7 +42,13 @@ export class ByteStream implements SessionConnection {
    */
   private hasRoom = true;
 
-  constructor(messages: SessionConnection, clock: Clock, limits: ByteStreamLimits) {
+  constructor(
+    messages: SessionConnection,
+    clock: Clock,
+    limits: ByteStreamLimits,
+    guard: ConnectionGuard,
+  ) {
+    this.guard = guard;
     this.messages = messages;
     this.frameBytesMax = limits.frameBytesMax;
     this.assembler = new FrameAssembler(limits.frameBytesMax);
@@ -49,7 +57,7 @@ export class ByteStream implements SessionConnection {
       {
         assembler: this.assembler,
         setTimer: (afterMs, fire) => {
-          const timer = clock.setTimer(afterMs, fire);
+          const timer = clock.setTimer(afterMs, guard.wrap(fire));
           return () => timer.cancel();
         },
         stuck: (reason) => this.reject(new Error(reason), CLOSE.policy),
@@ -76,16 +84,18 @@ export class ByteStream implements SessionConnection {
 
   handle(handlers: ConnectionHandlers): void {
     this.handlers = handlers;
-    this.messages.handle({
-      frame: (message) => this.received(message),
-      closed: (reason) => {
-        this.isClosed = true;
-        this.watch.ended();
-        handlers.closed(reason);
-      },
-      drained: () => handlers.drained?.(),
-      written: () => handlers.written?.(),
-    });
+    this.messages.handle(
+      this.guard.handlers({
+        frame: (message) => this.received(message),
+        closed: (reason) => {
+          this.isClosed = true;
+          this.watch.ended();
+          handlers.closed(reason);
+        },
+        drained: () => handlers.drained?.(),
+        written: () => handlers.written?.(),
+      }),
+    );
   }
 
   send(chunks: readonly Uint8Array[]): boolean {
@@ -111,10 +121,12 @@ export class ByteStream implements SessionConnection {
     if (!this.isPaused) return;
     this.isPaused = false;
     // Deliver asynchronously, because the caller does not expect a frame to arrive inside `resume`.
-    void Promise.resolve().then(() => {
-      this.deliver();
-      this.resumeReading();
-    });
+    Promise.resolve()
+      .then(() => {
+        this.deliver();
+        this.resumeReading();
+      })
+      .catch(this.guard.fail);
   }
 
   close(reason: string, code?: number): void {

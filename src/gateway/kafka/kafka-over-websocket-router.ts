@@ -78,9 +78,13 @@ export class KafkaWebSocketClients {
 
   constructor(modules: WebSocketClientsModules) {
     this.modules = modules;
-    modules.others.tunnels.onTunnel((tunnel) =>
-      asWebSocketClient(this.serve(tunnel, tunnel.remote.login)),
-    );
+    modules.others.tunnels.onTunnel((tunnel) => {
+      let client = CLOSED_CLIENT;
+      modules.sessions.guardOf(tunnel).run(() => {
+        client = asWebSocketClient(this.serve(tunnel, tunnel.remote.login));
+      });
+      return client;
+    });
   }
 
   /**
@@ -112,7 +116,7 @@ export class KafkaWebSocketClients {
     const { sessions, clock, frameBudget, authentication = REJECT_ALL_LOGINS } = this.modules;
     const { frameBytesMax } = sessions.limits;
     const limits = { frameBytesMax, frameMsMax: FRAME_MS_MAX, frameBudget };
-    const stream = new ByteStream(messages, clock, limits);
+    const stream = new ByteStream(messages, clock, limits, sessions.guardOf(messages));
     const route =
       login === undefined ? { listener: UNNAMED_LISTENER.http } : { ...login, authentication };
     return sessions.accept(stream, { nodeOf: byName, ...route }, ended);
@@ -137,7 +141,12 @@ export class KafkaWebSocketClients {
     };
     const { tunnel, opened } = others.tunnels.open(broker, client);
     const { stallMsMax } = sessions.limits;
-    return new Relay(connection, tunnel, { clock, opened, stallMsMax });
+    return new Relay(connection, tunnel, {
+      clock,
+      opened,
+      stallMsMax,
+      guard: sessions.guardOf(connection),
+    });
   }
 
   private placeholder(
@@ -145,7 +154,8 @@ export class KafkaWebSocketClients {
     broker: NodeId,
     login: PassedClient['login'],
   ): WebSocketClient {
-    const { others, clock } = this.modules;
+    const { others, sessions } = this.modules;
+    const clock = sessions.guardOf(connection).clock(this.modules.clock);
     const check = (): void => {
       if (others.isConnected(broker)) session.drain(`broker ${broker} can be reached again`);
       else timer = clock.setTimer(PLACEHOLDER_CHECK_MS, check);
@@ -157,5 +167,6 @@ export class KafkaWebSocketClients {
 }
 
 function asWebSocketClient(session: KafkaSession): WebSocketClient {
-  return { drain: () => session.drain(), stop: () => session.stop() };
+  const { guard } = session;
+  return { drain: guard.wrap(() => session.drain()), stop: guard.wrap(() => session.stop()) };
 }

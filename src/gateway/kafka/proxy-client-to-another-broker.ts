@@ -4,6 +4,7 @@
  * side, without affecting other clients. A client that stops reading for too long is disconnected.
  */
 import type { Clock } from '../../platform/clock.ts';
+import type { ConnectionGuard } from '../../platform/connection-guard.ts';
 import type { Tunnel } from '../../host/peers/proxied-client-connection.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
 import type { SessionConnection } from '../session-connection-type.ts';
@@ -11,6 +12,8 @@ import { SlowReaderWatch } from '../slow-reader-detector.ts';
 
 export interface RelayOptions {
   readonly stallMsMax: number;
+  /** Closes the client's connection, which in turn closes the tunnel. */
+  readonly guard: ConnectionGuard;
   /**
    * Resolves when the tunnel to the other broker is open. Rejects if that broker is unreachable.
    */
@@ -27,11 +30,11 @@ export class Relay {
   constructor(
     client: SessionConnection,
     tunnel: Tunnel,
-    { clock, stallMsMax, opened }: RelayOptions & { readonly clock: Clock },
+    { clock, stallMsMax, opened, guard }: RelayOptions & { readonly clock: Clock },
   ) {
     this.client = client;
     this.tunnel = tunnel;
-    this.stall = new SlowReaderWatch(clock, {
+    this.stall = new SlowReaderWatch(guard.clock(clock), {
       // This number must grow as long as the client keeps reading. If the connection has no
       // `takenBytes` counter, use the negative of its send buffer size. That works because the
       // relay adds nothing to the buffer while the client is behind. For example, when the buffer
@@ -40,10 +43,10 @@ export class Relay {
       giveUp: (reason) => this.end(reason, CLOSE.tryAgainLater),
     });
     this.stallMsMax = stallMsMax;
-    this.join();
+    this.join(guard);
     client.pause();
     opened.then(
-      () => client.resume(),
+      guard.wrap(() => client.resume()),
       // Ignore the error. The tunnel has closed, and its close handler has already closed the
       // client's connection.
       () => undefined,
@@ -62,30 +65,34 @@ export class Relay {
     this.end('the broker is stopping', CLOSE.goingAway);
   }
 
-  private join(): void {
+  private join(guard: ConnectionGuard): void {
     const { client, tunnel } = this;
-    client.handle({
-      frame: (message) => {
-        if (!tunnel.send([message])) client.pause();
-      },
-      drained: () => {
-        this.stall.stop();
-        tunnel.resume();
-      },
-      closed: (reason) => {
-        this.stall.stop();
-        tunnel.close(reason);
-      },
-    });
-    tunnel.handle({
-      frame: (bytes) => {
-        if (client.send([bytes])) return;
-        tunnel.pause();
-        this.stall.start(this.stallMsMax);
-      },
-      drained: () => client.resume(),
-      closed: (reason) => this.end(reason, tunnel.closeCode ?? CLOSE.tryAgainLater),
-    });
+    client.handle(
+      guard.handlers({
+        frame: (message) => {
+          if (!tunnel.send([message])) client.pause();
+        },
+        drained: () => {
+          this.stall.stop();
+          tunnel.resume();
+        },
+        closed: (reason) => {
+          this.stall.stop();
+          tunnel.close(reason);
+        },
+      }),
+    );
+    tunnel.handle(
+      guard.handlers({
+        frame: (bytes) => {
+          if (client.send([bytes])) return;
+          tunnel.pause();
+          this.stall.start(this.stallMsMax);
+        },
+        drained: () => client.resume(),
+        closed: (reason) => this.end(reason, tunnel.closeCode ?? CLOSE.tryAgainLater),
+      }),
+    );
   }
 
   private end(reason: string, code: number): void {

@@ -25,6 +25,8 @@ const COORDINATOR_CHECK_MS = 2000;
 
 interface ConnectionModules {
   readonly clock: Clock;
+  /** Ends the connection after an unexpected error. */
+  readonly fail: (error: unknown) => void;
   /** Closes the connection after the responses to its pending requests have been sent. */
   readonly drain: (reason: string) => void;
   /** The name of the user who is logged in. */
@@ -125,16 +127,18 @@ export class ConnectionTransactions {
    * one, which remembers no transaction. It also discards any requests that are still in flight.
    */
   closeIfCoordinatorMoves(isCoordinator: () => Promise<boolean>): void {
-    const { clock, drain } = this.modules;
+    const { clock, drain, fail } = this.modules;
     this.check?.cancel();
     if (this.isClosed) return;
     const schedule = (): void => {
       const check = clock.setTimer(COORDINATOR_CHECK_MS, () => {
-        void isCoordinator().then((isHere) => {
-          if (this.check !== check) return;
-          if (isHere) schedule();
-          else drain('the coordinator of its transaction has moved');
-        });
+        isCoordinator()
+          .then((isHere) => {
+            if (this.check !== check) return;
+            if (isHere) schedule();
+            else drain('the coordinator of its transaction has moved');
+          })
+          .catch(fail);
       });
       this.check = check;
     };

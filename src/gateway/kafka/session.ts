@@ -18,6 +18,7 @@ import { fetchWhole } from '../../broker/access-control/restrict-access-by-recor
 import type { ClientQuotas } from '../../broker/access-control/quotas/client-quotas.ts';
 import type { LocalBroker } from '../../broker/non-forwarding-broker-api.ts';
 import type { Clock } from '../../platform/clock.ts';
+import { ConnectionGuard, INTERNAL_ERROR } from '../../platform/connection-guard.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { ConnectionHandlers } from '../../platform/network.ts';
 import {
@@ -125,6 +126,7 @@ const SIZE_BYTES = 4;
 const HEADER_BYTES_MIN = 8;
 
 export class KafkaSession implements ConnectionHandlers {
+  readonly guard: ConnectionGuard;
   private readonly modules: KafkaSessionModules;
   private readonly connection: SessionConnection;
   private readonly nodeOf: Naming;
@@ -154,7 +156,7 @@ export class KafkaSession implements ConnectionHandlers {
   private waits = 0;
   private requestBytes = 0;
   private readonly idleTimeout: IdleTimeout;
-  private readonly proceed = (): void => this.updateFlow();
+  private readonly proceed = (): void => this.guard.run(() => this.updateFlow());
   private readonly notifyEnded: () => void;
 
   /** `route.ended` is called once, when the session ends. */
@@ -163,7 +165,12 @@ export class KafkaSession implements ConnectionHandlers {
     connection: SessionConnection,
     route: KafkaClientRoute & { readonly ended: () => void },
   ) {
-    const { clock, limits } = modules;
+    const guard = new ConnectionGuard(modules.logger, connection.remote.host, () =>
+      this.end(INTERNAL_ERROR, CLOSE.serverError),
+    );
+    const clock = guard.clock(modules.clock);
+    const { limits } = modules;
+    this.guard = guard;
     this.modules = modules;
     this.connection = connection;
     const { listener, authentication, isEncrypted = false } = route;
@@ -179,13 +186,16 @@ export class KafkaSession implements ConnectionHandlers {
         limits,
         authentication: logins,
         become: (principal) => this.completeLogin(principal),
-        removed: () => this.end('the user was removed', CLOSE.loginExpired),
+        removed: guard.wrap(() => this.end('the user was removed', CLOSE.loginExpired)),
       },
     );
-    this.throttle = new Throttle(modules, {
-      principal: () => this.access.principal,
-      proceed: this.proceed,
-    });
+    this.throttle = new Throttle(
+      { ...modules, clock },
+      {
+        principal: () => this.access.principal,
+        proceed: this.proceed,
+      },
+    );
     this.notifyEnded = route.ended;
     this.client = { host: canonicalAddress(remote.host), softwareName: '', fetches: 0 };
     this.retried = new RetriedRequests({
@@ -202,6 +212,7 @@ export class KafkaSession implements ConnectionHandlers {
     const mayRead = (tp: TopicPartition): boolean => rights.allows('read', topicOf(tp));
     this.reads = new ReadAhead({
       clock,
+      fail: guard.fail,
       fetches,
       mayRead,
       memory: modules.memory,
@@ -210,6 +221,7 @@ export class KafkaSession implements ConnectionHandlers {
     this.fetchSession = new ClientFetchSession(modules.fetchSessions);
     this.transactions = modules.lateRequests.open({
       clock,
+      fail: guard.fail,
       drain: (reason) => this.drain(reason),
       user: () => this.access.principal.name,
     });
@@ -226,13 +238,16 @@ export class KafkaSession implements ConnectionHandlers {
       cutShort: () => modules.meter.cutShort(),
     });
     const { isUnauthenticated } = this.login;
-    this.idleTimeout = new IdleTimeout(modules, {
-      isUnauthenticated,
-      isWaiting: () => this.requests > 0,
-      end: (reason, code) => this.end(reason, code),
-    });
+    this.idleTimeout = new IdleTimeout(
+      { ...modules, clock },
+      {
+        isUnauthenticated,
+        isWaiting: () => this.requests > 0,
+        end: (reason, code) => this.end(reason, code),
+      },
+    );
     if (isUnauthenticated) this.receiveUnauthenticated();
-    connection.handle(this);
+    connection.handle(guard.handlers(this));
   }
 
   frame(frame: Uint8Array): void {
@@ -414,10 +429,12 @@ export class KafkaSession implements ConnectionHandlers {
       this.updateFlow();
       this.stopWhenDrained();
     };
-    answered.then(
-      (response) => finish(() => reply(response ?? 'none')),
-      (error: unknown) => finish(() => failed(error)),
-    );
+    answered
+      .then(
+        (response) => finish(() => reply(response ?? 'none')),
+        (error: unknown) => finish(() => failed(error)),
+      )
+      .catch(this.guard.fail);
   }
 
   private receiveUnauthenticated(): void {
@@ -510,7 +527,8 @@ export class KafkaSession implements ConnectionHandlers {
 
   private end(reason: string, code: number = CLOSE.normal): void {
     if (this.state === 'ended') return;
-    this.leave();
+    // The connection must close even if the cleanup throws.
+    this.guard.run(() => this.leave());
     this.modules.meter.ended();
     this.modules.logger.debug('kafka-client-closed', { reason, remote: this.connection.remote });
     this.connection.close(reason, code);
@@ -518,6 +536,15 @@ export class KafkaSession implements ConnectionHandlers {
 
   private leave(how?: ConnectionEnd): void {
     this.state = 'ended';
+    try {
+      this.release(how);
+    } finally {
+      // A shutdown waits for this call.
+      this.notifyEnded();
+    }
+  }
+
+  private release(how?: ConnectionEnd): void {
     this.endPendingLogin();
     this.leaving.abort();
     this.gone.abort(how);
@@ -530,7 +557,6 @@ export class KafkaSession implements ConnectionHandlers {
     this.responses.stop();
     this.throttle.stop();
     this.modules.budget.cancel(this.proceed);
-    this.notifyEnded();
   }
 }
 

@@ -30,6 +30,8 @@ export async function startKafkaGateway(
 ): Promise<KafkaGateway> {
   const nodeOf = byAddress(name);
   const route = { nodeOf, listener: name, authentication, isEncrypted };
-  const listener = await network.listen(listen, (connection) => sessions.admit(connection, route));
+  const listener = await network.listen(listen, (connection) =>
+    sessions.guardOf(connection).run(() => sessions.admit(connection, route)),
+  );
   return { address: listener.address, close: () => listener.close() };
 }

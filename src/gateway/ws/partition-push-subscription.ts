@@ -29,6 +29,7 @@ import { BrokerError } from '../../model/errors.ts';
 import type { Offset } from '../../model/branded-id-and-offset-types.ts';
 import { endFor } from '../../partition/read-records-below-high-watermark.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
+import type { ConnectionGuard } from '../../platform/connection-guard.ts';
 import { recordsCountAt } from '../../record/batch-header.ts';
 import type { FetchReceiver } from './coalesce-subscription-fetches.ts';
 import { readStateOf } from './subscription-frame-encoder.ts';
@@ -37,6 +38,7 @@ import { Stall } from './subscription-stall-tracker.ts';
 
 /** A subscription's interface to the connection and to the session's other subscriptions. */
 export interface SubscriptionOutput {
+  readonly guard: ConnectionGuard;
   /** True if no subscription is queued for a read and the connection has buffer space. */
   readonly isFree: boolean;
   /** Whether the connection has space for another push. */
@@ -247,7 +249,7 @@ export class Subscription implements FetchReceiver {
       // End only this subscription instead of rethrowing, because the other subscriptions that
       // share this fetch must still get their records.
       this.end();
-      this.output.ended(this, error);
+      this.output.guard.run(() => this.output.ended(this, error));
     }
   }
 
@@ -255,7 +257,8 @@ export class Subscription implements FetchReceiver {
   failed(error: unknown): void {
     // Measure the stall from the end of the poll's wait time (`POLL_MS`), not from its start. Even
     // a healthy leader can hold a long poll for that long.
-    if (this.state === 'polling') void this.recover('polling', error, this.polledAtMs + POLL_MS);
+    if (this.state !== 'polling') return;
+    this.recover('polling', error, this.polledAtMs + POLL_MS).catch(this.output.guard.fail);
   }
 
   /**
@@ -403,7 +406,7 @@ export class Subscription implements FetchReceiver {
       this.reportStall(error, waitingSinceMs);
       // Retry outside the connection's read queue. Queued subscriptions read one at a time, so a
       // read that waits for an unavailable leader would block all the others.
-      this.backOff(() => void this.read('asking'));
+      this.backOff(() => void this.read('asking').catch(this.output.guard.fail));
     }
   }
 

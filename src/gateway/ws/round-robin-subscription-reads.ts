@@ -17,6 +17,7 @@ import { BrokerError } from '../../model/errors.ts';
 import type { Offset } from '../../model/branded-id-and-offset-types.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { encodeResponse, type ClientFrame } from '../../protocol/client-frame.ts';
+import type { ConnectionGuard } from '../../platform/connection-guard.ts';
 import type { flotilla } from '../../protocol/generated/flotilla.js';
 import type { Allowance, SessionLimits } from './limits.ts';
 import type { Answer } from './execute-request.ts';
@@ -44,6 +45,7 @@ export interface SubscriptionModules {
 
 /** What the subscriptions need from their session. */
 export interface SubscriptionSession {
+  readonly guard: ConnectionGuard;
   /**
    * Whether the connection's send buffer has space for `bytes` more, in addition to the data that
    * is already queued.
@@ -157,6 +159,10 @@ export class Subscriptions implements SubscriptionOutput {
     }
   }
 
+  get guard(): ConnectionGuard {
+    return this.session.guard;
+  }
+
   get isFree(): boolean {
     return this.waiting.size === 0 && this.session.hasCapacityWith(this.reservedBytes);
   }
@@ -237,6 +243,6 @@ export class Subscriptions implements SubscriptionOutput {
       this.takeTurns();
     };
     const timer = this.modules.clock.setTimer(subscription.turnMs, end);
-    void subscription.turn(turn).then(end);
+    subscription.turn(turn).then(end).catch(this.guard.fail);
   }
 }

@@ -29,6 +29,7 @@ import type { TopicPartition } from '../../model/topic-partition.ts';
 import { initialPrincipal, type Principal } from '../../model/principal.ts';
 import type { Authentication } from '../../model/sasl-authentication-interfaces.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
+import { ConnectionGuard, INTERNAL_ERROR } from '../../platform/connection-guard.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { ConnectionHandlers } from '../../platform/network.ts';
 import {
@@ -128,6 +129,7 @@ const PROGRESS_NOTICE_BYTES_MIN = 64 * 1024;
 const BUSY_NOTICE_MS = 500;
 
 export class Session implements ConnectionHandlers, SubscriptionSession, WatchingSession {
+  readonly guard: ConnectionGuard;
   private readonly modules: SessionModules;
   private readonly connection: SessionConnection;
   private readonly access: SessionAccess<BrokerApi>;
@@ -148,12 +150,16 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private hasSent = false;
   private readonly helloTimer: Timer;
   private endPendingLogin: () => void = () => undefined;
-  private readonly proceed = (): void => this.resumeReading();
+  private readonly proceed = (): void => this.guard.run(() => this.resumeReading());
 
   constructor(modules: SessionModules, connection: SessionConnection) {
     this.modules = modules;
     this.connection = connection;
-    const { budget, clock, limits, isEncrypted = false } = modules;
+    this.guard = new ConnectionGuard(modules.logger, connection.remote.host, () =>
+      this.end(CLOSE.serverError, INTERNAL_ERROR),
+    );
+    const clock = this.guard.clock(modules.clock);
+    const { budget, limits, isEncrypted = false } = modules;
     this.inFlight = new InFlight(limits, { clock, budget, relieved: this.proceed });
     const { listener = UNNAMED_LISTENER.http } = modules.way ?? {};
     const { remote, certifiedName } = connection;
@@ -167,16 +173,19 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
         limits,
         authentication: modules.authentication,
         setPrincipal: (principal) => this.setPrincipal(principal),
-        over: (reason) => this.end(CLOSE.loginExpired, reason),
+        over: this.guard.wrap((reason) => this.end(CLOSE.loginExpired, reason)),
       },
       known,
     );
-    this.throttle = new Throttle(modules, {
-      principal: () => this.access.principal,
-      proceed: () => this.subscriptions.resume(),
-    });
+    this.throttle = new Throttle(
+      { ...modules, clock },
+      {
+        principal: () => this.access.principal,
+        proceed: () => this.subscriptions.resume(),
+      },
+    );
     const { broker, rights } = this.access;
-    this.subscriptions = new Subscriptions({ ...modules, broker, access: rights }, this);
+    this.subscriptions = new Subscriptions({ ...modules, clock, broker, access: rights }, this);
     const { way = STRAIGHT, views } = modules;
     const viewer = () => ({
       broker,
@@ -200,7 +209,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
       this.end(CLOSE.policy, `no ${missing} within ${limits.helloMsMax} ms`);
     });
     if (this.login.isUnauthenticated) this.receiveUnauthenticated();
-    connection.handle(this);
+    connection.handle(this.guard.handlers(this));
   }
 
   /** Aborted when the session has ended, for whatever reason. */
@@ -259,7 +268,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     if (!this.sendsProgressNotices || this.noticeTimer !== undefined) return;
     if (this.state === 'ended') return;
     this.hasSent = false;
-    this.noticeTimer = this.modules.clock.setTimer(BUSY_NOTICE_MS, () => {
+    this.noticeTimer = this.guard.clock(this.modules.clock).setTimer(BUSY_NOTICE_MS, () => {
       this.noticeTimer = undefined;
       // A client that does not read must not make the send queue grow.
       if (!this.hasSent && this.connection.bufferedBytes === 0) {
@@ -389,20 +398,22 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     const { size } = message;
     this.inFlight.add(correlationId, { kind: countsAs, frameBytes: size, fetchBytes, partition });
     const takenMs = this.modules.clock.monotonic() - startedMs;
-    response.then(
-      (chunks) => {
-        this.inFlight.executed(correlationId);
-        const used = usedBy(isScheduling ? 'produce' : countsAs, size, { chunks, takenMs });
-        this.throttle.hold(this.clientName, used, () =>
-          this.finish(correlationId, () => this.succeed(kind, correlationId, chunks)),
-        );
-        if (this.throttle.isWaiting) this.busy();
-      },
-      (error: unknown) => {
-        this.inFlight.executed(correlationId);
-        this.finish(correlationId, () => this.fail(kind, correlationId, error));
-      },
-    );
+    response
+      .then(
+        (chunks) => {
+          this.inFlight.executed(correlationId);
+          const used = usedBy(isScheduling ? 'produce' : countsAs, size, { chunks, takenMs });
+          this.throttle.hold(this.clientName, used, () =>
+            this.finish(correlationId, () => this.succeed(kind, correlationId, chunks)),
+          );
+          if (this.throttle.isWaiting) this.busy();
+        },
+        (error: unknown) => {
+          this.inFlight.executed(correlationId);
+          this.finish(correlationId, () => this.fail(kind, correlationId, error));
+        },
+      )
+      .catch(this.guard.fail);
   }
 
   private dispatch(
@@ -563,7 +574,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
 
   private end(code: number, reason: string): void {
     if (this.state === 'ended') return;
-    this.leave();
+    // The connection must close even if the cleanup throws.
+    this.guard.run(() => this.leave());
     this.modules.meter.ended(code);
     this.modules.logger.debug('client-closed', { code, reason, remote: this.connection.remote });
     this.connection.close(reason, code);

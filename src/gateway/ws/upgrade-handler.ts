@@ -9,6 +9,7 @@ import { SETTINGS } from '../../config/settings.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Principal } from '../../model/principal.ts';
 import type { Timer } from '../../platform/clock.ts';
+import { socketGuard, type ConnectionGuard } from '../../platform/connection-guard.ts';
 import { SUBPROTOCOL } from '../../protocol/client-frame.ts';
 import { BROKER_PARAMETER, KAFKA_SUBPROTOCOL } from '../../protocol/kafka/web-socket-constants.ts';
 import type { ClientRoute } from '../advertised-broker-addresses.ts';
@@ -83,6 +84,7 @@ interface Client {
   readonly session: ClientSession;
   readonly socket: WebSocket;
   readonly connection: WsConnection;
+  readonly guard: ConnectionGuard;
   /** Decrements the connection count for the client's address. */
   readonly left: () => void;
   unansweredPings: number;
@@ -132,7 +134,10 @@ export type ListenerContext = LoginPolicy &
 type Rejection = readonly [status: number, sentence: string];
 
 /** The context of an accepted connection, including its user if known. */
-type AcceptedClient = ListenerContext & { readonly principal: Principal | undefined };
+type AcceptedClient = ListenerContext & {
+  readonly principal: Principal | undefined;
+  readonly guard: ConnectionGuard;
+};
 
 export type GatewayModules = Omit<
   SessionModules,
@@ -228,10 +233,12 @@ export class WebSocketGateway {
     stream.on('error', () => stream.destroy());
     const rejection = this.rejectionOf(request, listenerContext);
     if (rejection !== undefined) return this.reject(request, stream, rejection, listenerContext);
-    const accept = (principal?: Principal): void =>
+    const guard = socketGuard(request.socket, this.modules.logger);
+    const accept = guard.wrap((principal?: Principal): void =>
       this.server.handleUpgrade(request, stream, head, (socket) =>
-        this.open(socket, request, stream, { ...listenerContext, principal }),
-      );
+        this.open(socket, request, stream, { ...listenerContext, principal, guard }),
+      ),
+    );
     // Kafka clients authenticate within their own protocol.
     const isKafka =
       this.chosenOf(offersOf(request.headers['sec-websocket-protocol'])) !== SUBPROTOCOL;
@@ -250,6 +257,7 @@ export class WebSocketGateway {
       .catch((error: unknown) =>
         this.reject(request, stream, this.loginRejectionOf(error), listenerContext),
       )
+      .catch(guard.fail)
       .finally(() => deadline.cancel());
   }
 
@@ -265,9 +273,9 @@ export class WebSocketGateway {
       ({ socket }) => new Promise<void>((resolve) => socket.once('close', () => resolve())),
     );
     const { drainMs } = this.limits;
-    for (const { session } of this.clients) session.drain(drainMs);
+    for (const { session, guard } of this.clients) guard.run(() => session.drain(drainMs));
     const deadline = this.modules.clock.setTimer(drainMs, () => {
-      for (const { session } of this.clients) session.stop();
+      for (const { session, guard } of this.clients) guard.run(() => session.stop());
     });
     await Promise.all(gone);
     deadline.cancel();
@@ -347,6 +355,7 @@ export class WebSocketGateway {
       }),
       socket,
       connection,
+      guard: acceptedClient.guard,
       left: this.addresses.enter(remoteAddress),
       unansweredPings: 0,
       before: seenOf(connection),
@@ -417,7 +426,7 @@ export class WebSocketGateway {
   private beatFrom(clients: readonly Client[], first: number): void {
     const next = first + SLICE_PUSHES;
     for (const client of clients.slice(first, next))
-      if (this.clients.has(client)) this.beat(client);
+      if (this.clients.has(client)) client.guard.run(() => this.beat(client));
     this.heartbeat =
       next < clients.length
         ? this.modules.clock.setTimer(0, () => this.beatFrom(clients, next))

@@ -7,6 +7,7 @@
 import { errorResponse } from '../../api/wire/broker-api-response-codec.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
+import type { ConnectionGuard } from '../../platform/connection-guard.ts';
 import { encodeResponse } from '../../protocol/client-frame.ts';
 import type { flotilla } from '../../protocol/generated/flotilla.js';
 import type { SharedViews, Viewer } from '../shared-json-response-cache.ts';
@@ -20,6 +21,7 @@ import type { Answer } from './execute-request.ts';
  * such as `/v1/topics`, to the client.
  */
 export interface WatchingSession {
+  readonly guard: ConnectionGuard;
   /**
    * True if the session can still push frames to the client after another `bytes` have been queued.
    */
@@ -145,7 +147,9 @@ export class Watches {
 
   private wait(id: number, watch: Watch, busyMs: number): void {
     const pauseMs = Math.max(watch.intervalMs, busyMs / SHARE_OF_TIME);
-    watch.timer = this.modules.clock.setTimer(pauseMs, () => void this.recheck(id, watch));
+    watch.timer = this.modules.clock.setTimer(pauseMs, () => {
+      this.recheck(id, watch).catch(this.session.guard.fail);
+    });
   }
 
   private async recheck(id: number, watch: Watch): Promise<void> {

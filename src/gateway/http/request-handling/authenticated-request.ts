@@ -13,6 +13,7 @@ import type { Principal } from '../../../model/principal.ts';
 import type { QuotaLimit } from '../../../model/quotas.ts';
 import { abortable } from '../../../platform/sleep-timeout-backoff.ts';
 import type { Clock, Timer } from '../../../platform/clock.ts';
+import type { ConnectionGuard } from '../../../platform/connection-guard.ts';
 import { SessionAccess } from '../../session-authorization.ts';
 import type { ListenerContext } from '../../ws/upgrade-handler.ts';
 import type { HttpHeaders } from '../response-builders.ts';
@@ -47,6 +48,7 @@ export interface HttpExchange {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   readonly listener: ListenerContext;
+  readonly guard: ConnectionGuard;
 }
 
 /** Returns the request's URL without its query string. */
@@ -85,17 +87,21 @@ export class DataCall {
   private threadMs = 0;
 
   constructor(modules: DataCallModules, exchange: HttpExchange, principal: Principal) {
-    const { request, response, listener } = exchange;
+    const { request, response, listener, guard } = exchange;
     this.modules = modules;
     this.exchange = exchange;
     this.principal = principal;
     this.headers = request.headers;
     this.listener = listener;
-    this.clock = modules.clock;
+    this.clock = guard.clock(modules.clock);
     this.session = new SessionAccess(modules, principal, guardedApi);
     this.access = this.session.rights;
     if (response.destroyed) this.abort(ENDED);
-    else response.on('close', () => this.abort(ENDED));
+    else
+      response.on(
+        'close',
+        guard.wrap(() => this.abort(ENDED)),
+      );
   }
 
   get path(): string {

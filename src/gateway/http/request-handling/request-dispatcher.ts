@@ -95,7 +95,7 @@ export class DataServer {
     for (const api of this.modules.apis) {
       const route = api(path);
       if (route === undefined) continue;
-      this.inTurn(exchange, () => void this.serve(route, exchange));
+      this.inTurn(exchange, () => void this.serve(route, exchange).catch(exchange.guard.fail));
       return true;
     }
     return false;
@@ -132,7 +132,7 @@ export class DataServer {
 
   /**
    * Checks and authenticates one request, runs its handler, and sends the response. Errors are
-   * reported to the client, so this never rejects.
+   * reported to the client, so this rejects only if that fails too.
    */
   private async serve(route: DataRoute, exchange: HttpExchange): Promise<void> {
     const { request, response, listener } = exchange;

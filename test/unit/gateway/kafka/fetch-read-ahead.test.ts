@@ -43,6 +43,7 @@ class World {
     const fetches = new SharedFetches(brokerWith({ fetch }), this.clock);
     this.reads = new ReadAhead({
       clock: this.clock,
+      fail: (error) => expect.fail(String(error)),
       fetches,
       mayRead: () => this.isAllowed,
       memory: this.memory,

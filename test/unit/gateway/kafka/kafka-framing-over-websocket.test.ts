@@ -5,16 +5,22 @@ import { frameHeader } from '../../../../src/base/frame-assembler.ts';
 import { FrameBudget } from '../../../../src/base/inbound-frame-memory-budget.ts';
 import { ByteStream } from '../../../../src/gateway/kafka/kafka-framing-over-websocket.ts';
 import { MESSAGE_BYTES_MAX } from '../../../../src/protocol/kafka/web-socket-constants.ts';
+import { ConnectionGuard } from '../../../../src/platform/connection-guard.ts';
 import { ManualClock, RecordingConnection, settle } from '../recording-connection.ts';
 
 class World {
   readonly connection = new RecordingConnection();
   readonly clock = new ManualClock();
-  readonly stream = new ByteStream(this.connection, this.clock, {
-    frameBytesMax: 100_000,
-    frameMsMax: 1000,
-    frameBudget: new FrameBudget(1e6),
-  });
+  readonly stream = new ByteStream(
+    this.connection,
+    this.clock,
+    {
+      frameBytesMax: 100_000,
+      frameMsMax: 1000,
+      frameBudget: new FrameBudget(1e6),
+    },
+    new ConnectionGuard(undefined, 'client', () => expect.fail('the stream threw')),
+  );
   readonly frames: Uint8Array[] = [];
 
   constructor() {

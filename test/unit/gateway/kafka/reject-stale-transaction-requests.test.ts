@@ -15,7 +15,12 @@ function listener() {
   const clock = new ManualClock();
   const drained: string[] = [];
   const open = () =>
-    requests.open({ clock, drain: (reason) => void drained.push(reason), user: () => 'ann' });
+    requests.open({
+      clock,
+      fail: (error) => expect.fail(String(error)),
+      drain: (reason) => void drained.push(reason),
+      user: () => 'ann',
+    });
   const nextCheck = async (): Promise<void> => {
     clock.pass(2000);
     await settle();
