@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url';
 import { configDefaults, defineConfig } from 'vitest/config';
 import { parseCLI } from 'vitest/node';
 import { testFiles } from '../../test/suites/test-files.ts';
@@ -14,7 +15,7 @@ const quick = testFiles('quick');
 const isEndToEnd = (path: string): boolean => path.startsWith('test/e2e/');
 
 export default defineConfig({
-  root: new URL('../..', import.meta.url).pathname,
+  root: fileURLToPath(new URL('../..', import.meta.url)),
   test: {
     testTimeout: TEST_MS_MAX,
     hookTimeout: TEST_MS_MAX,

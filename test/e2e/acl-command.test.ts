@@ -164,7 +164,7 @@ describe('the command suggested in an authorization error', () => {
     const operation = operations[resource.kind] ?? 'read';
     const { message } = refusal(alice, { operation, resource, isDenied: false });
     const line = message.slice(message.indexOf('npx flotilla '));
-    const paste = line.replace('npx flotilla', `${process.execPath} ${await builtCommand()}`);
+    const paste = line.replace('npx flotilla', `'${process.execPath}' '${await builtCommand()}'`);
     const env = { ...process.env, FLOTILLA_BROKERS: cluster.url };
     await promisify(execFile)('sh', ['-c', paste], { env });
     const why = paste.replace('acl add', 'acl why');

@@ -32,10 +32,10 @@ function fullPipe(): number {
   }
 }
 
-it.each([
-  ['a full disk', () => openSync('/dev/full', 'w')],
-  ['a pipe that nobody reads', fullPipe],
-])(
+const outputs: [string, () => number][] = [['a pipe that nobody reads', fullPipe]];
+if (process.platform === 'linux') outputs.push(['a full disk', () => openSync('/dev/full', 'w')]);
+
+it.each(outputs)(
   'a broker that cannot write its log output (here, to %s) keeps running, and exits when it is asked to stop',
   async (name, open) => {
     const data = join(directory, name);

@@ -5,12 +5,13 @@ import { execFile } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import { builtCommand } from '../support/built-command.ts';
 import { WAIT_MS_MAX } from '../support/time-limits.ts';
 
-const SCRIPT = new URL('testing-hundred-clusters.mjs', import.meta.url).pathname;
+const SCRIPT = fileURLToPath(new URL('testing-hundred-clusters.mjs', import.meta.url));
 const CLUSTERS = 100;
 /**
  * The allowed heap growth between the first and the last clusters of the test. Some growth is

@@ -24,7 +24,7 @@ async function run(words: string, ...more: string[]): Promise<{ out: string; err
 }
 
 async function paste(line: string): Promise<string> {
-  const command = line.replace('npx flotilla', `${process.execPath} ${await builtCommand()}`);
+  const command = line.replace('npx flotilla', `'${process.execPath}' '${await builtCommand()}'`);
   const env = { ...process.env, FLOTILLA_BROKERS: cluster.url };
   return (await promisify(execFile)('sh', ['-c', command], { env })).stdout;
 }

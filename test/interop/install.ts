@@ -6,6 +6,7 @@
 import { ensureDirSync } from 'fs-extra/esm';
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { ROOT } from '../support/built-command.ts';
 import { said } from './results.ts';
@@ -27,7 +28,7 @@ export const JAVA_CLASS_PATH = classPathOf('java');
 export const NODE_PACKAGES = join(INSTALLED, 'node');
 export const GO_PROGRAMS = join(INSTALLED, 'go');
 
-export const place = (path: string): string => new URL(path, import.meta.url).pathname;
+export const place = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
 const PIP =
   'confluent-kafka==2.16.2 kafka-python==3.0.12 aiokafka==0.15.0 python-snappy==0.7.3 lz4==4.4.5 zstandard==0.26.0';

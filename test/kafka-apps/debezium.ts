@@ -4,11 +4,12 @@
  */
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';
 import { compact } from './compaction.ts';
 import { JavaProcess } from './program.ts';
 
-const PROGRAM = new URL('Debezium.java', import.meta.url).pathname;
+const PROGRAM = fileURLToPath(new URL('Debezium.java', import.meta.url));
 const LINES_EACH = 5;
 const ROUNDS = 4;
 

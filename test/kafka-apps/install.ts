@@ -4,11 +4,12 @@
  */
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { classPathOf, fromMaven, runSteps } from '../interop/install.ts';
 
 export const APPS_CLASS_PATH = classPathOf('apps');
 
-const POM = new URL('pom.xml', import.meta.url).pathname;
+const POM = fileURLToPath(new URL('pom.xml', import.meta.url));
 
 /**
  * The directory of the Python virtual environment. It is a fixed path, because a virtual

@@ -4,6 +4,7 @@
  */
 import { removeSync } from 'fs-extra/esm';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';
 import { compact } from './compaction.ts';
@@ -33,7 +34,7 @@ async function showTable(cluster: ClusterProcesses, { topic, program }: Table): 
   const counts = new Map<string, number>();
   const [file, ...args] = program;
   const start = (): PythonProcess => {
-    const path = new URL(file, import.meta.url).pathname;
+    const path = fileURLToPath(new URL(file, import.meta.url));
     const env = { BROKERS: cluster.kafkaAddresses.join(','), STATE: state };
     const started = new PythonProcess([path, ...args], join(cluster.directory, 'table.log'), env);
     started.onLine((line) => {

@@ -3,11 +3,12 @@
  * been compacted.
  */
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';
 import { compact } from './compaction.ts';
 import { JavaProcess } from './program.ts';
 
-const PROGRAM = new URL('Registry.java', import.meta.url).pathname;
+const PROGRAM = fileURLToPath(new URL('Registry.java', import.meta.url));
 const SUBJECTS = 20;
 
 export async function showRegistry(cluster: ClusterProcesses): Promise<string> {

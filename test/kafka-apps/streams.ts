@@ -4,12 +4,13 @@
  */
 import { removeSync } from 'fs-extra/esm';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';
 import { compact } from './compaction.ts';
 import { JavaProcess } from './program.ts';
 
 const RECORDS = 10_000;
-const PROGRAM = new URL('Counts.java', import.meta.url).pathname;
+const PROGRAM = fileURLToPath(new URL('Counts.java', import.meta.url));
 
 export async function showStreams(cluster: ClusterProcesses): Promise<string> {
   await cluster.createTopic('words', 3);

@@ -230,7 +230,7 @@ ip address add ${NET}.1/24 dev docker0
 ip link set docker0 up
 echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet
 echo 1 > /proc/sys/net/ipv4/conf/docker0/route_localnet
-mount --bind ${ROOT} ${SOURCES}
+mount --bind '${ROOT}' ${SOURCES}
 `);
     const names = [...this.spaces.keys()];
     const hosts = names.map((name, at) => `${NET}.${at + 2} ${name}\n`).join('');
@@ -248,7 +248,7 @@ ip link set port${at} master docker0 up
 ip address add ${NET}.${at + 2}/24 dev eth0
 ip link set eth0 up
 mount --bind ${hostsFile} /etc/hosts
-mount --bind ${ROOT} ${SOURCES}
+mount --bind '${ROOT}' ${SOURCES}
 mount -t tmpfs none /var/lib
 mkdir /var/lib/flotilla
 mount --bind ${volume} /var/lib/flotilla

@@ -1,7 +1,7 @@
 // Goal: enforce conventions that the compiler and the linter do not check and reviewers forget.
 // Method: scan the text of every source file.
 import { describe, expect, it } from 'vitest';
-import { readJson, sourceFiles, topFolder, withoutComments } from './sources.ts';
+import { readJson, sourceFiles, textFiles, topFolder, withoutComments } from './sources.ts';
 
 /**
  * The folders that compile without Node's types. This list must match
@@ -97,6 +97,22 @@ describe('the sources', () => {
     // console's message browser too large.
     const paths = found.map(({ path }) => path);
     expect(paths.filter((path) => topFolder(path) !== 'console')).toEqual([]);
+  });
+
+  it("convert file URLs with `fileURLToPath`, because a URL's path has %20 in place of a space", () => {
+    const scripts = ['config', 'docs', 'test'].flatMap((folder) =>
+      textFiles(folder, ['.mjs', '.cjs']),
+    );
+    const files = [...all, ...sourceFiles('config'), ...scripts];
+    const found = files.filter(({ text }) => {
+      const code = withoutComments(text);
+      const names = [...code.matchAll(/(\w+) = new URL\([^;]*import\.meta\.url,?\s*\);/g)];
+      return (
+        /import\.meta\.url,?\s*\)\s*\.pathname/.test(code) ||
+        names.some(([, name]) => new RegExp(`\\b${name}(?:,?\\s*\\))?\\.pathname`).test(code))
+      );
+    });
+    expect(found.map(({ path }) => path)).toEqual([]);
   });
 
   it('use the `private` keyword instead of `#` fields', () => {

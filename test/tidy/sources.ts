@@ -1,8 +1,9 @@
 import { readJsonSync } from 'fs-extra/esm';
 import { readdirSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
 
-export const ROOT = new URL('../..', import.meta.url).pathname;
+export const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
 export interface SourceFile {
   /** The path relative to the project root, such as `src/base/branded-type.ts`. */

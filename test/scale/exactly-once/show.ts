@@ -8,6 +8,7 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { JAVA_CLASS_PATH, PYTHON_PACKAGES } from '../../interop/install.ts';
 import { javaOptions, Program } from '../../kafka-apps/program.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
@@ -28,7 +29,7 @@ interface Client {
 const WAIT_MS_MAX = 120_000;
 const NAMES = { group: 'transform', input: 'input', output: 'output' };
 
-const place = (name: string): string => new URL(name, import.meta.url).pathname;
+const place = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 const node = (...args: string[]): [string, ...string[]] => {
   return [process.execPath, '--import', 'tsx', place('transform.ts'), ...args];
 };

@@ -8,6 +8,7 @@ import { randomInt } from 'node:crypto';
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import { type Admin, Kafka } from '../../../src/client/index.ts';
 import { Program } from '../../kafka-apps/program.ts';
 import { ROOT } from '../../support/built-command.ts';
@@ -46,7 +47,7 @@ class Crew implements AsyncDisposable {
     // Bundle the worker into one file, which starts several times faster than the TypeScript
     // sources. Startup time matters because workers are constantly killed and replaced.
     buildSync({
-      entryPoints: [new URL('worker.ts', import.meta.url).pathname],
+      entryPoints: [fileURLToPath(new URL('worker.ts', import.meta.url))],
       outfile: join(this.directory, 'worker.mjs'),
       bundle: true,
       platform: 'node',

@@ -22,19 +22,23 @@ function isAlive(pid: number): boolean {
   }
 }
 
-it('closing the terminal stops a command gracefully', async () => {
-  const command = '"$NODE" --import tsx --input-type=module -e "$RUN"';
-  const terminal = spawn('script', ['--quiet', '--command', command, '/dev/null'], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-    env: { ...process.env, NODE: process.execPath, RUN },
-  });
-  const [line] = (await once(terminal.stdout, 'data')) as [Buffer];
-  const pid = Number(String(line));
-  expect(isAlive(pid)).toBe(true);
-  terminal.kill('SIGKILL');
-  try {
-    await expect.poll(() => isAlive(pid)).toBe(false);
-  } finally {
-    if (isAlive(pid)) process.kill(pid, 'SIGKILL');
-  }
-});
+// The options of `script` differ between Linux and BSD.
+it.runIf(process.platform === 'linux')(
+  'closing the terminal stops a command gracefully',
+  async () => {
+    const command = '"$NODE" --import tsx --input-type=module -e "$RUN"';
+    const terminal = spawn('script', ['--quiet', '--command', command, '/dev/null'], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+      env: { ...process.env, NODE: process.execPath, RUN },
+    });
+    const [line] = (await once(terminal.stdout, 'data')) as [Buffer];
+    const pid = Number(String(line));
+    expect(isAlive(pid)).toBe(true);
+    terminal.kill('SIGKILL');
+    try {
+      await expect.poll(() => isAlive(pid)).toBe(false);
+    } finally {
+      if (isAlive(pid)) process.kill(pid, 'SIGKILL');
+    }
+  },
+);

@@ -15,6 +15,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
+import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { lockByAnnouncement, lockByOpenFile } from '../../../src/nodejs/directory-lock.ts';
 import { lockHolder, processesOf } from '../../../src/nodejs/find-directory-lock-holder.ts';
@@ -123,7 +124,10 @@ async function locker(path: string): Promise<{ child: ChildProcess; said: string
   const child = spawn(
     process.execPath,
     ['--import', 'tsx', '--input-type=module', '-e', script, path],
-    { stdio: ['ignore', 'pipe', 'inherit'], cwd: new URL('../../..', import.meta.url).pathname },
+    {
+      stdio: ['ignore', 'pipe', 'inherit'],
+      cwd: fileURLToPath(new URL('../../..', import.meta.url)),
+    },
   );
   const [line] = (await once(child.stdout, 'data')) as [Buffer];
   return { child, said: line.toString().trim() };
@@ -175,8 +179,10 @@ describe('a lock between processes', () => {
     // Create two stale lock files and an unrelated file. The first lock file has this process's pid
     // but a different start time, as if the pid had been reused. The second has a pid that does not
     // exist.
-    writeFileSync(`${path}/${process.pid}.12345678-1.1`, '');
-    writeFileSync(`${path}/999999999.12345678-1.1`, '');
+    const start = '12345678-1';
+    const [named, written] = processesOf().isStartInName ? [start, ''] : ['unknown', start];
+    writeFileSync(`${path}/${process.pid}.${named}.1`, written);
+    writeFileSync(`${path}/999999999.${named}.1`, written);
     writeFileSync(`${path}/README`, '');
     const lock = await disk.lock(path);
     expect(readdirSync(path).length).toBe(2);

@@ -16,6 +16,7 @@ import {
 import { tmpdir } from 'node:os';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { lockByAnnouncement } from '../../../src/nodejs/directory-lock.ts';
 import { NodeDisk } from '../../../src/nodejs/disk.ts';
@@ -164,7 +165,7 @@ it.runIf(hasNamespaces)(
     const node = [process.execPath, '--import', 'tsx', '--input-type=module', '-e', script, path];
     const child = spawn('unshare', ['--pid', '--fork', '--kill-child', '--mount-proc', ...node], {
       stdio: ['ignore', 'pipe', 'inherit'],
-      cwd: new URL('../../..', import.meta.url).pathname,
+      cwd: fileURLToPath(new URL('../../..', import.meta.url)),
     });
     const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
     expect(await lines.next()).toMatchObject({ value: 'got it' });
