@@ -216,8 +216,13 @@
 
 # The minimum time that a partition remembers the last batches of an idempotent producer, so that
 # a retry is not written twice. It may be shorter if more than 20,000 producers write to one
-# partition.
+# partition, or if a broker reaches broker.producers.max.
 # producer.id.expiration.ms: 86400000
+
+# The number of idempotent producers that a broker remembers, counted once for each partition that
+# they wrote to. Above it, the broker evicts those that have been idle the longest. It keeps those
+# that wrote in the last 10 minutes, and 100 in each partition.
+# broker.producers.max: 200000
 
 # The largest record batch (after compression) for topics without max.message.bytes.
 # message.max.bytes: 1048588
@@ -373,6 +378,11 @@
 # start together need only one rebalance. The default in Kafka is 3,000, but in Flotilla an extra
 # rebalance costs less than that delay.
 # group.initial.rebalance.delay.ms: 300
+
+# The maximum number of consumer groups in one partition of __consumer_offsets, including empty
+# groups whose offsets have not expired. Share groups are counted separately. Members of further
+# groups get COORDINATOR_NOT_AVAILABLE and retry.
+# coordinator.groups.max: 10000
 
 # The maximum number of members in a group. Kafka has no limit by default.
 # group.max.size: 1000

@@ -207,6 +207,11 @@ export interface ProduceRequest extends TopicPartition {
    * log ends at this offset. Uncommitted records and transaction markers count as part of the log.
    */
   readonly ifEndOffset?: number | undefined;
+  /**
+   * Lets an idempotent producer continue its sequence after the partition has evicted its state, at
+   * the risk of writing a retry twice. Brokers set it for Kafka clients.
+   */
+  readonly resumesSequence?: boolean | undefined;
 }
 
 export interface ProduceReceipt {

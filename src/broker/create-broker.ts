@@ -3,13 +3,13 @@
  * the same code runs in production (`server.ts`), in the simulator, and in the in-process clusters
  * of `flotilla/testing`.
  */
-import { METADATA_TOPIC } from '../model/topic-partition.ts';
+import { METADATA_TOPIC, type PartitionKey } from '../model/topic-partition.ts';
 import type { BrokerConfig } from '../config/resolved-config.ts';
 import { Host, type HostLimits } from '../host/multi-raft-host.ts';
 import { exclusion } from '../host/peers/detect-stale-or-duplicate-broker.ts';
 import type { MetadataContext } from '../metadata/controller-handler-types.ts';
 import type { ReplicaWatcher } from '../partition/replica-options.ts';
-import type { Clock } from '../platform/clock.ts';
+import type { Clock, Timer } from '../platform/clock.ts';
 import type { Disk } from '../platform/disk.ts';
 import type { Logger } from '../platform/logger.ts';
 import type { Meter } from '../platform/metrics.ts';
@@ -56,6 +56,8 @@ import {
   serviceLimitsOf,
   type FetchObserver,
 } from './replicas/leader-produce-and-fetch.ts';
+import { LimitMonitor } from './limit-monitor.ts';
+import { ProducerEviction } from './replicas/producer-eviction.ts';
 import { readinessOf } from './diagnostics/health/readiness.ts';
 import { ClockJumps } from './replicas/protect-retention-from-clock-jumps.ts';
 import type { ProgramView } from './admin-operations/operation-context.ts';
@@ -116,6 +118,8 @@ const RESIGN_MS_MAX = 300;
  * too.
  */
 const SWAP_INTERVAL_MS = 1000;
+/** How often the broker checks its limits and frees state that is no longer needed. */
+const HOUSEKEEPING_MS = 10_000;
 
 interface BrokerNodeParts {
   readonly host: Host;
@@ -160,6 +164,9 @@ export class BrokerNode {
   private readonly cleaning: LogCleaning;
   private readonly archive: ArchiveHost | undefined;
   private readonly registration: Registration;
+  private readonly limits: LimitMonitor;
+  private readonly producerEviction: ProducerEviction;
+  private housekeeping: Timer | undefined;
   private stopped = false;
   private exclusion: string | undefined;
   /**
@@ -181,6 +188,12 @@ export class BrokerNode {
     this.meta = meta;
     this.modules = modules;
     this.host = host;
+    this.limits = new LimitMonitor(modules);
+    this.producerEviction = new ProducerEviction(config.brokerProducersMax, {
+      ...modules,
+      host,
+      limits: this.limits,
+    });
     this.lookup = new LeaderLookup(host.leadership, clock, (key) => host.failures.of(key));
     this.metadata = new MetadataPartition(clock, () => this.metadataContext());
     this.audit = new Audit(modules);
@@ -213,6 +226,7 @@ export class BrokerNode {
     this.shares = this.hostShares(fetches);
     this.schedulers = this.hostSchedulers(producerIds);
     this.streams = this.hostStreams(streamTuning);
+    this.watchLimits();
     this.tasks = this.backgroundTasks();
     this.users = new MetadataUsers({
       image: () => this.metadata.image,
@@ -288,6 +302,27 @@ export class BrokerNode {
     });
   }
 
+  private watchLimits(): void {
+    const { config, limits, wanted } = this;
+    const streams = this.streams.host;
+    limits.watch('replicas', config.brokerPartitionsMax, () => wanted.all.size);
+    limits.watch('streams', config.streamsMax, () => streams.usage().streams);
+    limits.watch('stream-state', streams.tableBytesMax, () => streams.usage().bytes);
+    this.schedulers.watchLimit(limits);
+  }
+
+  private scheduleHousekeeping(): void {
+    this.housekeeping = this.modules.clock.setTimer(HOUSEKEEPING_MS, () => {
+      this.scheduleHousekeeping();
+      this.limits.check();
+      this.producerEviction.run();
+      if (!this.registration.isCaughtUp) return;
+      const isAssigned = (key: PartitionKey): boolean => this.wanted.all.has(key);
+      this.groups.runtime.releaseMoved(isAssigned);
+      this.transactions.runtime.releaseMoved(isAssigned);
+    });
+  }
+
   private backgroundTasks(): BackgroundTasks {
     const { config, meta, host, admin } = this;
     return new BackgroundTasks(meta.nodeId, config, {
@@ -348,6 +383,7 @@ export class BrokerNode {
         lookup,
         admin,
         skippedSince: this.skippedTime.since,
+        limits: this.limits,
         admit: this.admit,
         remember: (event) => this.history.rememberGroup(event),
         listOffsets: (request) => this.broker.listOffsets(request),
@@ -370,6 +406,7 @@ export class BrokerNode {
         lookup,
         admin,
         groups,
+        limits: this.limits,
         skippedSince: this.skippedTime.since,
         takeProducerId: () => producerIds.take(),
         metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
@@ -490,6 +527,7 @@ export class BrokerNode {
     this.cleaning.start();
     this.archive?.start();
     this.tasks.start();
+    this.scheduleHousekeeping();
   }
 
   /**
@@ -543,6 +581,7 @@ export class BrokerNode {
     this.cleaning.stop();
     this.archive?.stop();
     this.tasks.stop();
+    this.housekeeping?.cancel();
     this.registration.stop();
     this.audit.stop();
     this.history.record('broker-stopping');

@@ -205,7 +205,12 @@ export const SETTINGS = {
     schema: milliseconds,
     default: DAY_MS,
     unit: 'ms',
-    doc: 'The minimum time that a partition remembers the last batches of an idempotent producer, so that a retry is not written twice. It may be shorter if more than 20,000 producers write to one partition.',
+    doc: 'The minimum time that a partition remembers the last batches of an idempotent producer, so that a retry is not written twice. It may be shorter if more than 20,000 producers write to one partition, or if a broker reaches `broker.producers.max`.',
+  },
+  'broker.producers.max': {
+    schema: z.int().min(1).max(INT32_MAX),
+    default: 200_000,
+    doc: 'The number of idempotent producers that a broker remembers, counted once for each partition that they wrote to. Above it, the broker evicts those that have been idle the longest. It keeps those that wrote in the last 10 minutes, and 100 in each partition.',
   },
   'message.max.bytes': {
     schema: z
@@ -298,6 +303,11 @@ export const SETTINGS = {
     default: 300,
     unit: 'ms',
     doc: 'How long an empty group waits for more members after the first one joins, so that members that start together need only one rebalance. The default in Kafka is 3,000, but in Flotilla an extra rebalance costs less than that delay.',
+  },
+  'coordinator.groups.max': {
+    schema: z.int().min(1).max(1_000_000),
+    default: 10_000,
+    doc: 'The maximum number of consumer groups in one partition of `__consumer_offsets`, including empty groups whose offsets have not expired. Share groups are counted separately. Members of further groups get COORDINATOR_NOT_AVAILABLE and retry.',
   },
   'group.max.size': {
     schema: z.int().min(1).max(10_000),

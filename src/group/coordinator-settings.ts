@@ -20,7 +20,7 @@ export interface GroupSettings {
   readonly offsetsRetentionMs: number;
   /** offsets.retention.check.interval.ms. Kafka's default is 600,000. */
   readonly offsetsRetentionCheckMs: number;
-  /** The maximum number of groups per coordinator, in any state. */
+  /** coordinator.groups.max: the maximum number of groups per coordinator, in any state. */
   readonly groupsMax: number;
   /** The maximum size of one member's protocols, including their subscriptions. */
   readonly memberBytesMax: number;

@@ -188,12 +188,16 @@ export class CoordinatorStep implements Outcome {
   /**
    * Throws if the coordinator has no room for another group. `groupCount` is the current number of
    * groups of the new group's kind. Share groups are counted separately from other groups.
+   *
+   * The error is retriable, so that consumers start by themselves once groups have expired or were
+   * deleted. The coordinator does not make room by dropping offsets early, because a group that
+   * returns would then skip or repeat records.
    */
   requireCapacityForGroup(groupCount: number): void {
     if (groupCount >= this.settings.groupsMax) {
       throw new BrokerError(
-        'POLICY_VIOLATION',
-        `The coordinator has ${groupCount} groups, the maximum; delete unused groups.`,
+        'COORDINATOR_NOT_AVAILABLE',
+        `The coordinator has ${groupCount} groups, the maximum; delete unused groups, or raise coordinator.groups.max.`,
       );
     }
     this.requireStateCapacity();
@@ -206,7 +210,7 @@ export class CoordinatorStep implements Outcome {
   requireStateCapacity(): void {
     if (!this.isStateFull) return;
     throw new BrokerError(
-      'POLICY_VIOLATION',
+      'COORDINATOR_NOT_AVAILABLE',
       `The state of the coordinator has reached its limit of ${this.settings.stateBytesMax} bytes; delete unused groups, or raise peer.frame.max.bytes, which is four times the limit.`,
     );
   }

@@ -27,6 +27,12 @@ export interface Append {
    */
   readonly hasPast?: boolean;
   /**
+   * True if the producer may continue its sequence although this partition might have evicted its
+   * state. Some Kafka clients never recover from a rejection. As in Kafka, the price is that a
+   * retry of a batch from before the eviction is written again.
+   */
+  readonly resumesSequence?: boolean | undefined;
+  /**
    * True if the batch looks like a retry but contains different records. This happens when kafkajs
    * reuses sequence numbers (detect-reused-kafkajs-sequences.ts). The leader then appends the batch
    * instead of discarding it as a duplicate.

@@ -69,12 +69,13 @@ export const REMEMBERED_BATCHES = 5;
  * The maximum number of producers in the table. Above it, the producers that have been idle longest
  * are evicted. A full table takes about 3 MB in a checkpoint and 10 MB in memory.
  */
-const PRODUCERS_MAX = 20_000;
+export const PRODUCERS_MAX = 20_000;
 /**
- * Expired producers are evicted only while the table holds more than this many producers. Keeping
- * them lets a producer continue with its next sequence number after a long idle period.
+ * Producers are evicted only while the table holds more than this many. A smaller table is
+ * therefore known to be complete, on every replica and after every restart. Never raise this
+ * number: a stored table that has lost producers would then count as complete.
  */
-const IDLE_PRODUCERS_KEPT = 1_000;
+const IDLE_PRODUCERS_KEPT = 100;
 const SEQUENCES = 0x8000_0000;
 
 /** Reads the fields of a batch that the leader has validated (record/validate-produced-batch.ts). */
@@ -154,7 +155,12 @@ export class ProducerTable {
    * table has fewer than that, nothing has been evicted yet.
    */
   get isComplete(): boolean {
-    return this.committedCount() < IDLE_PRODUCERS_KEPT;
+    let count = 0;
+    for (const { committed } of this.producers.values()) {
+      if (committed > 0) count += 1;
+      if (count >= IDLE_PRODUCERS_KEPT) return false;
+    }
+    return true;
   }
 
   get uncommittedCount(): number {
@@ -273,7 +279,17 @@ export class ProducerTable {
    */
   forgetExpired(nowMs: number): void {
     this.transactions.forgetMarkersBefore(nowMs - this.expirationMs);
-    this.evictIdle(IDLE_PRODUCERS_KEPT, (producer) => this.isExpired(producer, nowMs));
+    this.evictSeenUntil(nowMs - this.expirationMs);
+  }
+
+  /** Evicts the producers whose last batch was seen at or before `dateMs`. */
+  evictSeenUntil(dateMs: number): void {
+    this.evictIdle(IDLE_PRODUCERS_KEPT, dateMs);
+  }
+
+  /** When each producer that `evictSeenUntil(dateMs)` would evict was last seen. */
+  evictableDates(dateMs: number): number[] {
+    return this.evictable(IDLE_PRODUCERS_KEPT, dateMs).map(({ seenMs }) => seenMs);
   }
 
   private producerAt(index: number): KnownProducer {
@@ -289,15 +305,22 @@ export class ProducerTable {
   /**
    * Evicts producers until only `kept` remain, starting with the one that has been idle longest.
    */
-  private evictIdle(kept: number, mayGo: (producer: KnownProducer) => boolean = () => true): void {
-    if (this.producers.size <= kept) return;
+  private evictIdle(kept: number, seenUntilMs = Infinity): void {
+    for (const { batches } of this.evictable(kept, seenUntilMs)) {
+      this.producers.delete(batches[0]!.producerId);
+    }
+  }
+
+  private evictable(kept: number, seenUntilMs: number): KnownProducer[] {
+    if (this.producers.size <= kept) return [];
     const spare = Math.min(this.producers.size - kept, this.committedCount() - IDLE_PRODUCERS_KEPT);
-    if (spare <= 0) return;
-    const silent = [...this.producers]
-      .filter(([, one]) => one.committed === one.batches.length && mayGo(one))
-      .filter(([id]) => this.transactions.openOf(id) === undefined)
-      .toSorted(([, a], [, b]) => a.seenMs - b.seenMs);
-    for (const [id] of silent.slice(0, spare)) this.producers.delete(id);
+    if (spare <= 0) return [];
+    const idle: KnownProducer[] = [];
+    for (const one of this.producers.values()) {
+      if (one.seenMs > seenUntilMs || one.committed < one.batches.length) continue;
+      if (this.transactions.openOf(one.batches[0]!.producerId) === undefined) idle.push(one);
+    }
+    return idle.toSorted((a, b) => a.seenMs - b.seenMs).slice(0, spare);
   }
 
   private isExpired(producer: KnownProducer, nowMs: number): boolean {

@@ -152,7 +152,10 @@ export class Producers {
     else if (!this.admissions.has({ ...sequence, transactionalId })) throw notAdmitted();
     if (append.isRenumbered === true) return undefined;
     if (append.reusesSequences === true && this.repeatsAborted(sequence)) return undefined;
-    const earlier = this.judge(sequence, append.hasPast);
+    // A transactional batch of an evicted producer cannot be a retry, because a producer with an
+    // open transaction is never evicted.
+    const resumes = append.resumesSequence === true || transactionalId !== undefined;
+    const earlier = this.judge(sequence, append.hasPast, resumes);
     // Reject a retry of a batch that may have been aborted. Acknowledging it would confirm records
     // that consumers never receive.
     if (earlier !== undefined && this.mayBeAborted(earlier, append)) throw abortedBefore(sequence);
@@ -196,13 +199,14 @@ export class Producers {
    * BrokerError.
    *
    * `hasPast` is true if this topic was deleted and recreated, and the producer might have written
-   * to the old topic.
+   * to the old topic. `resumes` is true if the producer may continue its sequence after it was
+   * evicted (`Append.resumesSequence`).
    */
-  judge(sequence: Sequence, hasPast = false): ProducedBatch | undefined {
+  judge(sequence: Sequence, hasPast = false, resumes = false): ProducedBatch | undefined {
     const { table, unknownProducers } = this;
-    if (hasPast && sequence.baseSequence !== 0) {
+    if ((hasPast || resumes) && sequence.baseSequence !== 0) {
       if (table.knows(sequence.producerId)) unknownProducers.refuseBeforeBeginning(sequence);
-      else if (table.isComplete) return unknownProducers.admit(sequence);
+      else if (table.isComplete ? hasPast : resumes) return unknownProducers.admit(sequence);
     }
     return table.judge(sequence, this.dates.now());
   }
@@ -220,6 +224,26 @@ export class Producers {
    */
   mayHaveForgotten(producerId: number): boolean {
     return !this.table.knows(producerId) && !this.table.isComplete;
+  }
+
+  /** The number of producers in the table. */
+  get size(): number {
+    return this.table.size;
+  }
+
+  forgetExpired(): void {
+    this.table.forgetExpired(this.dates.now());
+  }
+
+  /** How long each producer that `evictIdle(idleMsMin)` would evict has been idle. */
+  idleTimes(idleMsMin: number): number[] {
+    const nowMs = this.dates.now();
+    return this.table.evictableDates(nowMs - idleMsMin).map((seenMs) => nowMs - seenMs);
+  }
+
+  /** Evicts the producers that have been idle for at least `idleMsMin`. */
+  evictIdle(idleMsMin: number): void {
+    this.table.evictSeenUntil(this.dates.now() - idleMsMin);
   }
 
   /** Call this when this replica gains or loses leadership. */
@@ -452,7 +476,7 @@ export class Producers {
   }
 
   private encode(): Uint8Array {
-    this.table.forgetExpired(this.dates.now());
+    this.forgetExpired();
     this.transactions.aborted.dropBefore(this.modules.log.base.position.nextOffset);
     return encodeProducerTable(this.table);
   }

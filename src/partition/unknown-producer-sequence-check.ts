@@ -1,6 +1,7 @@
 /**
  * Decides which batch to accept first from an unknown producer whose sequence does not start at 0.
- * This happens when a topic is deleted and re-created while the producer keeps running.
+ * This happens when a topic is deleted and re-created while the producer keeps running, or when
+ * the partition has evicted an idle producer.
  *
  * Suppose that sequence 50 arrives first. The leader cannot simply accept it, because sequence 49
  * might have been rejected or lost in a leader change. So the leader rejects 50 once, with an error

@@ -128,7 +128,7 @@ test('a coordinator whose state has reached its size limit rejects new share gro
           (error: BrokerError) => error.errorName,
         );
       }
-      expect(refusal).toBe('POLICY_VIOLATION');
+      expect(refusal).toBe('COORDINATOR_NOT_AVAILABLE');
       expect(await member.tell('accept', first)).toBeUndefined();
       expect(await member.fetch(200)).toHaveLength(50);
     },

@@ -13,6 +13,7 @@ import { isAtOrBefore, isSamePosition, showPosition } from '../../src/model/log-
 import { SimDisk } from '../../src/sim/disk.ts';
 import { SimRandom } from '../../src/sim/sim-random.ts';
 import { recoverDirectory } from '../../src/storage/recovery/recover-partition-log.ts';
+import { readIndexFiles } from '../../src/storage/segments/index-files.ts';
 import { encodePartitionIdentity } from '../../src/storage/segments/segment-block-header.ts';
 import type { SegmentedLog } from '../../src/storage/segmented-log.ts';
 import { GROUP, SILENT } from '../support/log-entries.ts';
@@ -233,8 +234,17 @@ async function checkIndexes(disk: SimDisk, figures: Figures): Promise<void> {
   };
   const indexed = await recoverDirectory({ ...options, disk: disk.clone('process') });
   const rebuilt = await recoverDirectory({ ...options, disk: bare });
-  // The only allowed difference is whether the index files existed.
-  for (const segment of indexed.segments) segment.isIndexed = false;
+  for (const [at, segment] of indexed.segments.entries()) {
+    // Recovery reads no index entries of a closed segment. If they are torn, the first read
+    // rebuilds them.
+    segment.index ??= await readIndexFiles(disk.clone('process'), options, segment.name).then(
+      ({ index }) => index,
+      () => rebuilt.segments[at]?.index,
+    );
+    segment.isIndexed = false;
+  }
+  // Thinning both indexes resets their count of recent entries, which is not stored.
+  for (const { index } of [...indexed.segments, ...rebuilt.segments]) index?.thin();
   assert.deepEqual(rebuilt.segments, indexed.segments);
   assert.deepEqual(rebuilt.outline.runs, indexed.outline.runs);
   assert.deepEqual(rebuilt.outline.configurations, indexed.outline.configurations);

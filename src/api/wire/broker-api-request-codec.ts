@@ -66,6 +66,7 @@ export const produceRequest = {
       addsPartition: request.transaction?.addsPartition ?? null,
       reusesSequences: request.transaction?.reusesSequences ?? null,
       ifEndOffset: request.ifEndOffset === undefined ? null : endOffset(request.ifEndOffset),
+      resumesSequence: request.resumesSequence ?? null,
       records: request.records,
     };
   },
@@ -89,6 +90,7 @@ export const produceRequest = {
       // Use `??` rather than `||`, because 0 is a valid end offset. An absent field is decoded as
       // null.
       ifEndOffset: wire.ifEndOffset ?? undefined,
+      resumesSequence: wire.resumesSequence || undefined,
       records: wire.records ?? NO_BYTES,
     };
   },

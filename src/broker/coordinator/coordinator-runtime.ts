@@ -74,6 +74,16 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
   }
 
   /**
+   * Drops the shards of replicas that have moved away and are closed. `isAssigned` must reflect
+   * current metadata. Otherwise a replica could be left with a shard that requests no longer find.
+   */
+  releaseMoved(isAssigned: (key: PartitionKey) => boolean): void {
+    for (const key of this.hosted.keys()) {
+      if (this.modules.host.replica(key) === undefined && !isAssigned(key)) this.hosted.delete(key);
+    }
+  }
+
+  /**
    * Returns the id of a partition of the coordinator's state topic. Throws NOT_COORDINATOR if this
    * broker does not know that topic yet.
    */

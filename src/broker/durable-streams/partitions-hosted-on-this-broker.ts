@@ -181,7 +181,7 @@ export class StreamHost {
     });
   }
 
-  private usage(): TableRoom {
+  usage(): TableRoom {
     let [streams, bytes] = [0, 0];
     for (const { partition } of this.partitions) {
       streams += partition.table.rows.size;
@@ -198,7 +198,10 @@ export class StreamHost {
   private room(): TableRoom {
     const { streamsMax } = this.modules.config;
     const { streams, bytes } = this.usage();
-    const bytesMax = Math.max(streamsMax * BYTES_PER_STREAM, TABLE_BYTES_MIN);
-    return { streams: streamsMax - streams, bytes: bytesMax - bytes };
+    return { streams: streamsMax - streams, bytes: this.tableBytesMax - bytes };
+  }
+
+  get tableBytesMax(): number {
+    return Math.max(this.modules.config.streamsMax * BYTES_PER_STREAM, TABLE_BYTES_MIN);
   }
 }

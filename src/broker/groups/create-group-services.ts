@@ -1,6 +1,7 @@
 /** Wires up the consumer group components with this broker's settings. */
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { ConsumerGroupContext } from '../../group/consumer-protocol/coordinator-context.ts';
+import type { GroupImage } from '../../group/consumer-offsets-image.ts';
 import type { GroupEvent } from '../../group/coordinator-result.ts';
 import type { GroupSettings } from '../../group/coordinator-settings.ts';
 import type { ShareGroupContext } from '../../group/share/coordinator-request-context.ts';
@@ -22,6 +23,7 @@ import { LagHistory } from './lag-history.ts';
 import { StateTopic } from '../coordinator/internal-state-topic.ts';
 import type { LeaderLookup } from '../leaders/leader-lookup.ts';
 import { LogEnds, type LogEndsModules } from '../replicas/high-watermark-and-log-start-cache.ts';
+import type { LimitMonitor } from '../limit-monitor.ts';
 import type { MetadataAdmin } from '../metadata/controller-client.ts';
 import { MetadataCatchUp } from '../metadata/metadata-catch-up.ts';
 import type { MetadataPartition } from '../metadata/metadata-partition.ts';
@@ -38,6 +40,7 @@ export interface GroupHostingModules {
   readonly random: Random;
   readonly logger: Logger;
   readonly meter: Meter;
+  readonly limits: LimitMonitor;
   readonly host: Host;
   readonly metadata: MetadataPartition;
   readonly lookup: LeaderLookup;
@@ -60,7 +63,6 @@ export interface GroupHostingModules {
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
-const GROUPS_PER_COORDINATOR_MAX = 10_000;
 const MEMBER_BYTES_MAX = 256 * KIB;
 const WAITING_MEMBERS_MAX = 10_000;
 const BATCH_BYTES_MAX = 8 * MIB;
@@ -131,7 +133,29 @@ export function hostGroups(
     router,
     new GroupLagView(router, { logs, tails, clock, partitionCountOf }),
   );
+  watchLimits(modules.limits, router, coordinatorOptions.settings);
   return router;
+}
+
+/** Every replica reports its shard, because any of them can become the coordinator. */
+function watchLimits(limits: LimitMonitor, router: GroupRouter, settings: GroupSettings): void {
+  const fullest = (used: (image: GroupImage) => number) => () =>
+    Math.max(0, ...router.runtime.shards.map(({ image }) => used(image)));
+  limits.watch(
+    'groups',
+    settings.groupsMax,
+    fullest((image) => image.groupIds.size),
+  );
+  limits.watch(
+    'share-groups',
+    settings.groupsMax,
+    fullest((image) => image.shares.groupCount),
+  );
+  limits.watch(
+    'group-state',
+    settings.stateBytesMax,
+    fullest((image) => image.sizeBytes),
+  );
 }
 
 function consumerGroupContext(
@@ -172,7 +196,7 @@ function groupSettingsOf(config: BrokerConfig): GroupSettings {
     offsetMetadataBytesMax: config.offsetMetadataMaxBytes,
     offsetsRetentionMs: config.offsetsRetentionMinutes * 60_000,
     offsetsRetentionCheckMs: config.offsetsRetentionCheckIntervalMs,
-    groupsMax: GROUPS_PER_COORDINATOR_MAX,
+    groupsMax: config.coordinatorGroupsMax,
     memberBytesMax: MEMBER_BYTES_MAX,
     waitingMax: WAITING_MEMBERS_MAX,
     // A batch that is replicated to followers, and a snapshot that is sent to a follower that is

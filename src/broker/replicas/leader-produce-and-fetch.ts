@@ -190,6 +190,7 @@ export class PartitionService {
       reusesSequences: request.transaction?.reusesSequences,
       isRenumbered: looksRepeated === true && (await isRenumbered(replica, sequence, records)),
       hasPast: header.producerId < (rules.producersBefore ?? 0),
+      resumesSequence: request.resumesSequence,
       ifEndOffset: request.ifEndOffset,
       wait: waitsForSync(replica, acks)
         ? {

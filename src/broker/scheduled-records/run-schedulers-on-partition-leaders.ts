@@ -16,6 +16,7 @@ import {
 } from '../../model/topic-partition.ts';
 import type { Meter } from '../../platform/metrics.ts';
 import { StateTopic, type StateTopicModules } from '../coordinator/internal-state-topic.ts';
+import type { LimitMonitor } from '../limit-monitor.ts';
 import type { LeaderLookup } from '../leaders/leader-lookup.ts';
 import type { BrokerQuery } from '../admin-operations/operation-context.ts';
 import { appendOnce } from './append-due-records-once.ts';
@@ -140,6 +141,13 @@ export class Schedulers implements SchedulerHost {
     const leader =
       lookup.known(place) ?? (await lookup.find(place, waitMs, showTopicPartition(place)));
     return askBroker(leader, query, requested);
+  }
+
+  /** The partitions share the limit equally, so the fullest one decides when it is reached. */
+  watchLimit(limits: LimitMonitor): void {
+    limits.watch('scheduled-records', this.shared.recordsMax, () =>
+      Math.max(0, ...Array.from(this.running.values(), ({ pending }) => pending)),
+    );
   }
 
   private registerGauges(): void {

@@ -7,6 +7,7 @@ import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Meter } from '../../platform/metrics.ts';
 import type { GroupRouter } from '../groups/group-router.ts';
+import type { LimitMonitor } from '../limit-monitor.ts';
 import { StateTopic } from '../coordinator/internal-state-topic.ts';
 import type { LeaderLookup } from '../leaders/leader-lookup.ts';
 import type { MetadataAdmin } from '../metadata/controller-client.ts';
@@ -29,6 +30,7 @@ export interface TransactionHostingModules extends Pick<
   readonly clock: Clock;
   readonly logger: Logger;
   readonly meter: Meter;
+  readonly limits: LimitMonitor;
   readonly host: Host;
   readonly metadata: MetadataPartition;
   readonly lookup: LeaderLookup;
@@ -93,6 +95,9 @@ export function hostTransactions(
     },
   );
   registerGauges(meter, router);
+  modules.limits.watch('transaction-state', coordinatorOptions.stateBytesMax, () =>
+    Math.max(0, ...router.runtime.shards.map(({ sizeBytes }) => sizeBytes)),
+  );
   return router;
 }
 

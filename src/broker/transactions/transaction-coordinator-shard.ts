@@ -33,6 +33,10 @@ export class TransactionShard implements CoordinatorShard {
     });
   }
 
+  get sizeBytes(): number {
+    return this.image.sizeBytes;
+  }
+
   apply(batch: Uint8Array): void {
     for (const { key, value } of iterateRecords(batch)) this.image.replay(key ?? NO_BYTES, value);
     this.leadership.activeCoordinator?.applied(batch);

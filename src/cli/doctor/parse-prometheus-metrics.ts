@@ -6,7 +6,7 @@ export class MetricsText {
     this.lines = text.split('\n');
   }
 
-  /** The value of a metric without labels. */
+  /** The value of a series. `name` includes its labels, if it has any. */
   value(name: string): number | undefined {
     const line = this.lines.find((one) => one.startsWith(`${name} `));
     const value = line === undefined ? Number.NaN : Number(line.slice(name.length + 1));

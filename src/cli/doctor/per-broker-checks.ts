@@ -1,4 +1,5 @@
 /** Checks the clock, disk and limits that a broker reports. */
+import { LIMIT_USAGE_METRIC, LIMIT_WARNING_RATIO, LIMITS } from '../../api/views/limits.ts';
 import { showBytes, showCount } from '../../base/format-units.ts';
 import { clockAheadMs } from '../../broker/diagnostics/health/clock-skew.ts';
 import type { SelfDescription } from '../../broker/admin-operations/describe-local-broker.ts';
@@ -10,6 +11,7 @@ import { MetricsText } from './parse-prometheus-metrics.ts';
 export const NEEDED_METRICS: readonly string[] = [
   'flotilla_disk_',
   'flotilla_fsync_duration_seconds',
+  LIMIT_USAGE_METRIC,
   'process_max_fds',
   'process_open_fds',
 ];
@@ -45,6 +47,7 @@ export function brokerChecks(asked: QueriedBroker): Check[] {
     ...diskSpace(self.nodeId, metrics),
     ...diskSpeed(self.nodeId, metrics),
     ...openFiles(self, metrics),
+    ...nearLimits(self.nodeId, metrics),
     ...threadsChecks(Number(threads), self.nodeId),
   ];
 }
@@ -112,6 +115,18 @@ function diskSpeed(broker: number, metrics: MetricsText): Check[] {
       'put the data directory on a dedicated disk, ideally an SSD with power-loss protection.',
     ),
   ];
+}
+
+function nearLimits(broker: number, metrics: MetricsText): Check[] {
+  return Object.entries(LIMITS).flatMap(([limit, { subject, effect, advice }]) => {
+    const ratio = metrics.value(`${LIMIT_USAGE_METRIC}{limit="${limit}"}`) ?? 0;
+    if (ratio < LIMIT_WARNING_RATIO) return [];
+    return problem(
+      { name: 'limits', broker },
+      `Broker ${broker} has used ${Math.round(100 * ratio)}% of its limit on ${subject}. At the limit, ${effect}.`,
+      `${advice}.`,
+    );
+  });
 }
 
 /** Each client connection and each open segment needs a file descriptor. */

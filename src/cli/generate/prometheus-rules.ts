@@ -1,5 +1,6 @@
 /** Generates Prometheus alert rules, each with a plain description and a command to run next. */
 import { stringify } from 'yaml';
+import { LIMIT_WARNING_RATIO } from '../../api/views/limits.ts';
 
 export interface AlertRule {
   readonly alert: string;
@@ -114,6 +115,14 @@ function alertsOf(job: string): readonly Alert[] {
       `max by (group, topic) (flotilla_group_lag_seconds{${own}}) > 300`,
       'Group {{ $labels.group }} is more than five minutes behind on {{ $labels.topic }}.',
       'npx flotilla group describe {{ $labels.group }}',
+    ],
+    [
+      'FlotillaLimitNear',
+      'warning',
+      '10m',
+      `flotilla_limit_usage_ratio{${own}} >= ${LIMIT_WARNING_RATIO}`,
+      'Broker {{ $labels.instance }} has used {{ $value | humanizePercentage }} of its limit on {{ $labels.limit }}.',
+      'npx flotilla doctor',
     ],
     [
       'FlotillaCertificateEnds',

@@ -84,6 +84,16 @@ test('doctor reports an open file limit that is too low for the allowed number o
   expect(found!.next).toContain('65,536');
 });
 
+test('doctor reports a limit that is nearly reached, and names its setting', () => {
+  const metrics = ['groups"} 0.85', 'replicas"} 0.5']
+    .map((sample) => `flotilla_limit_usage_ratio{limit="${sample}\n`)
+    .join('');
+  const found = brokerChecks(at(brokerOf(1, {}, { metrics }))).filter(({ isOk }) => !isOk);
+  expect(found).toMatchObject([{ name: 'limits', broker: 1 }]);
+  expect(renderChecks(found)).toContain('85%');
+  expect(found[0]!.next).toContain('coordinator.groups.max');
+});
+
 test('doctor reports a nearly full disk before it is completely full', () => {
   expect(diskSpaceCheck({ free: 9, size: 100 }).isOk).toBe(false);
   expect(diskSpaceCheck({ free: 10, size: 100 }).isOk).toBe(true);

@@ -247,8 +247,8 @@ describe('the limits of a group coordinator', () => {
     const rig = new GroupRig({ groupsMax: 1 });
     stableGroup(rig, 1);
     const other = new TestMember(rig, { groupId: 'other' });
-    expect(rig.ask(other.joinRequest())).toBe('POLICY_VIOLATION');
-    expect(other.commit(1)).toBe('POLICY_VIOLATION');
+    expect(rig.ask(other.joinRequest())).toBe('COORDINATOR_NOT_AVAILABLE');
+    expect(other.commit(1)).toBe('COORDINATOR_NOT_AVAILABLE');
     expect(other.heartbeat()).toBe('UNKNOWN_MEMBER_ID');
     expect(rig.ask({ kind: 'list' })).toMatchObject({ groups: [{ groupId: 'g' }] });
   });
@@ -384,7 +384,7 @@ describe('the limits of a group coordinator', () => {
       partitions: [{ topic: 't', partition: 0 }],
     });
     const other = new TestMember(rig, { groupId: 'other' });
-    expect(rig.ask(other.joinRequest())).toBe('POLICY_VIOLATION');
+    expect(rig.ask(other.joinRequest())).toBe('COORDINATOR_NOT_AVAILABLE');
   });
 
   it('a commit is rejected if its larger offset metadata would exceed the state size limit', () => {

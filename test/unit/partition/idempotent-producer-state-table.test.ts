@@ -154,7 +154,7 @@ describe('a batch of an idempotent producer', () => {
 });
 
 describe('the producer state table', () => {
-  test('evicts expired producers, but always keeps the 1,000 most recent producers', () => {
+  test('evicts expired producers, but always keeps the 100 most recent producers', () => {
     const rig = new Rig();
     for (let id = 0; id < 1500; id += 1) {
       rig.nowMs = id;
@@ -164,9 +164,9 @@ describe('the producer state table', () => {
     rig.table.forgetExpired(EXPIRATION_MS + 299);
     expect(rig.table.size).toBe(1200);
     rig.table.forgetExpired(10 * EXPIRATION_MS);
-    expect(rig.table.size).toBe(1000);
-    expect(rig.judge({ id: 499, sequence: 1 })).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER');
-    expect(rig.judge({ id: 500, sequence: 1 })).toBe('new');
+    expect(rig.table.size).toBe(100);
+    expect(rig.judge({ id: 1399, sequence: 1 })).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER');
+    expect(rig.judge({ id: 1400, sequence: 1 })).toBe('new');
   });
 
   test('is bounded, and evicts the longest-idle producers first', () => {

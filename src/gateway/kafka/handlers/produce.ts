@@ -122,6 +122,7 @@ async function write(
       // Some clients also send their transactional id with non-transactional records. Ignore it in
       // that case, so that the write needs no permission for that id.
       transaction: transaction && isInTransaction(records) ? transaction : undefined,
+      resumesSequence: true,
     };
     const receipt = await (version < HINTS_FROM
       ? at.retried.write(request)
