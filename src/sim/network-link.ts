@@ -13,6 +13,9 @@ export interface MessageFaults {
 
 export type MessageFault = 'lost' | 'repeated' | 'late';
 
+/** The most that Linux puts into a socket's send buffer by default (`tcp_wmem`). */
+const SOCKET_BUFFER_BYTES = 4 * 1024 * 1024;
+
 /** A one-way link from one node to another. */
 export class Link {
   /** Whether the link is cut: nothing gets through, and TCP keeps trying. */
@@ -20,6 +23,11 @@ export class Link {
   stalledUntilUs = 0;
   latencyUs: readonly [number, number];
   bytesPerUs = 125;
+  /**
+   * The link's bandwidth, which all of its connections share. While it is undefined, each frame is
+   * delayed on its own, so the link never saturates.
+   */
+  bytesPerSecondMax: number | undefined;
   /** Extra latency for each frame, to simulate a congested link. Frames stay in order. */
   clogUs: readonly [number, number] | undefined;
   /**
@@ -28,6 +36,7 @@ export class Link {
    */
   messageFaults: MessageFaults | undefined;
 
+  private busyUntilUs = 0;
   private readonly random: SimRandom;
 
   constructor(random: SimRandom, latencyUs: readonly [number, number]) {
@@ -37,6 +46,22 @@ export class Link {
 
   isBlocked(nowUs: number): boolean {
     return this.isCut || nowUs < this.stalledUntilUs;
+  }
+
+  /**
+   * How much the sender's kernel accepts before the sender sees a backlog. Those bytes are ahead of
+   * whatever it sends next, however urgent that is.
+   */
+  get socketBufferBytes(): number {
+    return this.bytesPerSecondMax === undefined ? 0 : SOCKET_BUFFER_BYTES;
+  }
+
+  /** Queues a frame behind the link's earlier frames, and returns when its transmission begins and ends. */
+  transmit(bytes: number, nowUs: number): { readonly fromUs: number; readonly toUs: number } {
+    if (this.bytesPerSecondMax === undefined) return { fromUs: Infinity, toUs: nowUs };
+    const fromUs = Math.max(nowUs, this.busyUntilUs);
+    this.busyUntilUs = fromUs + Math.ceil((bytes * 1_000_000) / this.bytesPerSecondMax);
+    return { fromUs, toUs: this.busyUntilUs };
   }
 
   drawDelayUs(bytes: number): number {
@@ -64,6 +89,7 @@ export class Link {
     this.isCut = false;
     this.stalledUntilUs = 0;
     this.clogUs = undefined;
+    this.bytesPerSecondMax = undefined;
     this.messageFaults = undefined;
   }
 }

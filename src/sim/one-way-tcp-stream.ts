@@ -10,6 +10,8 @@ import type { SimRandom } from './sim-random.ts';
 import type { Timeline } from './virtual-time-event-queue.ts';
 
 const RETRY_US = 200_000;
+/** How often the receiver gets another part of a frame that is slow to arrive. */
+const PART_US = 50_000;
 
 export interface PipeSender {
   /** Called when the other end has consumed a frame. */
@@ -20,6 +22,7 @@ export interface PipeSender {
 
 export interface PipeReceiver {
   readonly isReady: boolean;
+  receivedPart(): void;
   received(frame: Uint8Array): void;
   ended(reason: string): void;
 }
@@ -57,11 +60,13 @@ interface Item {
   readonly reason: string;
   readonly isMessage: boolean;
   readonly sentAtUs: number;
+  /** When the first bytes arrive, if the link's bandwidth is limited. */
+  readonly beginsAtUs: number;
   readonly readyAtUs: number;
 }
 
 export class Pipe {
-  bufferedBytes = 0;
+  private queuedBytes = 0;
   /**
    * True once this stream has delivered its first Raft message. Until then, the simulated network
    * does not inject delayed or duplicated Raft messages into the connection.
@@ -79,6 +84,11 @@ export class Pipe {
     this.world = world;
   }
 
+  /** The undelivered bytes, except those that the sender's kernel has accepted. */
+  get bufferedBytes(): number {
+    return Math.max(0, this.queuedBytes - this.world.link.socketBufferBytes);
+  }
+
   join(sender: PipeSender, receiver: PipeReceiver): void {
     this.ends = { sender, receiver };
   }
@@ -87,7 +97,7 @@ export class Pipe {
     const isMessage = this.world.link.messageFaults !== undefined && this.isMessage(chunks);
     if (isMessage && !this.survives(chunks)) return;
     const bytes = bytesIn(chunks);
-    this.bufferedBytes += bytes;
+    this.queuedBytes += bytes;
     const checksum = checksumOf(chunks);
     this.push({ chunks: [...chunks], bytes, checksum, reason: '', isMessage });
   }
@@ -120,7 +130,10 @@ export class Pipe {
    */
   pump(): void {
     const head = this.queue[0];
-    if (head !== undefined) this.wake(Math.max(0, head.readyAtUs - this.world.timeline.nowUs));
+    if (head === undefined) return;
+    const { nowUs } = this.world.timeline;
+    const nextPartUs = Math.max(head.beginsAtUs, nowUs) + PART_US;
+    this.wake(Math.max(0, Math.min(head.readyAtUs, nextPartUs) - nowUs));
   }
 
   /**
@@ -143,7 +156,7 @@ export class Pipe {
 
   clear(): void {
     this.queue = [];
-    this.bufferedBytes = 0;
+    this.queuedBytes = 0;
   }
 
   /**
@@ -157,11 +170,13 @@ export class Pipe {
     this.end('the peer reset the connection');
   }
 
-  private push(item: Omit<Item, 'sentAtUs' | 'readyAtUs'>): void {
+  private push(item: Omit<Item, 'sentAtUs' | 'beginsAtUs' | 'readyAtUs'>): void {
     const { timeline, link } = this.world;
-    const arrivesAtUs = timeline.nowUs + link.drawDelayUs(item.bytes);
+    const { fromUs: beginsAtUs, toUs } = link.transmit(item.bytes, timeline.nowUs);
+    const arrivesAtUs = toUs + link.drawDelayUs(item.bytes);
     this.lastReadyAtUs = Math.max(this.lastReadyAtUs, arrivesAtUs);
-    this.queue.push({ ...item, sentAtUs: timeline.nowUs, readyAtUs: this.lastReadyAtUs });
+    const readyAtUs = this.lastReadyAtUs;
+    this.queue.push({ ...item, sentAtUs: timeline.nowUs, beginsAtUs, readyAtUs });
     if (this.queue.length === 1) this.pump();
   }
 
@@ -179,14 +194,18 @@ export class Pipe {
     if (head === undefined) return;
     const { timeline, link } = this.world;
     const { sender, receiver } = this.ends!;
-    if (head.readyAtUs > timeline.nowUs) return this.pump();
+    if (head.readyAtUs > timeline.nowUs) {
+      const isArriving = head.beginsAtUs < timeline.nowUs && !link.isBlocked(timeline.nowUs);
+      if (isArriving && this.reader === 'reads' && receiver.isReady) receiver.receivedPart();
+      return this.pump();
+    }
     if (link.isBlocked(timeline.nowUs)) return this.tryAgain(head, sender);
     if (this.reader === 'is gone') return this.refuse(head, sender);
     // If the receiver has paused reading, deliver nothing. This includes the end of the stream,
     // because a real receiver would not see it until it resumes reading.
     if (this.reader === 'reads' && !receiver.isReady) return;
     this.queue.shift();
-    this.bufferedBytes -= head.bytes;
+    this.queuedBytes -= head.bytes;
     this.world.fold(`${head.bytes} ${head.checksum} ${head.reason}`);
     if (head.isMessage) this.takesMessages = true;
     if (this.reader === 'reads') this.deliver(head, receiver);

@@ -110,6 +110,10 @@ export class SimConnection implements Connection, PipeSender, PipeReceiver {
     else outgoing.clear();
   }
 
+  receivedPart(): void {
+    this.handlers!.alive?.();
+  }
+
   received(frame: Uint8Array): void {
     this.handlers!.frame(frame);
   }

@@ -130,6 +130,10 @@ export class Fleet {
     return this.isUp(id) ? this.cluster.replica(id, key) : undefined;
   }
 
+  replicas(id: number): readonly Replica[] {
+    return this.cluster.replicas(id);
+  }
+
   hostedLogs(id: number): HostedLog[] {
     return this.cluster.replicas(id).map(({ options, raft }) => ({
       id: options.id,

@@ -15,6 +15,7 @@ import { ConsumerCheckers } from '../checkers/groups/consumer-protocol-checkers.
 import { HistoryCheckers } from '../checkers/client-history-checkers.ts';
 import { LastValues } from '../checkers/compaction-keeps-last-values.ts';
 import { LivenessAfterHeal } from '../checkers/liveness-after-heal.ts';
+import { ProgressDuringFault } from '../checkers/progress-during-fault.ts';
 import { RackSpread } from '../checkers/replicas-are-spread-across-racks.ts';
 import { RaftCheckers } from '../checkers/raft-checkers.ts';
 import { RaftWatch } from '../checkers/raft-observer.ts';
@@ -27,6 +28,7 @@ import type { Simulation } from '../simulation.ts';
 import { DamagedBroker } from './broker-with-disk-corruption.ts';
 import { LostLogs } from './track-replicas-with-lost-logs.ts';
 import { BROKERS_MAX } from './membership-change-counts.ts';
+import { isGrayFailure } from './scenarios/fault-scenario-interface.ts';
 import { originOf } from './unique-record-values.ts';
 import { PartitionHistory } from './client-response-recorder.ts';
 import type { SwarmPlan } from './derive-plan-from-seed.ts';
@@ -42,6 +44,7 @@ export class SwarmChecks {
   readonly byteEqualLogs: ByteEqualLogs;
   readonly boundedQueues: BoundedQueues;
   readonly liveness: LivenessAfterHeal;
+  readonly progress: ProgressDuringFault;
   readonly damaged: DamagedBroker | undefined;
   readonly lostLogs = new LostLogs();
   readonly groupOffsetMonotone: GroupOffsetMonotone;
@@ -111,6 +114,8 @@ export class SwarmChecks {
     this.rackSpread = new RackSpread(tallies.of('RackSpread'));
     if (plan.scenario !== 'racks') tallies.excuse('RackSpread');
     this.liveness = new LivenessAfterHeal(tallies.of('LivenessAfterHeal'));
+    this.progress = new ProgressDuringFault(tallies.of('ProgressDuringFault'));
+    if (!isGrayFailure(plan.scenario)) tallies.excuse('ProgressDuringFault');
     this.histories = Array.from(
       { length: plan.partitions },
       (_, at) =>

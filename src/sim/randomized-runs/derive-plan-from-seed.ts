@@ -2,9 +2,14 @@
  * Derives the plan of a run from its seed: the size of the cluster, and which of the rarer faults
  * it includes.
  */
+import { SETTINGS } from '../../config/settings.ts';
 import type { HostLimits } from '../../host/multi-raft-host.ts';
 import type { SimRandom } from '../sim-random.ts';
-import { SCENARIOS, type ScenarioName } from './scenarios/fault-scenario-interface.ts';
+import {
+  GRAY_FAILURES,
+  SCENARIOS,
+  type ScenarioName,
+} from './scenarios/fault-scenario-interface.ts';
 
 /** The main topic, to which every run writes records. */
 export const TOPIC = 'orders';
@@ -175,6 +180,8 @@ const FIRST_WITH_GROUPS = 50_000;
  * scenario, such as a rack outage.
  */
 const FIRST_WITH_SCENARIO = 900_000;
+/** Seeds from this number up check progress while disks or links are slow, or a broker is silent. */
+const FIRST_WITH_GRAY_FAILURE = 1_000_000;
 const CRASHES = ['kill', 'power-cut', 'kill-leader', 'slow-leader-lost', 'lost-votes', 'blackout'];
 const RANDOM_DAMAGE = ['bit-flip', 'misdirected-write', 'lost-write'];
 
@@ -199,6 +206,7 @@ export function drawPlan(seed: number, random: SimRandom, kinds: readonly string
     isLight: false,
   };
   if (seed < FIRST_WITH_CHANGES) return seed % 12 === 4 ? withFlakyDisks(plan) : plan;
+  if (seed >= FIRST_WITH_GRAY_FAILURE) return withGrayFailure(shortened(plan, random), random);
   if (seed >= FIRST_WITH_SCENARIO) return withScenario(shortened(plan, random), random);
   if (seed >= FIRST_WITH_GROUPS) return withGroups(shortened(plan, random));
   if (seed >= FIRST_WITH_TRANSACTIONS) return lightened(shortened(plan, random), random);
@@ -319,6 +327,28 @@ function withScenario(short: SwarmPlan, random: SimRandom): SwarmPlan {
     case 'delayed-requests':
       return { ...plan, hasTransactions: true };
   }
+}
+
+function withGrayFailure(short: SwarmPlan, random: SimRandom): SwarmPlan {
+  return {
+    ...short,
+    scenario: GRAY_FAILURES[short.seed % GRAY_FAILURES.length]!,
+    brokers: random.chance(0.2) ? 5 : 3,
+    isLight: true,
+    partitions: random.integer(3, 6),
+    rounds: 0,
+    segmentBytes: SETTINGS['log.segment.bytes'].default,
+    retentionBytes: undefined,
+    snapshotEveryBytes: undefined,
+    narrowLimits: undefined,
+    hasDiskFaults: false,
+    hasLongAbsences: false,
+    hasBadClocks: false,
+    hasTable: false,
+    hasCompaction: false,
+    hasNewAddresses: false,
+    endsInBlackout: random.chance(0.25),
+  };
 }
 
 /**

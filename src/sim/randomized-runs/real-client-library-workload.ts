@@ -28,7 +28,7 @@ const CUT_CHANCE = 0.02;
 const CONNECTS_MAX = 500;
 
 /** One application on a machine of its own. */
-class Application {
+export class Application {
   readonly kafka: Kafka;
   private readonly world: SwarmWorld;
   private readonly host: string;
@@ -103,7 +103,7 @@ export async function produceForEver(world: SwarmWorld, number: number): Promise
   await producer.disconnect();
 }
 
-function acknowledged(
+export function acknowledged(
   history: SwarmWorld['histories'][number],
   {
     value,

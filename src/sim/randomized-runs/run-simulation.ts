@@ -26,7 +26,7 @@ import { healMajority } from './check-progress-with-minority-down.ts';
 import { noChanges } from './membership-change-counts.ts';
 import { drawPlan, hasGroups, PACES, showPlan, type SwarmPlan } from './derive-plan-from-seed.ts';
 import { isRaftFrame } from './is-raft-frame.ts';
-import { noScenarioFaults } from './scenarios/fault-scenario-interface.ts';
+import { isGrayFailure, noScenarioFaults } from './scenarios/fault-scenario-interface.ts';
 import { createScenario, scenarioSettings } from './scenarios/create-scenario.ts';
 import { checkQueue } from './shares/workload.ts';
 import { createQueue } from './shares/share-group-setup.ts';
@@ -132,6 +132,7 @@ async function live(
   const { world, resets } = await begin(simulation, plan, observer);
   const clients = startClients(world);
   const faults = noFaults();
+  await world.scenario?.runAlone?.();
   for (let round = 0; round < plan.rounds; round += 1) await playRound(world, faults);
   if (plan.healsMajorityFirst) await healMajority(world);
   let recoveryMsMax = await repair(world);
@@ -219,12 +220,12 @@ async function begin(
   const earlyBroken: unknown[] = [];
   let onBroken = (error: unknown): void => void earlyBroken.push(error);
   const checks = new SwarmChecks(plan, simulation, (error) => onBroken(error));
+  const isGray = isGrayFailure(plan.scenario);
   const cluster = new SimCluster(simulation, {
     brokers: plan.brokers,
     settings: {
-      'log.retention.check.interval.ms': RETENTION_CHECK_MS,
+      ...(isGray ? {} : frequentMaintenance(plan)),
       'offsets.topic.num.partitions': 2,
-      'journal.bytes': JOURNAL_BYTES[plan.seed % JOURNAL_BYTES.length]!,
       ...PACES[plan.pace],
       'group.min.session.timeout.ms': 500,
       ...(plan.hasCompaction ? compactionSettings(random) : {}),
@@ -233,7 +234,7 @@ async function begin(
       ...(plan.hasConsumerGroups ? consumerSettings(random) : {}),
     },
     settingsOf: (id) => scenarioSettings(plan, id, simulation.random('swarm/scenario-settings')),
-    hasGateways: plan.clients !== 'raw' || plan.scenario === 'delayed-requests',
+    hasGateways: plan.clients !== 'raw' || plan.scenario === 'delayed-requests' || isGray,
     limits: limitsOf(plan),
     onLogLine: (line) => onLogLine(line),
     watcherOf: (id) => both(checks.watch.watcherOf(id), observer?.watcherOf(id)),
@@ -277,6 +278,13 @@ async function begin(
   if (plan.hasConsumerGroups) await createConsumerTopic(world);
   world.scenario = await createScenario(world);
   return { world, resets: countResets(world) };
+}
+
+function frequentMaintenance({ seed }: SwarmPlan): Readonly<Record<string, number>> {
+  return {
+    'log.retention.check.interval.ms': RETENTION_CHECK_MS,
+    'journal.bytes': JOURNAL_BYTES[seed % JOURNAL_BYTES.length]!,
+  };
 }
 
 function both(

@@ -7,6 +7,7 @@ import { createBadBlocks, slowCleanerSettings } from './corrupt-blocks-in-compac
 import { createDelayedRequests } from './delayed-transaction-requests.ts';
 import { createRacks, rackOf } from './rack-failures.ts';
 import type { Scenario, ScenarioName } from './fault-scenario-interface.ts';
+import { createSilentBroker, createSlowDisks, createSlowLinks } from './gray-failures.ts';
 import { createStaleConfig } from './stale-retention-config.ts';
 
 const CREATORS: Record<ScenarioName, (world: SwarmWorld) => Scenario | Promise<Scenario>> = {
@@ -14,6 +15,9 @@ const CREATORS: Record<ScenarioName, (world: SwarmWorld) => Scenario | Promise<S
   racks: createRacks,
   'bad-blocks': createBadBlocks,
   'delayed-requests': createDelayedRequests,
+  'slow-disks': createSlowDisks,
+  'slow-links': createSlowLinks,
+  'silent-broker': createSilentBroker,
 };
 
 export async function createScenario(world: SwarmWorld): Promise<Scenario | undefined> {
