@@ -106,6 +106,10 @@ export class LogWriter {
     this.enlist = modules.journal?.writerFor(source) ?? (() => modules.journaled());
   }
 
+  get isSettling(): boolean {
+    return this.settling !== undefined;
+  }
+
   get isForJournal(): boolean {
     const { first } = this.modules.queue;
     return first?.kind === 'append' && this.journalBytesMax > 0 && isSmall(first.entries);
@@ -185,12 +189,14 @@ export class LogWriter {
     await this.settling?.catch(() => undefined);
   }
 
-  private settleInBackground(): void {
+  /** Starts to settle without holding up later journal writes. Call it only between two changes. */
+  settleInBackground(): Promise<void> {
     this.settling ??= this.settleNow().then(() => {
       this.settling = undefined;
     });
     // Ignore the error here. It is reported to the next operation that needs the log's files.
     this.settling.catch(() => undefined);
+    return this.settling;
   }
 
   /**
@@ -269,7 +275,7 @@ export class LogWriter {
     if (!isDurable || journal.bytes >= journal.settleBytes * SETTLE_LAG_MAX) {
       return () => this.settle().then(() => this.report(resets));
     }
-    if (journal.bytes >= journal.settleBytes) this.settleInBackground();
+    if (journal.bytes >= journal.settleBytes) void this.settleInBackground();
     return undefined;
   }
 

@@ -86,6 +86,7 @@ export class SegmentedLog implements Log {
   private failure: string | undefined;
   /** True while a change is being written. The next one starts when it has finished. */
   private isBusy = false;
+  private isSettleDue = false;
   private onIdle: (() => void) | undefined;
   private closing: Promise<void> | undefined;
   private readonly recent: RecentEntries;
@@ -204,14 +205,25 @@ export class SegmentedLog implements Log {
   }
 
   /**
-   * Makes this log copy its entries from the shared journal to its own segment files. The log does
-   * that before every queued task, so it is enough to queue an empty task.
+   * Makes this log copy its entries from the shared journal to its own segment files, as soon as it
+   * is between two changes. Appends do not wait for the copy, which can take several syncs.
    *
    * This does nothing while the disk is full, because the task could not run. The journal calls
    * this method again later.
    */
   private settleSoon(): void {
-    if (!this.space.isPriorityOnly) this.work(() => Promise.resolve()).catch(() => undefined);
+    this.isSettleDue = true;
+    if (!this.isBusy) this.startSettling();
+  }
+
+  private startSettling(): void {
+    // A copy that is in progress does not include the entries that arrived after it began.
+    if (this.writer.isSettling) return;
+    this.isSettleDue = false;
+    if (this.isClosedOrFailed || this.space.isPriorityOnly) return;
+    // Every queued task first waits for the copy, so an empty one fails the log with the copy's error.
+    const report = (): Promise<void> => this.work(() => Promise.resolve()).catch(() => undefined);
+    void this.writer.settleInBackground().catch(report);
   }
 
   private trackEntry(entry: LogEntry): void {
@@ -500,6 +512,7 @@ export class SegmentedLog implements Log {
   }
 
   private resumeWrites(): void {
+    if (this.isSettleDue) this.startSettling();
     this.isBusy = !this.queue.isEmpty;
     if (!this.isBusy) this.onIdle?.();
     else if (this.writer.isForJournal) this.writer.enlist();

@@ -103,7 +103,7 @@ export class JournalMember {
   /** The entries that are in the journal but not yet in the log's own files, oldest first. */
   entries: LogEntry[] = [];
   bytes = 0;
-  /** When the oldest of `entries` was added. */
+  /** When the oldest of `entries` was added, or when the entries before it were settled. */
   sinceMs = 0;
   /** The sequence number of the journal write that contains the oldest entry. */
   from: number | undefined;
@@ -337,6 +337,7 @@ export class JournalMember {
     this.prevTerm = this.entries[count - 1]!.term;
     this.entries = this.entries.slice(count);
     this.writes = this.writes.slice(count);
+    this.sinceMs = this.place.now().monotonicMs;
     this.holdOldest();
   }
 

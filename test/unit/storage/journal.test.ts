@@ -181,7 +181,11 @@ describe('the journal (the write-ahead log that all partitions share)', () => {
       if (operation === 'open') made.add(path);
       if (operation === 'rename') renames += 1;
     });
-    for (let round = 0; round < 40; round += 1) await running.appendToEach(makers);
+    for (let round = 0; round < 40; round += 1) {
+      await running.appendToEach(makers);
+      // A file can be reused only after the logs have copied its entries in the background.
+      await settle();
+    }
     expect(renames).toBeGreaterThan(10);
     expect(made.size).toBeLessThan(10);
     const next = await new Process(disk.clone('power')).start();
