@@ -17,7 +17,7 @@ import type { Address, Network } from '../platform/network.ts';
 import type { Random } from '../platform/random.ts';
 import type { MetaProperties } from '../storage/meta-properties.ts';
 import { StorageRefused } from '../storage/unusable-directory-error.ts';
-import { handleForwarded } from './forwarded-request-codec.ts';
+import { linkIsFull, handleForwarded } from './forwarded-request-codec.ts';
 import { Assignment } from './replicas/replica-reconciler.ts';
 import { Audit } from './access-control/audit.ts';
 import { authorizerFor, type AclAuthorizer } from './access-control/acl/acl-authorizer.ts';
@@ -504,7 +504,10 @@ export class BrokerNode {
         metadata.image.topicById(topicId)?.partitions[partition] ?? [],
       caughtUp: () => this.broker.own.metadataCaughtUp(),
     };
-    host.peers.onRequest((_from, request) => handleForwarded(this.broker.forwarded, request));
+    host.peers.onRequest(
+      (_from, request) => handleForwarded(this.broker.forwarded, request),
+      linkIsFull(),
+    );
     host.peers.set(this.meta.voters.map(voterAddress));
     metadata.onChange(() => this.metadataChanged());
     const deleted = new DeletedLeaderships(host.leadership);

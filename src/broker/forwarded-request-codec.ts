@@ -118,11 +118,11 @@ export class RemoteBroker implements ForwardedOperations {
   async produce(request: ProduceRequest): Promise<ProduceReceipt> {
     const header = requests.produceRequest.toWire({ ...request, records: NO_BYTES });
     // Do not await here: the suspended function would keep the batch in memory.
-    return this.ask({ produce: header }, [request.records]).then(receiptIn);
+    return this.ask({ produce: header }, [request.records], request).then(receiptIn);
   }
 
   async importRecords(request: ImportRequest): Promise<void> {
-    await this.ask({ importRecords: importToWire(request) }, [request.records]);
+    await this.ask({ importRecords: importToWire(request) }, [request.records], request);
   }
 
   async fetch(request: FetchRequest): Promise<FetchResult> {
@@ -207,10 +207,11 @@ export class RemoteBroker implements ForwardedOperations {
   private async ask(
     request: WireRequest,
     payloads: readonly Uint8Array[] = [],
+    writesTo?: TopicPartition,
   ): Promise<DecodedResponse> {
     const body = ForwardRequest.encode({ ...request, timeoutMs: this.timeoutMs }).finish();
     return this.peers
-      .forward(this.peer, { body, payloads }, this.timeoutMs + SLACK_MS)
+      .forward(this.peer, { body, payloads, writesTo }, this.timeoutMs + SLACK_MS)
       .then(decodeResponse);
   }
 }
@@ -250,6 +251,13 @@ export async function handleForwarded(
   } catch (error) {
     return encode({ error: responses.errorResponse.toWire(shownError(error)) });
   }
+}
+
+/** The response to a forwarded read whose records do not fit into the link back. */
+export function linkIsFull(): Answer {
+  const sentence = 'Too many records are waiting to be sent between two brokers; try again later.';
+  const error = new BrokerError('THROTTLING_QUOTA_EXCEEDED', sentence);
+  return encode({ error: responses.errorResponse.toWire(error) });
 }
 
 function shownError(error: unknown): BrokerError {

@@ -45,9 +45,9 @@ export interface HeartbeatsOptions {
 
 /**
  * The heartbeats of idle partitions are sent together as one list. A list counts as lost after this
- * many heartbeat intervals without a response.
+ * many heartbeat intervals without a response. On a saturated link, a response can take seconds.
  */
-const UNANSWERED_MAX = 8;
+const UNANSWERED_MAX = 300;
 
 interface Follower {
   readonly beats: HeartbeatSender;

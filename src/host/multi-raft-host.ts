@@ -20,6 +20,7 @@ import type { GatheredEntries } from '../partition/collect-entries-for-log-repai
 import type { ReplicaWatcher } from '../partition/replica-options.ts';
 import { successorOf } from '../partition/choose-leadership-transfer-target.ts';
 import { EndOfTurnQueue } from '../partition/deferred-task-queue.ts';
+import type { Input } from '../raft/input-events.ts';
 import type { HardStateStore } from '../storage/hard-state.ts';
 import { LogDamage, type LogSettings } from '../storage/log.ts';
 import type { DescriptorRetryDisk } from '../storage/disk/retry-on-too-many-open-files.ts';
@@ -58,10 +59,12 @@ export interface HostModules {
 }
 
 /**
- * A peer connection is replaced after this many election timeouts of silence. That is long enough
- * for a large frame on a slow link.
+ * A peer connection is closed after this many election timeouts without a byte. By then, the peer's
+ * partitions have new leaders, and the requests that were forwarded to it should be retried there.
  */
-const SILENT_ELECTIONS_MAX = 5;
+const SILENT_ELECTIONS_MAX = 2;
+/** Short election timeouts must not close a connection before TCP has resent a lost packet. */
+const SILENT_MS_MIN = 1500;
 /**
  * If a broker's replica of the metadata partition has failed, the broker multiplies the election
  * timeouts of its other replicas by this factor. Other brokers then start elections first. So this
@@ -127,6 +130,8 @@ export class Host {
   readonly excluded: Promise<Refusal>;
   private readonly ticker: Ticker;
   private heartbeatsSoFar = 0;
+  private readonly syncs: BrokerFiles['syncs'];
+  private syncsAtHeartbeat = 0;
   private stopped = false;
 
   private constructor(options: HostOptions, modules: HostModules, opened: BrokerFiles) {
@@ -142,6 +147,7 @@ export class Host {
     });
     this.hardState = opened.hardState;
     this.marks = opened.timeMarks;
+    this.syncs = opened.syncs;
     this.files = opened.files;
     this.reserve = opened.reserve;
     this.messages = new MessageTap(modules.clock, options.self.nodeId, (key) =>
@@ -495,12 +501,20 @@ export class Host {
 
   private beat(): void {
     const { tickMs, heartbeatTicks, electionTicksMax } = this.options;
-    this.peers.beat(Math.ceil((SILENT_ELECTIONS_MAX * electionTicksMax) / heartbeatTicks));
+    const silentTicks = Math.max(SILENT_ELECTIONS_MAX * electionTicksMax, SILENT_MS_MIN / tickMs);
+    this.peers.beat(Math.ceil(silentTicks / heartbeatTicks));
+    for (const peer of this.peers.delayed()) this.stepAwake({ kind: 'peer-delayed', peer });
+    if (this.syncs.count !== this.syncsAtHeartbeat) this.stepAwake({ kind: 'disk-responded' });
+    this.syncsAtHeartbeat = this.syncs.count;
     this.heartbeatsSoFar += 1;
     const isTime = (everyMs: number): boolean =>
       this.heartbeatsSoFar % Math.ceil(everyMs / (tickMs * heartbeatTicks)) === 0;
     if (isTime(CACHE_IDLE_MS)) this.files.releaseIdleCaches();
     if (isTime(this.cleanEndsMs)) this.cleanEnds.tick();
+  }
+
+  private stepAwake(input: Input): void {
+    for (const replica of this.heartbeats.awake) replica.step(input);
   }
 
   private received(from: NodeId, item: PartitionItem): void {

@@ -17,6 +17,9 @@ export interface TickerModules {
   readonly isBusy: () => boolean;
 }
 
+/** A heartbeat is sent out of turn once this many heartbeat intervals have passed without one. */
+const LATE_FACTOR = 1.5;
+
 export class Ticker {
   private readonly options: TickerOptions;
   private readonly modules: TickerModules;
@@ -25,6 +28,7 @@ export class Ticker {
   private ahead = 1;
   /** The time at which the most recently counted tick began. */
   private sinceMs = 0;
+  private heartbeatAtMs = 0;
   private timer: Timer | undefined;
 
   constructor(options: TickerOptions, modules: TickerModules) {
@@ -42,6 +46,7 @@ export class Ticker {
 
   start(): void {
     this.sinceMs = this.modules.clock.monotonic();
+    this.heartbeatAtMs = this.sinceMs;
     this.wait(1);
   }
 
@@ -77,13 +82,19 @@ export class Ticker {
    * Advances the tick count by the number of ticks that the timer was set for, even if the timer
    * fires late. If the delay counted too, a paused process or a busy event loop could make election
    * timeouts expire.
+   *
+   * Heartbeats do follow the clock, because the other brokers' timeouts keep running. If each turn
+   * of the event loop takes 200 ms, every fifth tick would otherwise be a whole second apart.
    */
   private fire(): void {
-    const { heartbeatTicks } = this.options;
+    const { heartbeatTicks, tickMs } = this.options;
     this.counted += this.ahead;
     this.sinceMs = this.modules.clock.monotonic();
     const sinceHeartbeat = this.counted % heartbeatTicks;
     this.wait(this.modules.isBusy() ? 1 : heartbeatTicks - sinceHeartbeat);
-    this.modules.tick(sinceHeartbeat === 0);
+    const isLate = this.sinceMs - this.heartbeatAtMs >= LATE_FACTOR * heartbeatTicks * tickMs;
+    const isHeartbeatDue = sinceHeartbeat === 0 || isLate;
+    if (isHeartbeatDue) this.heartbeatAtMs = this.sinceMs;
+    this.modules.tick(isHeartbeatDue);
   }
 }

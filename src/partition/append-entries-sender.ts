@@ -1,13 +1,18 @@
 /**
  * Turns the Raft core's `send-entries` effects into AppendEntries messages. Entries in memory are
- * sent immediately. Entries on disk are sent once they are read, and later messages to the same
- * follower are queued behind them to preserve the core's order. Messages of a term that has ended
- * in the meantime are dropped.
+ * sent immediately. Entries on disk are sent once they are read, and later entries for the same
+ * follower are queued behind them to preserve the core's order. Heartbeats do not wait for the disk.
+ * Entries of a term that has ended in the meantime are dropped.
  */
 import type { NodeId, Offset, Term } from '../model/branded-id-and-offset-types.ts';
 import type { LogEntry } from '../model/log-entry.ts';
 import type { Position } from '../model/log-position.ts';
-import { withEntries, type AppendEntriesRequest, type Message } from '../raft/messages.ts';
+import {
+  mayOvertake,
+  withEntries,
+  type AppendEntriesRequest,
+  type Message,
+} from '../raft/messages.ts';
 import { DiskFault } from '../platform/disk.ts';
 import { LogDamage, type Log } from '../storage/log.ts';
 
@@ -32,20 +37,26 @@ export interface EntrySenderModules {
  */
 const QUEUED_MAX = 1024;
 
+interface Queue {
+  tail: Promise<void>;
+  length: number;
+  /** The start of the entries that are being read. */
+  readingFrom: Position;
+}
+
 export class EntrySender {
   private readonly modules: EntrySenderModules;
-  private readonly queues = new Map<NodeId, { tail: Promise<void>; length: number }>();
+  private readonly queues = new Map<NodeId, Queue>();
 
   constructor(modules: EntrySenderModules) {
     this.modules = modules;
   }
 
-  /**
-   * Sends a message without entries, after any earlier messages whose entries are still being read.
-   */
+  /** Sends a message without entries. */
   send(to: NodeId, message: Message): void {
-    if (this.isReadingFor(to)) this.enqueue(to, () => this.pass(to, message));
-    else this.pass(to, message);
+    const queue = this.queueOf(to);
+    if (queue === undefined || mayOvertake(message, queue.readingFrom)) this.pass(to, message);
+    else this.enqueue(to, queue, () => this.pass(to, message));
   }
 
   sendSnapshot(to: NodeId, term: Term): void {
@@ -54,16 +65,22 @@ export class EntrySender {
   }
 
   sendEntries(to: NodeId, request: Omit<AppendEntriesRequest, 'entries'>, upTo: Position): void {
-    if (this.isReadingFor(to)) {
-      this.enqueue(to, () => this.readAndSend(to, request, upTo));
+    const queue = this.queueOf(to);
+    const readingFrom = request.prevLogIndex;
+    if (queue !== undefined) {
+      this.enqueue(to, queue, () => {
+        queue.readingFrom = readingFrom;
+        return this.readAndSend(to, request, upTo);
+      });
       return;
     }
     const reading = this.readAndSend(to, request, upTo);
-    if (reading !== undefined) this.enqueue(to, () => reading);
+    if (reading === undefined) return;
+    this.enqueue(to, { tail: Promise.resolve(), length: 0, readingFrom }, () => reading);
   }
 
-  private isReadingFor(to: NodeId): boolean {
-    return this.queues.size > 0 && this.queues.has(to);
+  private queueOf(to: NodeId): Queue | undefined {
+    return this.queues.size === 0 ? undefined : this.queues.get(to);
   }
 
   private readAndSend(
@@ -116,8 +133,7 @@ export class EntrySender {
     else throw error;
   }
 
-  private enqueue(to: NodeId, act: () => Promise<void> | undefined | void): void {
-    const queue = this.queues.get(to) ?? { tail: Promise.resolve(), length: 0 };
+  private enqueue(to: NodeId, queue: Queue, act: () => Promise<void> | undefined | void): void {
     if (queue.length >= QUEUED_MAX) return;
     queue.length += 1;
     queue.tail = queue.tail

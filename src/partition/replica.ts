@@ -248,9 +248,10 @@ export class Replica {
     } catch (error) {
       return this.caught(error);
     }
-    // Skip scheduling for a tick without effects. Most ticks have none, and a broker can have many
-    // partitions.
-    if (input.kind !== 'tick' || this.raft.hasEffects) this.scheduleEffects();
+    // Skip scheduling for a periodic input without effects. Most have none, and a broker can have
+    // many partitions.
+    const isPeriodic = input.kind === 'tick' || input.kind === 'disk-responded';
+    if (!isPeriodic || this.raft.hasEffects) this.scheduleEffects();
   }
 
   /**

@@ -41,6 +41,9 @@ interface UncommittedModules {
   readonly observer: { committedAfter(phases: CommitPhases): void };
 }
 
+/** A partition is busy if it holds more than this share of the broker's limit on unsynced bytes. */
+const BUSY_SHARE = 1 / 1024;
+
 export class Uncommitted {
   private batches: UncommittedBatch[] = [];
   private total = 0;
@@ -73,10 +76,13 @@ export class Uncommitted {
   /**
    * True if this broker's disk is not keeping up. A leader then hands over leadership, and a
    * follower temporarily stops accepting entries, as if its disk were full (raft/disk-backpressure.ts).
+   *
+   * For a leader, only the bytes that its followers have already committed count. If they are behind
+   * too, the cause is the load, and another leader would not help.
    */
   isDiskBehind(isLeader: boolean): boolean {
     const { log, backlog } = this.modules;
-    if (isLeader && log.unsyncedBytes > this.bytesMax / 2) return true;
+    if (isLeader && log.unsyncedBytes - this.total > this.bytesMax / 2) return true;
     return backlog !== undefined && backlog.bytes > backlog.bytesMax / 2;
   }
 
@@ -92,12 +98,20 @@ export class Uncommitted {
         `${name} has ${this.bytes} bytes that are not committed yet, or not on the disk of its leader; try again later.`,
       );
     }
-    if (backlog !== undefined && backlog.bytes + bytes > backlog.bytesMax) {
+    if (backlog !== undefined && backlog.bytes + bytes > this.backlogLimit(backlog)) {
       throw new BrokerError(
         'THROTTLING_QUOTA_EXCEEDED',
         `${backlog.bytes} bytes are waiting for the disk of the broker that leads ${name}; try again later.`,
       );
     }
+  }
+
+  /**
+   * A partition that has itself filled the backlog is throttled early. The broker then stays below
+   * the point at which it refuses entries, and has space left for its quiet partitions.
+   */
+  private backlogLimit({ bytesMax }: Backlog): number {
+    return this.bytes > bytesMax * BUSY_SHARE ? bytesMax / 4 : bytesMax;
   }
 
   add(end: Position, bytes: number): void {

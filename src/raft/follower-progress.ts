@@ -85,6 +85,8 @@ export interface Peer {
    * three ticks ago. If the peer reaches offset 100 now, it is at most three ticks behind.
    */
   readonly target: { position: Position; ticks: number };
+  /** How long the peer took to reach the previous `target`, which shows how fast its disk is. */
+  roundTicks: number;
   /** The latest ReadIndex round that the peer confirmed. */
   readContextAcked: number;
   /**
@@ -116,6 +118,7 @@ export function newPeer({ nodeId, directoryId }: ReplicaId, logEnd: Position): P
     ticksSinceContact: Infinity,
     ticksSinceCaughtUp: Infinity,
     target: { position: logEnd, ticks: 0 },
+    roundTicks: 0,
     readContextAcked: 0,
     allowance: undefined,
     copiedBytes: 0,

@@ -57,6 +57,7 @@ function handleSuccess(raft: RaftState, peer: Peer, matchIndex: Position): void 
   }
   const hasGrown = isBefore(peer.matchIndex, matchIndex);
   peer.matchIndex = later(peer.matchIndex, matchIndex);
+  if (hasGrown && !isBefore(matchIndex, peer.target.position)) peer.roundTicks = peer.target.ticks;
   noteCaughtUp(peer, log.lastPosition);
   const { progress } = peer;
   if (progress.kind === 'replicate') {

@@ -12,8 +12,7 @@
 import type { NodeId, Term } from '../model/branded-id-and-offset-types.ts';
 import { isBefore, isSamePosition, type Position } from '../model/log-position.ts';
 import { noteCaughtUp, type Peer } from './follower-progress.ts';
-import { hardStateOf, isResetting, type Leader, type RaftState } from './state.ts';
-import { covers } from './outbox.ts';
+import { isHardStateDurable, isResetting, type Leader, type RaftState } from './state.ts';
 
 /**
  * True if the leader may send this follower an idle heartbeat. The follower must have all entries
@@ -70,7 +69,7 @@ export function handleIdleHeartbeat(
   if (role.reportedHasSpace !== raft.hasRoom) return false;
   // Reject the idle heartbeat until the current term and vote are durable, because a follower must
   // not respond in a term that it has not persisted.
-  if (!covers(raft.persistedHardState, hardStateOf(raft))) return false;
+  if (!isHardStateDurable(raft)) return false;
   role.ticksSinceContact = 0;
   raft.electionTicksElapsed = 0;
   return true;

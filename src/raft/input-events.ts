@@ -26,6 +26,8 @@ export type Input =
   | { readonly kind: 'hard-state-persisted'; readonly hardState: HardState }
   /** The log is synced up to `position`. `term` is the term of the entry that ends there, not the current term. */
   | { readonly kind: 'persisted'; readonly position: Position; readonly term: Term }
+  /** The disk has completed a sync for some other file. It is slow, perhaps, but not stalled. */
+  | { readonly kind: 'disk-responded' }
   /** The disk became full, or has space again (disk-backpressure.ts). */
   | { readonly kind: 'room-changed'; readonly hasRoom: boolean }
   /** The `reset-log` effect has completed: the log is durably empty and starts at `base`. */
@@ -56,5 +58,7 @@ export type Input =
    * sooner than usual. The election still begins with a PreVote round.
    */
   | { readonly kind: 'peer-disconnected'; readonly peer: NodeId }
+  /** Bytes keep arriving from a broker, but its heartbeats are still on their way behind them. */
+  | { readonly kind: 'peer-delayed'; readonly peer: NodeId }
   /** Start an election now, as the first replica of a new Raft group does. */
   | { readonly kind: 'campaign-requested' };

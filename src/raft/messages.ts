@@ -7,7 +7,7 @@
  */
 import type { NodeId, Offset, Term } from '../model/branded-id-and-offset-types.ts';
 import type { LogBase, LogEntry } from '../model/log-entry.ts';
-import type { Position } from '../model/log-position.ts';
+import { isAtOrBefore, type Position } from '../model/log-position.ts';
 
 export type Message =
   | RequestVoteRequest
@@ -113,6 +113,17 @@ export interface TimeoutNowRequest {
 export interface Envelope {
   readonly to: NodeId;
   readonly message: Message;
+}
+
+/**
+ * True if the message should be sent ahead of entries that are still waiting to be sent to the same
+ * server. Those entries start at `waitingFrom`, if there are any. An empty AppendEntries beyond that
+ * point checks whether they have arrived, so it must stay behind them.
+ */
+export function mayOvertake(message: Message, waitingFrom: Position | undefined): boolean {
+  if (message.kind !== 'append-entries') return message.kind !== 'install-snapshot';
+  if (message.entries.length > 0) return false;
+  return waitingFrom === undefined || isAtOrBefore(message.prevLogIndex, waitingFrom);
 }
 
 /**

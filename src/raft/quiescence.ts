@@ -8,8 +8,7 @@
 import type { NodeId } from '../model/branded-id-and-offset-types.ts';
 import { isBefore, isSamePosition } from '../model/log-position.ts';
 import { isQuiet } from './idle-heartbeat.ts';
-import { covers } from './outbox.ts';
-import { hardStateOf, isResetting, type Leader, type RaftState } from './state.ts';
+import { isHardStateDurable, isResetting, type Leader, type RaftState } from './state.ts';
 
 /**
  * True if the replica has no pending work, so that a tick or a heartbeat would only update its
@@ -21,7 +20,7 @@ export function isIdle(raft: RaftState): boolean {
   // available again.
   if (!raft.hasRoom) return false;
   if (raft.transfer !== undefined || isBefore(raft.durable, log.lastPosition)) return false;
-  if (!covers(raft.persistedHardState, hardStateOf(raft))) return false;
+  if (!isHardStateDurable(raft)) return false;
   if (role.kind === 'leader') return isIdleLeader(raft, role);
   return role.kind === 'follower' && role.ticksSinceContact === 0 && !isResetting(raft);
 }

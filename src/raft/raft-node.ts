@@ -74,7 +74,7 @@ import {
 } from './request-vote.ts';
 import { appendEntry, updateTerm } from './role-transitions.ts';
 import { isServing, leaderOf, persistHardState, type RaftState } from './state.ts';
-import { peerDisconnected, tick } from './tick.ts';
+import { peerDelayed, peerDisconnected, tick } from './tick.ts';
 import { spansGap } from '../model/compaction-gap-entry.ts';
 
 export type { FollowerView, RaftDescription } from './raft-state-to-plain-object.ts';
@@ -114,6 +114,8 @@ export class Raft {
       verified: ORIGIN,
       electionTicksElapsed: 0,
       electionTicks: settings.drawElectionTicks(),
+      hardStateWriteTicks: 0,
+      electionsTimedOut: 0,
       ticksSinceDiskProgress: 0,
       hasRoom: true,
       ticksWithoutSpace: 0,
@@ -289,6 +291,9 @@ export class Raft {
         return this.hardStatePersisted(input.hardState);
       case 'persisted':
         return persisted(state, input.position, input.term);
+      case 'disk-responded':
+        state.ticksSinceDiskProgress = 0;
+        return;
       case 'room-changed':
         return diskSpaceChanged(state, input.hasRoom);
       case 'log-reset':
@@ -305,6 +310,8 @@ export class Raft {
         return readRequested(state, input.id);
       case 'peer-disconnected':
         return peerDisconnected(state, input.peer);
+      case 'peer-delayed':
+        return peerDelayed(state, input.peer);
       case 'campaign-requested':
         return timeout(state, 'campaign-requested');
       default:

@@ -21,14 +21,13 @@ import {
 } from './role-transitions.ts';
 import {
   hasLiveLeader,
-  hardStateOf,
+  isHardStateDurable,
   isDiskStalled,
   isResetting,
   persistHardState,
   send,
   type RaftState,
 } from './state.ts';
-import { covers } from './outbox.ts';
 
 /** Starts an election campaign, unless this server is not allowed to campaign right now. */
 export function timeout(raft: RaftState, reason: string): void {
@@ -146,7 +145,7 @@ export function handleRequestVoteResponse(
  */
 export function countOwnVote(raft: RaftState): void {
   if (raft.role.kind !== 'candidate') return;
-  if (!covers(raft.persistedHardState, hardStateOf(raft))) return;
+  if (!isHardStateDurable(raft)) return;
   raft.role.votes.set(raft.settings.self.nodeId, true);
   countElection(raft);
 }

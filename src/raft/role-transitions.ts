@@ -51,6 +51,7 @@ export function follow(raft: RaftState, leader: NodeId): void {
     role.ticksSinceContact = 0;
   }
   raft.electionTicksElapsed = 0;
+  raft.electionsTimedOut = 0;
   if (raft.electionTicks < settings.electionTicksMin) restartElectionTimer(raft);
   endTransfer(raft, leader === raft.transfer?.to ? 'done' : 'refused');
 }
@@ -107,6 +108,7 @@ export function becomeLeader(raft: RaftState): void {
     reads: { waiting: [], rounds: [], lastContext: 0, hasStartedThisTick: false },
   };
   raft.ticksSinceDiskProgress = 0;
+  raft.electionsTimedOut = 0;
   announceRole(raft, 'majority');
   appendEntry(raft, {
     kind: 'term-start',

@@ -44,6 +44,13 @@ export interface RaftState {
    */
   electionTicks: number;
   /**
+   * How long the current write of the term and vote has taken so far, or the previous one if they
+   * are durable.
+   */
+  hardStateWriteTicks: number;
+  /** How many of this server's candidacies have timed out since it last knew a leader. */
+  electionsTimedOut: number;
+  /**
    * The ticks since the disk last completed a write. Counted only while a log write is outstanding.
    */
   ticksSinceDiskProgress: number;
@@ -148,7 +155,12 @@ export function hardStateOf(raft: RaftState): HardState {
   return { currentTerm: raft.currentTerm, votedFor: raft.votedFor };
 }
 
+export function isHardStateDurable(raft: RaftState): boolean {
+  return covers(raft.persistedHardState, raft);
+}
+
 export function persistHardState(raft: RaftState): void {
+  raft.hardStateWriteTicks = 0;
   raft.outbox.persistHardState(hardStateOf(raft));
 }
 
@@ -207,8 +219,8 @@ export function isResetting(raft: RaftState): boolean {
 }
 
 /**
- * A server whose disk has not responded for a whole election timeout can neither lead nor win an
- * election.
+ * True if the disk has not responded for a whole election timeout. Such a server does not campaign,
+ * and a leader steps down if its followers' disks are much faster (tick.ts).
  */
 export function isDiskStalled(raft: RaftState): boolean {
   return raft.ticksSinceDiskProgress >= raft.settings.electionTicksMax;

@@ -2,13 +2,31 @@
 import type { NodeId } from '../model/branded-id-and-offset-types.ts';
 import { isBefore } from '../model/log-position.ts';
 import { checkForLoss, sendCommit, sendHeartbeat, sendSnapshot } from './send-append-entries.ts';
+import { acknowledge } from './handle-append-entries-request.ts';
 import { isQuiet, sendIdleHeartbeat } from './idle-heartbeat.ts';
 import { offerLeadership, sendTimeoutNowIfCaughtUp, tickTransfer } from './leadership-transfer.ts';
 import { noteCaughtUp, probeFrom, type Peer } from './follower-progress.ts';
 import { isQuorum, isSameReplica } from './quorum.ts';
 import { timeout } from './request-vote.ts';
 import { becomeFollower } from './role-transitions.ts';
-import { isDiskStalled, hasRecentContact, type Leader, type RaftState } from './state.ts';
+import {
+  hasRecentContact,
+  isDiskStalled,
+  isHardStateDurable,
+  isResetting,
+  type Leader,
+  type RaftState,
+} from './state.ts';
+
+/** A leader steps down if its disk is silent for this many times as long as its followers need to sync. */
+const STALL_FACTOR = 4;
+/**
+ * The factor of a candidate's timeout, by the number of its elections that have timed out. It rises
+ * steeply, because each attempt costs a slow voter two more syncs.
+ */
+const BACKOFF = [1, 4, 8] as const;
+/** A sync that took longer than this many election timeouts was a stall, and says little about other disks. */
+const SYNC_ELECTIONS_MAX = 4;
 
 export function tick(raft: RaftState, isHeartbeatDue: boolean): void {
   const isWriting = isBefore(raft.durable, raft.log.lastPosition);
@@ -24,8 +42,31 @@ export function tick(raft: RaftState, isHeartbeatDue: boolean): void {
  */
 function tickElectionTimer(raft: RaftState): void {
   if (raft.role.kind === 'follower') raft.role.ticksSinceContact += 1;
+  // No message leaves until the term and vote are durable, so nobody can have responded yet.
+  if (!isHardStateDurable(raft)) {
+    raft.hardStateWriteTicks += 1;
+    return;
+  }
   raft.electionTicksElapsed += 1;
-  if (raft.electionTicksElapsed >= raft.electionTicks) timeout(raft, 'election-timeout');
+  if (raft.electionTicksElapsed < timeoutTicks(raft)) return;
+  if (raft.role.kind === 'candidate') raft.electionsTimedOut += 1;
+  timeout(raft, 'election-timeout');
+}
+
+/**
+ * Returns the election timeout. While an election is under way, it allows for the voters' disks:
+ * each voter must sync its vote, perhaps behind a sync that is in progress. This server assumes
+ * that their disks are as slow as its own. If they are slower, the candidate's backoff covers that.
+ */
+function timeoutTicks(raft: RaftState): number {
+  const { role, electionTicks } = raft;
+  const syncTicks = Math.min(raft.hardStateWriteTicks, SYNC_ELECTIONS_MAX * electionTicks);
+  if (role.kind === 'candidate') {
+    const backoff = BACKOFF[Math.min(raft.electionsTimedOut, BACKOFF.length - 1)]!;
+    return electionTicks * backoff + 2 * syncTicks;
+  }
+  const awaitsLeader = role.kind === 'follower' && role.leader === undefined;
+  return awaitsLeader ? electionTicks + 2 * syncTicks : electionTicks;
 }
 
 function tickLeader(raft: RaftState, leader: Leader, isHeartbeatDue: boolean): void {
@@ -87,17 +128,30 @@ function tickPeer(raft: RaftState, peer: Peer): void {
  *
  * CheckQuorum (dissertation 6.2): a leader steps down if it has not heard from a majority for an
  * election timeout. It cannot commit, and must not keep clients or followers waiting. A leader also
- * steps down if its own disk has stopped responding. If its disk is merely full, it keeps serving
+ * steps down if its own disk has stopped responding while others have not. If its disk is merely full, it keeps serving
  * reads and offers to transfer leadership instead (leadership-transfer.ts).
  */
 function reasonToStepDown(raft: RaftState, leader: Leader): string | undefined {
   const { log, settings } = raft;
-  if (isDiskStalled(raft) && raft.hasRoom) return 'disk-stalled';
+  if (isDiskStalled(raft) && raft.hasRoom && isOutpaced(raft, leader)) return 'disk-stalled';
   const hasQuorumContact = isQuorum(log.configuration, (replica) => {
     if (isSameReplica(replica, settings.self)) return true;
     return hasRecentContact(raft, leader, leader.peers.get(replica.nodeId));
   });
   return hasQuorumContact ? undefined : 'quorum-lost';
+}
+
+/**
+ * True if a majority without the leader has synced more than the leader, on much faster disks. If
+ * all disks are slow, an election would only add several slow syncs.
+ */
+function isOutpaced(raft: RaftState, leader: Leader): boolean {
+  return isQuorum(raft.log.configuration, ({ nodeId }) => {
+    const peer = leader.peers.get(nodeId);
+    if (peer === undefined || !isBefore(raft.durable, peer.matchIndex)) return false;
+    const syncTicks = Math.max(peer.roundTicks, peer.target.ticks);
+    return STALL_FACTOR * syncTicks <= raft.ticksSinceDiskProgress;
+  });
 }
 
 function repeatSnapshot(raft: RaftState, peer: Peer): void {
@@ -106,6 +160,23 @@ function repeatSnapshot(raft: RaftState, peer: Peer): void {
   if (progress.ticksSinceSent < raft.settings.electionTicksMax) return;
   progress.ticksSinceSent = 0;
   sendSnapshot(raft, peer.nodeId);
+}
+
+/**
+ * Counts a peer as heard from while its heartbeats are queued behind records on a saturated link.
+ * A follower also responds as if a heartbeat had arrived, or its leader would lose its quorum.
+ */
+export function peerDelayed(raft: RaftState, nodeId: NodeId): void {
+  const { role } = raft;
+  if (role.kind === 'leader') {
+    const peer = role.peers.get(nodeId);
+    if (peer !== undefined && peer.ticksSinceContact !== Infinity) peer.ticksSinceContact = 0;
+  }
+  if (role.kind !== 'follower' || role.leader !== nodeId) return;
+  if (role.ticksSinceContact === Infinity) return;
+  role.ticksSinceContact = 0;
+  raft.electionTicksElapsed = 0;
+  if (!isResetting(raft)) acknowledge(raft, nodeId, 0);
 }
 
 /**

@@ -159,8 +159,8 @@ export abstract class ClusterControls {
   /**
    * Adds `ms` to each sync of the broker's disk. Pass 0 to restore normal speed.
    *
-   * Keep `ms` below 150 to avoid leader changes. A leader steps down if a sync takes as long as the
-   * election timeout. If the next leader's disk is just as slow, that leader steps down too.
+   * A leader steps down if a sync takes as long as the election timeout while its followers' disks
+   * are much faster. If all disks are slow, the leaders stay.
    */
   slowDisk(id: number, ms: number): void {
     this.slot(id).syncDelayMs = millisecondsOf(ms);

@@ -25,6 +25,9 @@ const LEFT_OUT = new Set([
   'ticksLeft',
   'electionTicks',
   'electionTicksElapsed',
+  'hardStateWriteTicks',
+  'electionsTimedOut',
+  'roundTicks',
   'directoryId',
   // These two fields only track a follower's replication progress for display.
   'target',

@@ -217,9 +217,9 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['slow-peer'],
     edits: [
       {
-        file: 'host/peers/peer-link.ts',
-        search: 'this.outboxBytes += bytes;',
-        replace: 'this.outboxBytes = 0;',
+        file: 'host/peers/send-queue.ts',
+        search: 'this.bytes += itemBytes(item);',
+        replace: 'this.bytes = 0;',
       },
     ],
     finders: [tests('unit/host/peers/peer-link.test.ts')],

@@ -149,13 +149,40 @@ describe('CheckQuorum and a stalled disk (Raft dissertation, section 6.2)', () =
     server.world.hold(1);
     server.propose();
     for (let i = 0; i < 60; i += 1) {
-      server.receive(2, success(1, '(0,1)'));
+      for (const follower of [2, 3]) server.receive(follower, success(1, '(1,0)'));
       server.tick();
     }
     expect(server.effects('role-changed').at(-1)).toMatchObject({ reason: 'disk-stalled' });
     expect(server.tick(200)).toEqual([]);
     server.world.release(1);
     expect(server.tick(60)).not.toEqual([]);
+  });
+
+  it.each([
+    ['have not synced more either', Infinity],
+    ['were only a little faster', 100],
+  ])('a leader with a slow disk stays if its followers %s', (_, syncTicks) => {
+    const server = leader();
+    server.world.hold(1);
+    server.propose();
+    for (let i = 0; i < 300; i += 1) {
+      const match = i < syncTicks ? '(0,1)' : '(1,0)';
+      for (const follower of [2, 3]) server.receive(follower, success(1, match));
+      server.tick();
+    }
+    expect(server.raft.role).toBe('leader');
+  });
+
+  it('a leader stays while its disk completes syncs for other partitions', () => {
+    const server = leader();
+    server.world.hold(1);
+    server.propose();
+    for (let i = 0; i < 10; i += 1) {
+      for (const follower of [2, 3]) server.receive(follower, success(1, '(1,0)'));
+      server.world.step(1, { kind: 'disk-responded' });
+      server.tick(50);
+    }
+    expect(server.raft.role).toBe('leader');
   });
 });
 

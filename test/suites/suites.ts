@@ -59,6 +59,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
       ['--seeds', '1..8'],
       ['--seeds', '40008..40011'],
       ['--seeds', '50000..50003'],
+      ['--seeds', '1000000..1000008'],
     ],
   },
   interop: {

@@ -77,6 +77,7 @@ export async function startHost(
         producerCheckpointBytes: 1 << 20,
         tailCacheBytes: 1 << 20,
         cacheBytesMax: 1 << 22,
+        indexCacheBytesMax: 1 << 20,
         ...limits,
       },
     },

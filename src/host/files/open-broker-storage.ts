@@ -23,6 +23,8 @@ export interface BrokerFiles {
   readonly starts: StartHistory;
   readonly timeMarks: TimeMarks;
   readonly files: ReplicaFiles;
+  /** Counts the completed syncs of all logs and the journal. */
+  readonly syncs: { readonly count: number };
 }
 
 interface BrokerFilesModules {
@@ -72,15 +74,17 @@ async function openWith(
     path: `${data}/hard-state`,
   });
   const identities = await PeerIdentities.open(disk, data);
+  const syncs = { count: 0 };
   const files = await ReplicaFiles.open(options, {
     ...modules,
     reserve,
     hardState,
     marks: await ReplicaMarks.open(disk, data),
     synced: (seconds) => {
+      syncs.count += 1;
       timeMarks.written();
       observer.synced(seconds);
     },
   });
-  return { hardState, identities, starts, timeMarks, files };
+  return { hardState, identities, starts, timeMarks, files, syncs };
 }

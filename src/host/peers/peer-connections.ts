@@ -113,6 +113,7 @@ export class Peers {
   /** Client connections that this broker tunnels to a peer, or that a peer tunnels to it. */
   readonly tunnels: Tunnels;
   private handleRequest: RequestHandler | undefined;
+  private busyAnswer: Answer | undefined;
   private otherProtocol: OtherProtocol | undefined;
   private readonly openedListeners: ((peer: NodeId) => void)[] = [];
   private listener: Listener | undefined;
@@ -196,8 +197,13 @@ export class Peers {
     return this.listener!.address;
   }
 
-  onRequest(handler: RequestHandler): void {
+  /**
+   * `busyAnswer` replaces a response with records if the link is full. Such responses come only
+   * from reads, which the peer can repeat.
+   */
+  onRequest(handler: RequestHandler, busyAnswer?: Answer): void {
     this.handleRequest = handler;
+    this.busyAnswer = busyAnswer;
   }
 
   /**
@@ -319,10 +325,18 @@ export class Peers {
     this.unknownPeers.beat(missedHeartbeatsMax);
   }
 
-  /** Forwards a request to the leader. Requests to one peer stay in order. */
+  /** The peers whose heartbeats are queued behind records (`PeerLink.isDelayed`). */
+  delayed(): NodeId[] {
+    return [...this.links.values()].filter((link) => link.isDelayed).map((link) => link.peer);
+  }
+
+  /**
+   * Forwards a request to the leader. Writes to one partition stay in order, and so do all other
+   * requests to one peer.
+   */
   async forward(
     to: NodeId,
-    request: Pick<PeerRequest, 'body' | 'payloads'>,
+    request: Omit<PeerRequest, 'kind' | 'id'>,
     timeoutMs: number,
   ): Promise<Answer> {
     const link = this.links.get(to);
@@ -512,9 +526,11 @@ export class Peers {
   }
 
   private receivedFrame(from: NodeId, frame: Uint8Array): void {
-    const isUnknownPeer = !this.links.has(from);
-    for (const item of this.decodeOrDisconnect(from, () => decodePeerFrame(frame)) ?? []) {
-      if (isUnknownPeer && !this.unknownPeers.mayBring(item)) continue;
+    const link = this.links.get(from);
+    const items = this.decodeOrDisconnect(from, () => decodePeerFrame(frame)) ?? [];
+    link?.noteReceived(items);
+    for (const item of items) {
+      if (link === undefined && !this.unknownPeers.mayBring(item)) continue;
       if (item.kind === 'request') this.receivedRequest(from, item);
       else if (item.kind === 'response') this.forwarded.answered(item);
       else if (item.kind === 'places') this.discovery.received(from, item.places);
@@ -557,7 +573,8 @@ export class Peers {
     const { id } = request;
     void this.handleRequest(from, request).then((answer) => {
       if (link.connectionNumber !== connectionNumber) return;
-      link.send({ kind: 'response', id, ...answer });
+      const isTooMuch = answer.payloads.length > 0 && !link.hasSpaceForReads;
+      link.send({ kind: 'response', id, ...((isTooMuch && this.busyAnswer) || answer) });
     });
   }
 }

@@ -1,6 +1,7 @@
 /**
  * The single connection between this broker and a peer, shared by all partitions. Everything sent
- * in one turn of the event loop goes out as one frame.
+ * in one turn of the event loop goes out as one frame, unless the connection is behind
+ * (send-queue.ts).
  *
  * If the connection is closed or its buffer is full, requests fail immediately and Raft messages
  * are dropped. Dropping them is safe because Raft resends them.
@@ -24,9 +25,15 @@ import {
 } from '../../platform/network.ts';
 import type { Random } from '../../platform/random.ts';
 import type { Hello } from './handshake-frame-codec.ts';
-import { itemBytes, payloadBytes, type PeerItem } from '../wire/inter-broker-message-types.ts';
+import {
+  isHeartbeat,
+  itemBytes,
+  payloadBytes,
+  type PeerItem,
+} from '../wire/inter-broker-message-types.ts';
 import { cutIntoPieces, Pieces, type Piece } from '../wire/snapshot-chunks.ts';
 import { LivenessCheck } from './liveness-check.ts';
+import { SendQueue } from './send-queue.ts';
 
 export interface PeerLinkOptions {
   readonly peer: NodeId;
@@ -71,20 +78,27 @@ const FALLBACK_DIAL_MS = 1000;
  */
 const FAILURES_SHOWN_MAX = 16;
 /**
- * The factor by which the buffer limit is raised for messages that are never resent, such as
- * responses. These messages then still fit when Raft traffic has filled the buffer.
+ * The share of the buffer limit that each kind of item may fill, so that a burst crowds out neither
+ * quiet partitions nor readers. Messages that are never resent count as control messages.
  */
-const RESERVE = 2;
+const BUFFER_SHARE = { busy: 1, quiet: 1.25, read: 1.5, control: 2 } as const;
 /**
  * The size limit for combining queued messages into one frame. If the connection drops, a partly
  * sent frame is lost entirely. On a slow link, small frames limit how much has to be resent.
  */
 const JOINED_BYTES_MAX = 1 << 20;
 /**
- * A large frame is sent in pieces. This is how many pieces are put in the connection's send buffer
- * at a time. The number is low so that other messages do not have to wait for the whole frame.
+ * How many full frames are put in the connection's send buffer at a time. The number is low,
+ * because a heartbeat cannot overtake them there.
  */
-const PIECES_AHEAD = 2;
+const FRAMES_AHEAD = 3;
+/**
+ * A peer that is sending is delayed if this many heartbeat intervals pass without a heartbeat
+ * frame. It sends one at least every second interval.
+ */
+const DELAYED_HEARTBEATS_MIN = 4;
+/** Older versions may send no heartbeat frames while they are busy, so a delay must have an end. */
+const DELAYED_HEARTBEATS_MAX = 150;
 const NO_PIECE: Piece = { kind: 'piece', bytes: new Uint8Array(0), isLast: true };
 
 /**
@@ -109,8 +123,7 @@ export class PeerLink {
    * id.
    */
   private isDialedByLowerId = false;
-  private outbox: PeerItem[] = [];
-  private outboxBytes = 0;
+  private readonly queue = new SendQueue();
   private largestItemBytes = 0;
   private flushScheduled = false;
   /** The remaining pieces of a long frame that is being sent. */
@@ -125,7 +138,12 @@ export class PeerLink {
   private connectionsSoFar = 0;
   /** The number of heartbeat intervals in which nothing has arrived from the peer. */
   private missedHeartbeats = 0;
-  private hasReceivedFrame = false;
+  /**
+   * The number of heartbeat intervals since the peer's last heartbeat frame, which is a frame that
+   * is empty or has an item for which `isHeartbeat` is true.
+   */
+  private intervalsSinceHeartbeat = 0;
+  private hasSentHeartbeat = false;
 
   constructor(options: PeerLinkOptions, modules: PeerLinkModules) {
     this.peer = options.peer;
@@ -172,12 +190,35 @@ export class PeerLink {
     return {
       name: `bytes to broker ${this.peer}`,
       length: this.waitingBytes,
-      lengthMax: RESERVE * this.options.bufferedBytesMax + this.largestItemBytes,
+      lengthMax: BUFFER_SHARE.control * this.options.bufferedBytesMax + this.largestItemBytes,
     };
   }
 
   private get waitingBytes(): number {
-    return (this.connection?.bufferedBytes ?? 0) + this.outboxBytes;
+    return (this.connection?.bufferedBytes ?? 0) + this.queue.bytes;
+  }
+
+  /** False if a response with records could use up the space for control messages. */
+  get hasSpaceForReads(): boolean {
+    return this.waitingBytes <= BUFFER_SHARE.read * this.options.bufferedBytesMax;
+  }
+
+  /**
+   * True if bytes keep arriving, but the peer's heartbeats do not. They are then queued behind
+   * records in the kernel or the network, where they cannot be given priority.
+   */
+  get isDelayed(): boolean {
+    return (
+      this.isOpen &&
+      this.missedHeartbeats <= 1 &&
+      this.intervalsSinceHeartbeat >= DELAYED_HEARTBEATS_MIN &&
+      this.intervalsSinceHeartbeat <= DELAYED_HEARTBEATS_MAX
+    );
+  }
+
+  /** Called with the items of each frame from the peer. */
+  noteReceived(items: readonly PeerItem[]): void {
+    if (items.length === 0 || items.some(isHeartbeat)) this.intervalsSinceHeartbeat = 0;
   }
 
   start(): void {
@@ -188,8 +229,7 @@ export class PeerLink {
   /** Queues an item to be sent to the peer. Returns false if the item was dropped instead. */
   send(item: PeerItem): boolean {
     const { connection } = this;
-    const bytesMax = this.options.bufferedBytesMax * (isSentOnce(item) ? RESERVE : 1);
-    if (connection === undefined || this.waitingBytes > bytesMax) {
+    if (connection === undefined || !this.hasSpaceFor(item)) {
       this.dropped += 1;
       // Responses and leadership announcements are never resent, so close the connection instead of
       // losing one silently. Pending requests then fail immediately, and all leaderships are
@@ -198,15 +238,29 @@ export class PeerLink {
       return false;
     }
     if (this.isForPieces(item)) return this.sendInPieces(item);
-    const bytes = itemBytes(item);
-    this.outbox.push(item);
-    this.outboxBytes += bytes;
-    this.largestItemBytes = Math.max(this.largestItemBytes, bytes);
+    this.queue.add(item, this.spaceIn(connection));
+    this.largestItemBytes = Math.max(this.largestItemBytes, itemBytes(item));
+    if (isHeartbeat(item)) this.hasSentHeartbeat = true;
     if (!this.flushScheduled) {
       this.flushScheduled = true;
-      void Promise.resolve().then(() => this.flush());
+      void Promise.resolve().then(() => {
+        this.flushScheduled = false;
+        this.flush(0);
+        this.sendBacklog();
+      });
     }
     return true;
+  }
+
+  private hasSpaceFor(item: PeerItem): boolean {
+    const { bufferedBytesMax } = this.options;
+    if (this.waitingBytes <= bufferedBytesMax) return true;
+    const priority = isSentOnce(item) ? 'control' : this.queue.priorityOf(item);
+    return this.waitingBytes <= BUFFER_SHARE[priority] * bufferedBytesMax;
+  }
+
+  private spaceIn(connection: Connection): number {
+    return FRAMES_AHEAD * this.joinedBytesMax - connection.bufferedBytes;
   }
 
   /**
@@ -232,11 +286,12 @@ export class PeerLink {
         // may take a long time to arrive.
         if (connection === this.connection) this.missedHeartbeats = 0;
       },
-      written: () => this.sendPieces(),
+      written: () => this.sendBacklog(),
     });
     this.peerHello = peerHello;
     this.connectionsSoFar += 1;
     this.missedHeartbeats = 0;
+    this.intervalsSinceHeartbeat = 0;
     this.backoff.reset();
     this.failuresShown.clear();
     this.modules.opened(this.peer);
@@ -259,10 +314,12 @@ export class PeerLink {
     const { connection } = this;
     if (connection === undefined) return;
     this.missedHeartbeats += 1;
+    this.intervalsSinceHeartbeat += 1;
     if (this.missedHeartbeats > missedHeartbeatsMax) return this.hangUp('the peer is silent');
-    if (!this.hasReceivedFrame && connection.bufferedBytes === 0)
+    if (!this.hasSentHeartbeat && connection.bufferedBytes <= this.options.bufferedBytesMax) {
       connection.send(this.modules.encode([]));
-    this.hasReceivedFrame = false;
+    }
+    this.hasSentHeartbeat = false;
   }
 
   disconnected(connection: Connection, reason: string): void {
@@ -271,7 +328,7 @@ export class PeerLink {
     this.liveness.stop();
     this.pieces.clear();
     this.unsentPieces = undefined;
-    this.emptyOutbox();
+    this.queue.clear();
     this.modules.closed(this.peer, reason);
     this.dialLater();
   }
@@ -287,17 +344,18 @@ export class PeerLink {
   stop(): void {
     this.stopped = true;
     this.retry?.cancel();
-    this.flush();
+    this.flush(Infinity);
     const { connection } = this;
     this.connection = undefined;
     connection?.close('this broker is stopping');
   }
 
-  private flush(): void {
-    this.flushScheduled = false;
-    const { connection, outbox } = this;
-    if (connection === undefined || outbox.length === 0) return;
-    this.emptyOutbox();
+  /** Writes the items that are ready, and fills them up to `spaceBytes` from the backlog. */
+  private flush(spaceBytes: number): void {
+    const { connection } = this;
+    if (connection === undefined) return;
+    const outbox = this.queue.take(spaceBytes);
+    if (outbox.length === 0) return;
     let first = 0;
     let [headers, payloads] = [0, 0];
     for (const [at, item] of outbox.entries()) {
@@ -332,7 +390,6 @@ export class PeerLink {
       this.dropped += items.length;
       return this.showFailure('peer-frame-too-long', `${bytes} bytes (${items[0]!.kind})`);
     }
-    this.hasReceivedFrame = true;
     connection.send(chunks);
   }
 
@@ -359,28 +416,23 @@ export class PeerLink {
       return false;
     }
     this.unsentPieces = cutIntoPieces(this.modules.encode([item]), this.joinedBytesMax);
-    const aheadBytes = (PIECES_AHEAD + 1) * (this.joinedBytesMax + itemBytes(NO_PIECE));
+    const aheadBytes = (FRAMES_AHEAD + 1) * (this.joinedBytesMax + itemBytes(NO_PIECE));
     this.largestItemBytes = Math.max(this.largestItemBytes, aheadBytes);
-    this.sendPieces();
+    this.sendBacklog();
     return true;
   }
 
-  private sendPieces(): void {
-    const { connection, unsentPieces } = this;
-    if (connection === undefined || unsentPieces === undefined) return;
-    while (connection.bufferedBytes < PIECES_AHEAD * this.joinedBytesMax) {
-      const { value: piece, done } = unsentPieces.next();
-      if (done === true) {
-        this.unsentPieces = undefined;
-        return;
-      }
-      this.sendFrame(connection, [piece]);
+  /** Fills the connection's send buffer. A snapshot and the queue take turns. */
+  private sendBacklog(): void {
+    const { connection } = this;
+    while (connection !== undefined && connection === this.connection) {
+      const hasMore = this.queue.isBacklogged || this.unsentPieces !== undefined;
+      if (!hasMore || this.spaceIn(connection) <= 0) return;
+      const next = this.unsentPieces?.next();
+      if (next?.done === false) this.sendFrame(connection, [next.value]);
+      else this.unsentPieces = undefined;
+      this.flush(this.joinedBytesMax);
     }
-  }
-
-  private emptyOutbox(): void {
-    this.outbox = [];
-    this.outboxBytes = 0;
   }
 
   /** Why the last connection attempt failed. */

@@ -41,7 +41,7 @@ export class ForwardedRequests {
    */
   forward(
     to: NodeId,
-    request: Pick<PeerRequest, 'body' | 'payloads'>,
+    request: Omit<PeerRequest, 'kind' | 'id'>,
     timeoutMs: number,
     send: (request: PeerRequest) => boolean,
   ): Promise<PeerResponse> {

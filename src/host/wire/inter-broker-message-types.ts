@@ -1,5 +1,5 @@
 /** The decoded items of a frame between two brokers. One frame can carry many items. */
-import type { PartitionId } from '../../model/topic-partition.ts';
+import type { PartitionId, TopicPartition } from '../../model/topic-partition.ts';
 import type { Term } from '../../model/branded-id-and-offset-types.ts';
 import type { Position } from '../../model/log-position.ts';
 import type { Message } from '../../raft/messages.ts';
@@ -67,6 +67,11 @@ export interface PeerRequest {
   readonly body: Uint8Array;
   /** Record batches, which are sent unchanged. */
   readonly payloads: readonly Uint8Array[];
+  /**
+   * Set for a write, which must stay in order only with other writes to this partition
+   * (peers/send-queue.ts). It is not sent to the peer.
+   */
+  readonly writesTo?: TopicPartition | undefined;
 }
 
 export interface PeerResponse {
@@ -74,6 +79,11 @@ export interface PeerResponse {
   readonly id: number;
   readonly body: Uint8Array;
   readonly payloads: readonly Uint8Array[];
+}
+
+/** True for the items that a broker sends about once per heartbeat interval. */
+export function isHeartbeat({ kind }: PeerItem): boolean {
+  return kind === 'beats' || kind === 'beat-answer';
 }
 
 const ITEM_BYTES = 400;

@@ -59,6 +59,25 @@ test('the Raft tick count stays accurate even though the timer skips ticks while
   });
 });
 
+test('a broker whose event loop needs 200 ms per turn sends heartbeats in every turn, but counts only one tick', async () => {
+  const { clock, run } = simulatedWorld();
+  const busy: Clock = {
+    now: () => clock.now(),
+    monotonic: () => clock.monotonic(),
+    setTimer: (_, fire) => clock.setTimer(200, fire),
+  };
+  const told: string[] = [];
+  const tick = (isDue: boolean): number => told.push(`${ticker.ticks}${isDue ? '!' : ''}`);
+  const options = { tickMs: 20, heartbeatTicks: 5 };
+  const ticker: Ticker = new Ticker(options, { clock: busy, tick, isBusy: () => true });
+  await run(async () => {
+    ticker.start();
+    await sleep(clock, 700);
+    ticker.stop();
+  });
+  expect(told).toEqual(['1!', '2!', '3!']);
+});
+
 test('the Raft tick timer does not fire after it is stopped', async () => {
   await play(async ({ clock, ticker, told }) => {
     await sleep(clock, 50);

@@ -1,4 +1,4 @@
-// Goal: a follower receives messages in the order in which the Raft core produced them, even if
+// Goal: a follower receives entries in the order in which the Raft core produced them, even if
 // some entries must first be read from disk. It receives no message from a term that has ended.
 // Method: a fake log whose reads stay pending until the test completes them.
 import { describe, expect, test } from 'vitest';
@@ -105,6 +105,14 @@ describe('log entries that must be read from disk for a follower', () => {
     expect(sent.at(-1)).toBe('2 5+1');
   });
 
+  test('do not delay a heartbeat', () => {
+    const { log, sent, sender, sendEntries } = rig();
+    log.isCold = true;
+    sendEntries(2, 5);
+    sender.send(FOLLOWER, heartbeat(2));
+    expect(sent).toEqual(['2 2+0']);
+  });
+
   test('are read one range at a time and sent in order', async () => {
     const { log, sent, sendEntries } = rig();
     log.isCold = true;
@@ -176,7 +184,7 @@ describe('log entries that must be read from disk for a follower', () => {
     const { log, sent, sender, sendEntries } = rig();
     log.isCold = true;
     sendEntries(0, 3);
-    for (let n = 0; n < 3000; n += 1) sender.send(FOLLOWER, heartbeat(n));
+    for (let n = 0; n < 3000; n += 1) sender.send(FOLLOWER, heartbeat(n + 1));
     log.reads[0]!.finish();
     await settle();
     expect(sent).toHaveLength(1024);

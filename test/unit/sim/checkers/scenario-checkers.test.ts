@@ -1,9 +1,9 @@
-// Goal: the simulator's ConfigChangeHolds and RackSpread checkers fail on a violation, and pass on
-// valid behavior.
-// Method: give each checker handwritten records or replica placements.
+// Goal: the simulator's checkers for its scenarios fail on a violation, and pass on valid behavior.
+// Method: give each checker handwritten records, replica placements, waits or epochs.
 import { describe, expect, test } from 'vitest';
 import { Tally } from '../../../../src/sim/checkers/checker-base-class.ts';
 import { ConfigChangeHolds } from '../../../../src/sim/checkers/no-deletion-after-cleanup-disabled.ts';
+import { ProgressDuringFault } from '../../../../src/sim/checkers/progress-during-fault.ts';
 import { RackSpread } from '../../../../src/sim/checkers/replicas-are-spread-across-racks.ts';
 
 describe('the ConfigChangeHolds checker', () => {
@@ -29,6 +29,26 @@ describe('the ConfigChangeHolds checker', () => {
   test('fails if a record that a broker must keep is returned with a different value', () => {
     const records = [{ ...recordAt(5), value: 'other' }];
     expect(() => protecting(5).compare('events', 3, records)).toThrow(/lost 1 of 1 records/);
+  });
+});
+
+describe('the ProgressDuringFault checker', () => {
+  const checker = new ProgressDuringFault(new Tally('ProgressDuringFault'));
+
+  test('fails if a client waits longer than the limit', () => {
+    const limit = { fault: 'slow disks', ms: 5000 };
+    checker.waiting('p1-7 is not acknowledged', 5000, limit);
+    expect(() => checker.waiting('p1-7 is not acknowledged', 5001, limit)).toThrow(
+      /p1-7 is not acknowledged after 5000 ms, with slow disks/,
+    );
+  });
+
+  test('fails if a partition held an election', () => {
+    const before = new Map([['orders/0', 1]]);
+    checker.keptLeaders('a burst', before, new Map([...before, ['burst/0', 1]]));
+    expect(() => checker.keptLeaders('a burst', before, new Map([['orders/0', 2]]))).toThrow(
+      /orders\/0 went from epoch 1 to 2, with a burst/,
+    );
   });
 });
 

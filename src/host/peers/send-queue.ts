@@ -1,0 +1,90 @@
+/**
+ * The items that wait to be written to a peer's connection. While the connection keeps up, they go
+ * out in the order in which they were added. Once it is behind, they wait here instead of in the
+ * socket, so that a burst in one partition does not delay the others:
+ *
+ * - Heartbeats, votes, acknowledgements and other control messages go first.
+ * - Everything else belongs to a flow, such as the entries of one partition. A flow keeps its order,
+ *   and the flows take turns.
+ */
+import { partitionKey, showTopicPartition } from '../../model/topic-partition.ts';
+import { mayOvertake } from '../../raft/messages.ts';
+import { itemBytes, type PeerItem } from '../wire/inter-broker-message-types.ts';
+
+/** How much a flow may send in its turn. A larger item is still sent whole. */
+const TURN_BYTES = 256 * 1024;
+
+export class SendQueue {
+  bytes = 0;
+  /** The items that the next `take` returns in any case. */
+  private ready: PeerItem[] = [];
+  /** The flows that have items, in the order of their next turns. */
+  private readonly flows = new Map<string, PeerItem[]>();
+
+  get isBacklogged(): boolean {
+    return this.flows.size > 0;
+  }
+
+  /** A flow is `busy` if it has items waiting, and otherwise `quiet`. */
+  priorityOf(item: PeerItem): 'control' | 'quiet' | 'busy' {
+    const flow = this.flowOf(item);
+    if (flow === undefined) return 'control';
+    return this.flows.has(flow) ? 'busy' : 'quiet';
+  }
+
+  /** `spaceBytes` is how much more the connection should be given at the moment. */
+  add(item: PeerItem, spaceBytes: number): void {
+    const isKeepingUp = !this.isBacklogged && this.bytes < spaceBytes;
+    this.bytes += itemBytes(item);
+    const flow = isKeepingUp ? undefined : this.flowOf(item);
+    if (flow === undefined) this.ready.push(item);
+    else if (this.flows.has(flow)) this.flows.get(flow)!.push(item);
+    else this.flows.set(flow, [item]);
+  }
+
+  /** Removes the items that are ready, and items of the flows until they add up to `spaceBytes`. */
+  take(spaceBytes: number): readonly PeerItem[] {
+    const taken = this.ready;
+    this.ready = [];
+    if (!this.isBacklogged) {
+      this.bytes = 0;
+      return taken;
+    }
+    let takenBytes = taken.reduce((sum, item) => sum + itemBytes(item), 0);
+    // A flow that is put back moves to the end of the map, where this loop meets it again.
+    for (const [flow, items] of this.flows) {
+      if (takenBytes >= spaceBytes) break;
+      const turnEnd = Math.min(takenBytes + TURN_BYTES, spaceBytes);
+      let count = 0;
+      for (; count < items.length && takenBytes < turnEnd; count += 1) {
+        takenBytes += itemBytes(items[count]!);
+      }
+      for (const item of items.splice(0, count)) taken.push(item);
+      this.flows.delete(flow);
+      if (items.length > 0) this.flows.set(flow, items);
+    }
+    this.bytes -= takenBytes;
+    return taken;
+  }
+
+  clear(): void {
+    this.ready = [];
+    this.flows.clear();
+    this.bytes = 0;
+  }
+
+  /** Returns undefined for a control message. */
+  private flowOf(item: PeerItem): string | undefined {
+    if (item.kind === 'request') {
+      return item.writesTo === undefined ? 'requests' : `to ${showTopicPartition(item.writesTo)}`;
+    }
+    if (item.kind === 'response') return item.payloads.length === 0 ? 'responses' : 'records';
+    if (item.kind !== 'raft') return undefined;
+    const flow = partitionKey(item.id);
+    const first = this.flows.get(flow)?.[0];
+    const isEntries = first?.kind === 'raft' && first.message.kind === 'append-entries';
+    return mayOvertake(item.message, isEntries ? first.message.prevLogIndex : undefined)
+      ? undefined
+      : flow;
+  }
+}
