@@ -147,17 +147,41 @@ describe('sixty clients', () => {
       expect(Math.min(...counts())).toBeGreaterThanOrEqual(10);
     }));
 
-  it('stay spread during a rolling restart', () =>
+  it('are spread again three minutes after a rolling restart', () =>
     ClientWorld.run({}, async (world) => {
       const counts = await connectAll(world);
       for (const id of world.cluster.ids) {
         await world.stop(id);
         await world.start(id);
         await world.pause(5000);
-        expect(Math.max(...counts())).toBeLessThanOrEqual(55);
       }
+      await world.pause(180_000);
+      expect(Math.min(...counts())).toBeGreaterThanOrEqual(10);
     }));
 });
+
+it('a client returns to its broker without a failed request, a duplicate or a rebalance', () =>
+  ClientWorld.run({}, async (world) => {
+    const kafka = world.kafkaOn(1);
+    const producer = kafka.producer({ idempotent: false, retry: { retries: 0 } });
+    const consumer = kafka.consumer({ groupId: 'g' });
+    await Promise.all([producer.connect(), consumer.connect()]);
+    await consumer.subscribe({ topic: TOPIC, fromBeginning: true });
+    const seen = { records: 0, rebalances: 0 };
+    await consumer.run({ eachMessage: async () => void (seen.records += 1) });
+    await world.stop(1);
+    await world.start(1);
+    await world.pause(5000);
+    consumer.on(consumer.events.REBALANCING, () => void (seen.rebalances += 1));
+    for (let sent = 0; sent < 300; sent += 1) {
+      await Promise.all([producer.send(RECORD), world.pause(250)]);
+    }
+    expect(seen).toEqual({ records: 300, rebalances: 0 });
+    for (const client of [producer, consumer]) {
+      const { value } = await client.status().next();
+      expect(value).toMatchObject({ broker: expect.stringContaining(hostOf(1)) as string });
+    }
+  }));
 
 describe('a client keeps its broker', () => {
   /** Starts a subscriber and a producer, and counts their sockets from then on. */

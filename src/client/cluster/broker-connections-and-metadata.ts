@@ -40,6 +40,7 @@ import { isLoginRejected } from '../login/is-authentication-error.ts';
 import { BrokerList } from './broker-address-list.ts';
 import { InFlight } from './in-flight-request-counter.ts';
 import { type ApiName, RequestObserver, type RequestListeners } from './request-event-emitter.ts';
+import { returnToPreferred } from './preferred-broker.ts';
 import { SilentBrokerFailover } from './silent-broker-failover.ts';
 import { StatusFeed } from './connection-status.ts';
 import { TopicCache } from './topic-cache.ts';
@@ -107,6 +108,8 @@ const DRAIN_GRACE_MS = 1000;
  * in flight.
  */
 const LEAVE_GRACE_MS = 1000;
+/** How long `disconnect` waits for the closing handshake, which a frozen broker never completes. */
+const CLOSE_MS_MAX = 500;
 
 export class Cluster {
   readonly topics: TopicCache;
@@ -139,6 +142,8 @@ export class Cluster {
    */
   private isRejected = false;
   private roundMs: number;
+  /** The URL that the client tried first. See preferred-broker.ts. */
+  private preferred: string | undefined;
   /** How many consecutive connections ended within `STEADY_MS`. */
   private shortLivedConnections = 0;
   /** When `current` was established. */
@@ -214,7 +219,8 @@ export class Cluster {
     });
     lifetime.abort(error);
     this.settleRound((round) => round.reject(error));
-    await current?.close();
+    const { clock } = this.options.platform;
+    if (current) await withTimeout(clock, CLOSE_MS_MAX, current.close(), () => undefined);
     this.feed.push({ kind: 'closed' });
   }
 
@@ -375,6 +381,7 @@ export class Cluster {
       },
     );
     this.closeInTime(connection);
+    if (connection.url === this.preferred) this.preferred = undefined;
     this.brokers.left(connection.url, clock.monotonic());
     void this.reconnect();
   }
@@ -422,11 +429,14 @@ export class Cluster {
     }
   }
 
-  private async open(signal: AbortSignal): Promise<FlotillaConnection> {
+  /** Connects to any broker, or to one of `only`. */
+  private async open(signal: AbortSignal, only?: string[]): Promise<FlotillaConnection> {
     const { platform, clientId, requestTimeoutMs } = this.options;
     // Getting the broker list and getting the credentials can both call application code, which may
     // be slow. Stop waiting for that code as soon as the signal aborts.
-    const urls = await unlessAborted(this.brokers.urls(platform.clock.monotonic()), signal);
+    const urls =
+      only ?? (await unlessAborted(this.brokers.urls(platform.clock.monotonic()), signal));
+    this.preferred ??= urls[0];
     const login = hasLogin(this.options.login)
       ? await unlessAborted(this.prepareLogin(), signal)
       : undefined;
@@ -488,10 +498,44 @@ export class Cluster {
       probeMs: this.options.probeIntervalMs,
       silent: () => void this.leaveSilentBroker(connection, signal),
     });
+    if (connection.url !== this.preferred) this.returnToPreferred(connection, signal);
     this.brokers.follow(connection, this.options.platform.clock);
     this.feed.push({ kind: 'connected', broker: connection.url });
     this.settleRound((round) => round.resolve(connection));
     for (const { connected } of [...this.listeners]) connected(connection);
+  }
+
+  private returnToPreferred(connection: FlotillaConnection, lifetime: AbortSignal): void {
+    const { platform } = this.options;
+    void returnToPreferred(platform, connection, {
+      open: async (signal) => {
+        const urls = await this.brokers.urls(platform.clock.monotonic());
+        const only = urls.filter((url) => url === this.preferred);
+        if (only.length > 0) return this.open(signal, only);
+        this.preferred = undefined;
+        return undefined;
+      },
+      adopt: (preferred) => {
+        if (!this.isSettledOn(connection)) return void preferred.close();
+        this.adopt(preferred);
+        // The old broker is healthy, so let it answer every request in flight.
+        const close = (): void => void connection.close();
+        const unlisten = listenForAbort(lifetime, close);
+        const grace = platform.clock.setTimer(LEAVE_GRACE_MS, () =>
+          this.inFlight.whenIdle(connection, close),
+        );
+        connection.onSilence({ probeMs: this.options.probeIntervalMs, silent: close });
+        void connection.closed.then(() => {
+          unlisten();
+          grace.cancel();
+        });
+      },
+    });
+  }
+
+  /** True if `connection` is in use, and the client is not already replacing it. */
+  private isSettledOn(connection: FlotillaConnection): boolean {
+    return this.current === connection && this.connectingFor !== this.lifetime;
   }
 
   private leaveSilentBroker(connection: FlotillaConnection, signal: AbortSignal): Promise<void> {
@@ -499,10 +543,7 @@ export class Cluster {
     const { url: broker } = connection;
     return this.failover.run({
       signal,
-      isNeeded: () =>
-        this.current === connection &&
-        this.connectingFor !== this.lifetime &&
-        connection.isSilent(),
+      isNeeded: () => this.isSettledOn(connection) && connection.isSilent(),
       open: () => {
         this.brokers.left(broker, platform.clock.monotonic());
         return this.open(signal);

@@ -108,7 +108,7 @@ export const REQUEST_TIMEOUT_MS = 30_000;
 /**
  * The default time without incoming data after which the client probes the broker. It is longer
  * than the broker's ping interval, so a client in Node, which sees the pings, never probes an idle
- * connection.
+ * connection. `onSilence` shortens it while something is awaited.
  */
 const SILENCE_MS_MAX = 20_000;
 /** How long to wait for one broker before trying the next one in parallel. */

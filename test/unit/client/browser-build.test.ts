@@ -17,8 +17,8 @@ const KIB = 1024;
  */
 const BYTES_MAX: Record<BrowserEntry, number> = {
   core: 25 * KIB,
-  light: 63 * KIB,
-  browser: 83 * KIB,
+  light: 65 * KIB,
+  browser: 85 * KIB,
 };
 
 describe.each(Object.entries(BYTES_MAX))('the %s build', (entry, bytesMax) => {

@@ -1,0 +1,37 @@
+/**
+ * Moves a client back to the broker that it chose at random when it started. Without this, a broker
+ * would have no clients after its restart, and a rolling restart would leave the load uneven.
+ */
+import { sleep } from '../../platform/sleep-timeout-backoff.ts';
+import type { FlotillaConnection } from '../connection/open-connection.ts';
+import type { ClientPlatform } from '../platform-interface.ts';
+
+/** The first attempt comes after one to two times this delay, so that clients return one by one. */
+const DELAY_MS_MIN = 30_000;
+const DELAY_MS_MAX = 300_000;
+
+export interface ReturnAttempt {
+  /** Resolves with undefined if the preferred broker is no longer configured. */
+  readonly open: (signal: AbortSignal) => Promise<FlotillaConnection | undefined>;
+  readonly adopt: (connection: FlotillaConnection) => void;
+}
+
+/** Keeps trying to connect to the preferred broker until `current` closes. */
+export async function returnToPreferred(
+  { clock, random }: ClientPlatform,
+  current: FlotillaConnection,
+  { open, adopt }: ReturnAttempt,
+): Promise<void> {
+  const closed = new AbortController();
+  const { signal } = closed;
+  void current.closed.then(() => closed.abort());
+  for (let delayMs = DELAY_MS_MIN; !signal.aborted; delayMs = Math.min(2 * delayMs, DELAY_MS_MAX)) {
+    try {
+      await sleep(clock, random.integer(delayMs, 2 * delayMs), signal);
+      const preferred = await open(signal);
+      return preferred && adopt(preferred);
+    } catch {
+      // The broker is still down, or `current` has closed.
+    }
+  }
+}
