@@ -12,6 +12,9 @@ const LEADER_NOT_AVAILABLE = ERRORS.LEADER_NOT_AVAILABLE.code;
  * again.
  */
 const TOPICS_MAX = 10_000;
+/** How long an expired entry remains available to `peek`. */
+const STALE_MS_MAX = 300_000;
+const NAMES_PER_REQUEST_MAX = 500;
 
 interface Known {
   readonly metadata: PartitionMetadata[];
@@ -76,6 +79,20 @@ export class TopicCache {
     return this.options.describe(undefined);
   }
 
+  /** Returns those of the topics that no longer exist, and evicts them. */
+  async findDeleted(topics: readonly string[]): Promise<string[]> {
+    const deleted: string[] = [];
+    for (let at = 0; at < topics.length; at += NAMES_PER_REQUEST_MAX) {
+      const names = topics.slice(at, at + NAMES_PER_REQUEST_MAX);
+      for (const { name, error } of await this.options.describe(names)) {
+        if (error?.name !== 'UNKNOWN_TOPIC_OR_PARTITION') continue;
+        deleted.push(name);
+        this.forget(name);
+      }
+    }
+    return deleted;
+  }
+
   /** Concurrent callers share one request per topic. */
   private refresh(topic: string, { create }: { create: boolean }): Promise<Known> {
     const key = `${create}/${topic}`;
@@ -121,7 +138,11 @@ export class TopicCache {
     const known = { metadata: partitions.map(partitionMetadata), fetchedAt };
     this.known.delete(topic);
     this.known.set(topic, known);
-    if (this.known.size > TOPICS_MAX) this.known.delete(this.known.keys().next().value!);
+    for (const [name, oldest] of this.known) {
+      const isRecent = fetchedAt - oldest.fetchedAt < this.options.maxAgeMs + STALE_MS_MAX;
+      if (isRecent && this.known.size <= TOPICS_MAX) break;
+      this.known.delete(name);
+    }
     return known;
   }
 }

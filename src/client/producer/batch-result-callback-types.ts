@@ -15,6 +15,8 @@ export type Outcome =
  * slice.
  */
 export interface SliceOwner {
+  /** When the application passed the records, on the monotonic clock. */
+  readonly startedMs?: number;
   /**
    * Called before the caller's records for `partition` are added to batches. Returns the
    * `RecordMetadata` object that will hold the result for that partition.

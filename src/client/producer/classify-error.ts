@@ -4,7 +4,12 @@
  */
 import type { Acks } from '../../api/broker-api.ts';
 import { errorNameOf, ERRORS } from '../../model/errors.ts';
-import { KafkaJSConnectionError, KafkaJSProtocolError } from '../errors.ts';
+import {
+  KafkaJSConnectionError,
+  KafkaJSError,
+  KafkaJSNumberOfRetriesExceeded,
+  KafkaJSProtocolError,
+} from '../errors.ts';
 
 const SEQUENCE_ERRORS: readonly string[] = [
   'OUT_OF_ORDER_SEQUENCE_NUMBER',
@@ -43,6 +48,16 @@ export function isPreviousBatchLost(error: Error, acks: Acks): boolean {
 export function isOutcomeUnknown(error: Error): boolean {
   if (!(error instanceof KafkaJSProtocolError)) return true;
   return ERRORS[errorNameOf(error.code)].written === 'maybe';
+}
+
+/** The cause of a failure at the delivery deadline, if no attempt has failed by then. */
+export function timedOut(timeoutMs: number): Error {
+  return new KafkaJSError(`No broker responded within deliveryTimeoutMs (${timeoutMs} ms).`);
+}
+
+/** The error of a call that has reached its delivery deadline. */
+export function expired(cause: Error, retryCount = 0): Error {
+  return new KafkaJSNumberOfRetriesExceeded(cause, { retryCount, retryTime: 0 });
 }
 
 export function isLostConnection(error: Error): boolean {

@@ -15,6 +15,9 @@
  * outcome of B is unknown too, B fails, because resending it could write duplicates.
  *
  * In a transaction, only the coordinator can bump the epoch, so a gap fails all later batches.
+ *
+ * At its delivery deadline, a batch fails for its senders at once and is never sent again. If it is
+ * in flight, it stays in `sent` until the response shows whether it left a gap.
  */
 import { invariant } from '../../base/invariant.ts';
 import type { ProduceReceipt, ProducerIdentity } from '../../api/broker-api.ts';
@@ -66,9 +69,10 @@ export interface PartitionQueueOptions {
   readonly lingerMs: number;
   readonly batchBytes: number;
   readonly deliveryTimeoutMs: number;
+  readonly deadlineMs: number;
   /**
    * If set, a batch may wait in the queue indefinitely, and its timeout starts only when it leaves
-   * the queue.
+   * the queue. It is then checked only between attempts.
    */
   readonly hasNoQueueTimeout?: boolean;
   /**
@@ -112,6 +116,9 @@ export class PartitionQueue {
   private connection: FlotillaConnection | undefined;
   private backoff: JitteredBackoff;
   private linger: Timer | undefined;
+  private expiry: Timer | undefined;
+  /** The last failure since a batch was written. */
+  private lastError: Error | undefined;
   private isScheduled = false;
 
   constructor(topic: string, partition: number, options: PartitionQueueOptions) {
@@ -122,6 +129,10 @@ export class PartitionQueue {
     this.queue = new BatchQueue(partition, { ...options, clock, inFlight: () => this.sent.length });
     this.sequencer = new Sequencer(options.identify);
     this.backoff = this.newBackoff();
+  }
+
+  get isEmpty(): boolean {
+    return this.state === 'sending' && this.sent.length === 0 && this.queue.head === undefined;
   }
 
   add(records: readonly NewRecord[], options: SendOptions, owner: SliceOwner): void {
@@ -146,6 +157,7 @@ export class PartitionQueue {
   close(error: Error): void {
     this.state = 'closed';
     this.linger?.cancel();
+    this.expiry?.cancel();
     this.lifetime.abort(error);
     for (const batch of [...this.sent.splice(0), ...this.queue.takeAll()]) {
       const isOpen = batch.hasUnknownOutcome || batch.isAwaitingResponse;
@@ -153,7 +165,46 @@ export class PartitionQueue {
     }
   }
 
+  /** Keeps a timer running while any batch is waiting for its outcome. */
+  private watchDeadline(): void {
+    const { cluster, deadlineMs, hasNoQueueTimeout } = this.options;
+    if (hasNoQueueTimeout === true || deadlineMs === Infinity || this.state === 'closed') return;
+    const oldest = this.sent.find(({ isSettled }) => !isSettled) ?? this.queue.head;
+    if (oldest === undefined) {
+      this.expiry?.cancel();
+      this.expiry = undefined;
+      return;
+    }
+    const { clock } = cluster.options.platform;
+    this.expiry ??= clock.setTimer(
+      Math.max(Math.ceil(oldest.timedFrom + deadlineMs - clock.monotonic()), 0),
+      () => {
+        this.expiry = undefined;
+        this.expireUpTo(clock.monotonic() - deadlineMs);
+        this.watchDeadline();
+      },
+    );
+  }
+
+  private expireUpTo(startedMs: number): void {
+    const { queue, options } = this;
+    const due = this.sent.filter(
+      ({ isSettled, timedFrom }) => !isSettled && timedFrom <= startedMs,
+    );
+    while (queue.head !== undefined && queue.head.timedFrom <= startedMs) due.push(queue.shift()!);
+    for (const batch of due) {
+      const cause = batch.error ?? this.lastError ?? classify.timedOut(options.deadlineMs);
+      const isOpen = batch.hasUnknownOutcome || batch.isAwaitingResponse;
+      const saysSo = cause === this.lastError && classify.isOutcomeUnknown(cause);
+      const last = isOpen && !saysSo ? outcomeUnknown(cause) : cause;
+      const error = classify.expired(last, Math.max(batch.failedAttempts - 1, 0));
+      if (!batch.isAwaitingResponse) batch.refuse(error);
+      this.settle(batch, { kind: 'failed', error });
+    }
+  }
+
   private readInput(): void {
+    this.watchDeadline();
     while (this.state === 'sending' && this.canSendHead()) {
       const connection = this.options.cluster.currentConnection();
       if (this.unanswered > 0 && connection !== this.connection) return;
@@ -239,10 +290,12 @@ export class PartitionQueue {
   private written(batch: OutboxBatch, receipt: ProduceReceipt | undefined): void {
     this.sent.splice(this.sent.indexOf(batch), 1);
     this.backoff = this.newBackoff();
+    this.lastError = undefined;
     this.settle(batch, { kind: 'written', receipt });
   }
 
   private settle(batch: OutboxBatch, outcome: Outcome): void {
+    if (batch.isSettled) return;
     const { cluster, observer } = this.options;
     const tookMs = cluster.options.platform.clock.monotonic() - batch.sentAt;
     observer?.settled({ partition: this.partition, batch, outcome, tookMs });
@@ -251,9 +304,9 @@ export class PartitionQueue {
 
   private noteFailure(batch: OutboxBatch, error: Error): void {
     this.options.observer?.failed(error);
-    batch.error = error;
+    batch.error = this.lastError = error;
     batch.failedAttempts += 1;
-    batch.isRefused = !isRetriable(error) && !classify.isSequenceError(error);
+    batch.isRefused = batch.isSettled || (!isRetriable(error) && !classify.isSequenceError(error));
   }
 
   /**
@@ -269,10 +322,12 @@ export class PartitionQueue {
       }
       const batches = this.nextToSend();
       if (this.lifetime.signal.aborted || batches.length === 0) break;
+      this.watchDeadline();
       const wasBusy = this.unanswered > 0;
       const connection = await this.prepare(batches);
       if (this.lifetime.signal.aborted) return;
       if (connection === undefined || (wasBusy && this.hasFailed())) continue;
+      if (batches.some(({ isSettled }) => isSettled)) continue;
       if (this.unanswered > 0 && connection !== this.connection) break;
       for (const batch of batches) this.transmit(batch, connection);
       break;
@@ -310,7 +365,7 @@ export class PartitionQueue {
     const { cluster, compress } = this.options;
     try {
       if (first.error !== undefined) await this.recoverFrom(first.error, first.failedAttempts);
-      for (const batch of batches) batch.error = undefined;
+      for (const batch of batches) if (!batch.isSettled) batch.error = undefined;
       const connection = await cluster.connection(this.lifetime.signal);
       if (first.options.isIdempotent) await this.sequencer.acquire();
       for (const batch of batches) {
@@ -404,7 +459,8 @@ export class PartitionQueue {
    */
   private async partsOf(batch: OutboxBatch): Promise<OutboxBatch[]> {
     const isTooLarge = classify.typeOf(batch.error) === 'MESSAGE_TOO_LARGE';
-    if (!isTooLarge || batch.hasUnknownOutcome || batch.recordsCount < 2) return [];
+    if (!isTooLarge || batch.hasUnknownOutcome || batch.isSettled) return [];
+    if (batch.recordsCount < 2) return [];
     const plain = await this.options.decompress(batch.bytes!).catch(() => undefined);
     // Do not split the batch if the queue was closed during decompression, because a closed queue
     // would neither send nor fail the parts.

@@ -27,7 +27,7 @@ const POSITIVE_MASK = 0x7fff_ffff;
  * The number of topics whose round-robin position is remembered. An evicted topic restarts at a
  * random position.
  */
-const TOPICS_MAX = 10_000;
+const TOPICS_MAX = 256;
 
 /**
  * Uses Java's hash, so a key goes to the same partition as with Java, librdkafka with murmur2, and

@@ -7,6 +7,7 @@ export interface DeliveryOptions {
   /** The space that the records of this `send` occupy in the producer's buffer. */
   readonly bytes: number;
   readonly isTraced: boolean;
+  readonly startedMs: number;
 }
 
 export class Delivery implements SliceOwner {
@@ -31,6 +32,10 @@ export class Delivery implements SliceOwner {
       this.resolve = resolve;
       this.reject = reject;
     });
+  }
+
+  get startedMs(): number {
+    return this.options.startedMs;
   }
 
   /**

@@ -21,6 +21,8 @@ export interface SendQueueOptions<Sending extends Queued> {
   readonly buffer: SendBuffer;
   /** Fetches the partitions from the brokers, with retries. */
   readonly findPartitions: () => Promise<PartitionMetadata[]>;
+  /** Settles like `work`, or rejects at the send's delivery deadline. */
+  readonly inTime: <T>(sending: Sending, work: Promise<T>) => Promise<T>;
   /**
    * Dispatches a queued send, or throws. The returned `Delivery` tracks the outcome of the send,
    * and takes over the buffer space that was reserved for the send.
@@ -75,13 +77,14 @@ export class SendQueue<Sending extends Queued> {
   }
 
   private async prepare(
-    { bytes, bufferDeadlineMs }: Sending,
+    sending: Sending,
     signal: AbortSignal | undefined,
   ): Promise<PartitionMetadata[]> {
-    const { buffer } = this.options;
+    const { bytes, bufferDeadlineMs } = sending;
+    const { buffer, inTime } = this.options;
     if (!buffer.tryReserve(bytes)) await buffer.reserve(bytes, bufferDeadlineMs, signal);
     try {
-      return await unlessAborted(this.ask(), signal);
+      return await inTime(sending, unlessAborted(this.ask(), signal));
     } catch (error) {
       buffer.release(bytes);
       throw error;

@@ -60,6 +60,8 @@ export class OutboxBatch {
   error: Error | undefined;
   /** True if the batch was rejected with `error` and will not be retried. */
   isRefused = false;
+  /** True once the senders have the outcome. A batch that expired in flight is still queued then. */
+  isSettled = false;
   private builder: BatchBuilder | undefined;
   private count = 0;
   private readonly spares: SpareBuffers | undefined;
@@ -118,6 +120,7 @@ export class OutboxBatch {
     firstIndex: number,
   ): void {
     owner.sliceAdded();
+    this.timedFrom = Math.min(this.timedFrom, owner.startedMs ?? Infinity);
     const recordsCount = this.count - firstIndex;
     this.parts.push({ owner, metadata, firstAdded, firstIndex, recordsCount });
   }
@@ -157,6 +160,7 @@ export class OutboxBatch {
   }
 
   settle(outcome: Outcome): void {
+    this.isSettled = true;
     for (const part of this.parts) part.owner.settle(part, outcome);
     // Reuse the buffer only if the first attempt succeeded, because the response proves that the
     // broker has read all bytes. After a failed attempt, another socket may still reference the

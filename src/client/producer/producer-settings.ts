@@ -20,6 +20,11 @@ export interface ProducerSettings {
   readonly bufferBytesMax: number;
   readonly bufferWaitMsMax: number;
   readonly deliveryTimeoutMs: number;
+  /**
+   * The time after which a call fails even in the middle of an attempt. It is `deliveryTimeoutMs`,
+   * or Infinity if that would leave no time for the first attempt.
+   */
+  readonly deadlineMs: number;
   readonly transactionalId: string | undefined;
   readonly transactionTimeout: number;
 }
@@ -51,17 +56,21 @@ export function producerSettings(config: ProducerConfig, retry: RetryOptions): P
   }
   if (config.transactionalId) checkName('transactionalId', config.transactionalId);
   const maxInFlight = optionalNumber(config, 'maxInFlightRequests', IN_FLIGHT_MAX, 1);
+  const lingerMs = optionalNumber(config, 'lingerMs', 0);
+  const deliveryTimeoutMs = optionalNumber(config, 'deliveryTimeoutMs', 120_000);
+  const deadlineMs = deliveryTimeoutMs > lingerMs ? deliveryTimeoutMs : Infinity;
   return {
     isIdempotent,
     isIdempotentByName: config.idempotent === true,
     allowAutoTopicCreation,
     retry: { ...retryOptions(usualRetry, retry, config.retry), retries },
     maxInFlight: Math.min(maxInFlight, IN_FLIGHT_MAX),
-    lingerMs: optionalNumber(config, 'lingerMs', 0),
+    lingerMs,
     batchBytes: optionalNumber(config, 'batchBytes', 1024 * 1024),
     bufferBytesMax: optionalNumber(config, 'bufferBytesMax', 32 * 1024 * 1024),
-    bufferWaitMsMax: optionalNumber(config, 'bufferWaitMsMax', 60_000),
-    deliveryTimeoutMs: optionalNumber(config, 'deliveryTimeoutMs', 120_000),
+    bufferWaitMsMax: Math.min(optionalNumber(config, 'bufferWaitMsMax', 60_000), deadlineMs),
+    deliveryTimeoutMs,
+    deadlineMs,
     transactionalId: config.transactionalId || undefined,
     transactionTimeout: Math.ceil(optionalNumber(config, 'transactionTimeout', 60_000)),
   };

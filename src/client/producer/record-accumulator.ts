@@ -10,14 +10,20 @@ import { SpareBuffers } from './buffer-pool.ts';
 export type RecordAccumulatorOptions = Omit<PartitionQueueOptions, 'identify'> &
   Partial<Pick<PartitionQueueOptions, 'identify'>>;
 
+/** The number of topics at which the accumulator first looks for deleted ones. */
+const PRUNE_TOPICS_MIN = 32;
+
 export class RecordAccumulator {
   private readonly options: PartitionQueueOptions;
   private readonly accumulator = new Map<string, Map<number, PartitionQueue>>();
   private identity: Promise<ProducerIdentity> | undefined;
+  private pruneAt: number;
 
   constructor(options: RecordAccumulatorOptions) {
     const spares = new SpareBuffers();
     this.options = { identify: (spentId) => this.identify(spentId), spares, ...options };
+    // A transaction cannot change its producer id, so it keeps its queues until it ends.
+    this.pruneAt = options.identify ? Infinity : PRUNE_TOPICS_MIN;
   }
 
   to(topic: string, partition: number): PartitionQueue {
@@ -26,6 +32,7 @@ export class RecordAccumulator {
     const partitionQueue =
       accumulator.get(partition) ?? new PartitionQueue(topic, partition, this.options);
     accumulator.set(partition, partitionQueue);
+    if (this.accumulator.size >= this.pruneAt) void this.prune();
     return partitionQueue;
   }
 
@@ -39,6 +46,24 @@ export class RecordAccumulator {
     for (const partitionQueue of this.all()) partitionQueue.close(error);
     this.accumulator.clear();
     this.identity = undefined;
+  }
+
+  /** Drops the queues of deleted topics. It runs whenever the number of topics has doubled. */
+  private async prune(): Promise<void> {
+    this.pruneAt = Infinity;
+    const { accumulator, options } = this;
+    const deleted = await options.cluster.topics
+      .findDeleted([...accumulator.keys()])
+      .catch(() => []);
+    for (const topic of deleted) {
+      const queues = [...(accumulator.get(topic)?.values() ?? [])];
+      if (!queues.every(({ isEmpty }) => isEmpty)) continue;
+      accumulator.delete(topic);
+      // A new queue starts at sequence 0, so it needs a new producer id. If the topic exists after
+      // all, the broker would otherwise discard its first batch as a duplicate.
+      this.identity = undefined;
+    }
+    this.pruneAt = Math.max(2 * accumulator.size, PRUNE_TOPICS_MIN);
   }
 
   private all(): PartitionQueue[] {

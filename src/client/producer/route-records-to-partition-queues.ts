@@ -4,14 +4,16 @@
  * partitions are being looked up.
  */
 import type { ProducerIdentity } from '../../model/transaction-types.ts';
+import { sleep, withTimeout } from '../../platform/sleep-timeout-backoff.ts';
 import type { NewRecord } from '../../record/batch-builder.ts';
 import type { Cluster } from '../cluster/broker-connections-and-metadata.ts';
 import { compressBatch, decompressBatch } from '../codecs/batch-compression.ts';
 import { KafkaJSNonRetriableError, KafkaJSStaleTopicMetadataAssignment } from '../errors.ts';
 import { wholeNumber } from '../parse-numbers.ts';
-import { retry, throwIfAborted, unlessAborted } from '../retry.ts';
+import { isRetriable, pauseBefore, retry, throwIfAborted, unlessAborted } from '../retry.ts';
 import type { Message, PartitionMetadata, RecordMetadata } from '../types/producer.ts';
 import { bytesMaxOf } from './unsent-batch-queue.ts';
+import { expired, isTransient, timedOut } from './classify-error.ts';
 import { Delivery } from './pending-send.ts';
 import { encodeMessage } from './convert-message-to-record.ts';
 import { RecordAccumulator, type RecordAccumulatorOptions } from './record-accumulator.ts';
@@ -28,6 +30,8 @@ interface Sending extends Queued {
   readonly messages: readonly Message[];
   readonly records: readonly NewRecord[];
   readonly options: SendOptions;
+  /** When `send` was called, on the monotonic clock. */
+  readonly startedMs: number;
 }
 
 /** Constructor options for a `RecordSender` that sends the records of one transaction. */
@@ -121,8 +125,9 @@ export class RecordSender {
     const nowMs = clock.now();
     const records = messages.map((message) => encodeMessage(message, nowMs));
     const bytes = bytesMaxOf(records);
-    const bufferDeadlineMs = clock.monotonic() + this.settings.bufferWaitMsMax;
-    return { topic, messages, records, bytes, options, bufferDeadlineMs };
+    const startedMs = clock.monotonic();
+    const bufferDeadlineMs = startedMs + this.settings.bufferWaitMsMax;
+    return { topic, messages, records, bytes, options, startedMs, bufferDeadlineMs };
   }
 
   sendPrepared(sending: Sending, signal?: AbortSignal): Promise<RecordMetadata[]> {
@@ -190,7 +195,8 @@ export class RecordSender {
     const queue = new SendQueue<Sending>({
       clock: this.cluster.options.platform.clock,
       buffer: this.buffer,
-      findPartitions: () => this.partitionsOf(topic),
+      findPartitions: () => this.awaitPartitions(topic),
+      inTime: (sending, work) => this.inTime(sending, work),
       dispatch: (sending, partitions) => this.dispatchTo(sending, partitions),
       emptied: () => this.queues.delete(topic),
     });
@@ -206,12 +212,41 @@ export class RecordSender {
       // A record has a partition that is not in the cached metadata. Refresh the metadata, because
       // partitions may have been added to the topic since it was cached.
       this.cluster.topics.forget(topic);
-      partitions = await this.partitionsOf(topic);
+      partitions = await this.inTime(sending, this.awaitPartitions(topic));
       assignment = this.assign(sending, partitions);
     }
     if (!isKnown(assignment, partitions)) throw unknownPartitions(topic, assignment, partitions);
     throwIfAborted(this.lifetime.signal);
     return this.dispatch(sending, assignment);
+  }
+
+  /** Settles like `work`, or rejects at the send's delivery deadline. */
+  private inTime<T>({ startedMs }: Sending, work: Promise<T>): Promise<T> {
+    const { clock } = this.cluster.options.platform;
+    const { deadlineMs } = this.settings;
+    if (deadlineMs === Infinity) return work;
+    return withTimeout(clock, Math.max(startedMs + deadlineMs - clock.monotonic(), 0), work, () => {
+      throw expired(timedOut(deadlineMs));
+    });
+  }
+
+  /** Like `partitionsOf`, but a producer without a retry limit waits out an outage. */
+  private async awaitPartitions(topic: string): Promise<PartitionMetadata[]> {
+    const { platform } = this.cluster.options;
+    const { retry: options, deliveryTimeoutMs } = this.settings;
+    const { signal } = this.lifetime;
+    const untilMs = platform.clock.monotonic() + deliveryTimeoutMs;
+    for (;;) {
+      try {
+        return await this.partitionsOf(topic);
+      } catch (error) {
+        const { cause } = error as Error;
+        const isOutage = isRetriable(cause) && isTransient(cause);
+        const isLimited = options.retries < Number.MAX_SAFE_INTEGER;
+        if (!isOutage || isLimited || platform.clock.monotonic() >= untilMs) throw error;
+      }
+      await sleep(platform.clock, pauseBefore(1, options, platform.random), signal);
+    }
   }
 
   partitionsOf(topic: string): Promise<PartitionMetadata[]> {
@@ -240,8 +275,10 @@ export class RecordSender {
     return assignment;
   }
 
-  private dispatch({ topic, bytes, options }: Sending, assignment: Assignment): Delivery {
-    const delivery = new Delivery({ topic, bytes, isTraced: options.isTraced === true }, this);
+  private dispatch(sending: Sending, assignment: Assignment): Delivery {
+    const { topic, bytes, options, startedMs } = sending;
+    const isTraced = options.isTraced === true;
+    const delivery = new Delivery({ topic, bytes, isTraced, startedMs }, this);
     this.deliveries.add(delivery);
     for (const [partition, records] of assignment) {
       this.accumulator.to(topic, partition).add(records, options, delivery);

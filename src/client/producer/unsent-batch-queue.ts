@@ -14,6 +14,7 @@ export interface BatchQueueOptions {
   readonly clock: Clock;
   readonly lingerMs: number;
   readonly batchBytes: number;
+  readonly deadlineMs?: number;
   /** The number of this partition's batches that have no response yet. */
   readonly inFlight: () => number;
   readonly spares?: SpareBuffers;
@@ -63,7 +64,8 @@ export class BatchQueue {
 
   add(records: readonly NewRecord[], options: SendOptions, owner: SliceOwner): void {
     const last = this.batches.at(-1);
-    let batch = last?.takes(options) ? last : this.open(options, records, 0);
+    let batch =
+      last?.takes(options) && !this.isOld(last, owner) ? last : this.open(options, records, 0);
     let firstIndex = batch.recordsCount;
     let metadata: RecordMetadata | undefined = owner.addPartition(this.partition);
     let firstAdded = 0;
@@ -83,6 +85,15 @@ export class BatchQueue {
       if (options.isTraced === true) batch.isTraced = true;
     }
     batch.endPart(owner, metadata, firstAdded, firstIndex);
+  }
+
+  /**
+   * A batch expires with its oldest record. During an outage, later records go into a new batch, so
+   * that they lose at most a tenth of their delivery timeout.
+   */
+  private isOld({ timedFrom }: OutboxBatch, { startedMs = 0 }: SliceOwner): boolean {
+    const { lingerMs, deadlineMs = Infinity } = this.options;
+    return startedMs - timedFrom > Math.max(lingerMs, deadlineMs / 10);
   }
 
   shift(): OutboxBatch | undefined {

@@ -119,7 +119,8 @@ export interface ProducerConfig {
    */
   bufferWaitMsMax?: number;
   /**
-   * How long after `send` the client keeps retrying, in ms.
+   * How long a `send` may take, in ms, including the waits for metadata, buffer space, a connection
+   * and retries.
    * @default 120000
    */
   deliveryTimeoutMs?: number;

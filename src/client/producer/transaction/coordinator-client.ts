@@ -3,19 +3,16 @@
  * coordinator requests that change them. Each transaction has its own epoch (KIP-890), so requests
  * can be retried, and a delayed request cannot affect the next transaction.
  */
+import { listenForAbort } from '../../../base/abort-signal-listeners.ts';
 import { BrokerError, errorNameOf, ERRORS } from '../../../model/errors.ts';
 import type { ProducerIdentity, TransactionOutcome } from '../../../model/transaction-types.ts';
 import type { Cluster } from '../../cluster/broker-connections-and-metadata.ts';
 import type { ApiName } from '../../cluster/request-event-emitter.ts';
-import {
-  FlotillaOutcomeUnknown,
-  KafkaJSNumberOfRetriesExceeded,
-  KafkaJSProtocolError,
-} from '../../errors.ts';
+import { FlotillaOutcomeUnknown, KafkaJSProtocolError } from '../../errors.ts';
 import type { FlotillaConnection } from '../../connection/open-connection.ts';
-import { isRetriable, retry } from '../../retry.ts';
+import { isRetriable, retry, throwIfAborted } from '../../retry.ts';
 import type { ProducerSettings } from '../producer-settings.ts';
-import { typeOf } from '../classify-error.ts';
+import { expired, timedOut, typeOf } from '../classify-error.ts';
 
 export class CoordinatorLink {
   readonly transactionalId: string;
@@ -113,10 +110,9 @@ export class CoordinatorLink {
    * Sends a request to the transaction coordinator. Like a produce request, it is retried through
    * failovers until `deliveryTimeoutMs` has passed.
    */
-  request<T>(api: ApiName, call: (broker: FlotillaConnection) => Promise<T>): Promise<T> {
+  async request<T>(api: ApiName, call: (broker: FlotillaConnection) => Promise<T>): Promise<T> {
     const { cluster, settings } = this;
     const { platform } = cluster.options;
-    const { signal } = this.lifetime;
     const deadlineMs = platform.clock.monotonic() + settings.deliveryTimeoutMs;
     const checked = (broker: FlotillaConnection): Promise<T> => {
       if (broker.hello.features.includes('transactions')) return call(broker);
@@ -125,12 +121,28 @@ export class CoordinatorLink {
         'This broker does not support transactions; upgrade the cluster.',
       );
     };
+    const ended = new AbortController();
+    const { signal } = ended;
+    let failure = expired(timedOut(settings.deliveryTimeoutMs));
     const attempt = (retryCount: number): Promise<T> =>
       cluster.request(api, checked, { retry: false, signal }).catch((error: unknown) => {
-        if (!isRetriable(error) || platform.clock.monotonic() < deadlineMs) throw error;
-        throw new KafkaJSNumberOfRetriesExceeded(error, { retryCount, retryTime: 0 });
+        if (!isRetriable(error)) throw error;
+        failure = expired(error, retryCount);
+        throw platform.clock.monotonic() < deadlineMs ? error : failure;
       });
-    return retry(platform, settings.retry, attempt, signal);
+    const { signal: lifetime } = this.lifetime;
+    throwIfAborted(lifetime);
+    const unlisten = listenForAbort(lifetime, () => ended.abort(lifetime.reason));
+    const timer =
+      settings.deadlineMs === Infinity
+        ? undefined
+        : platform.clock.setTimer(settings.deadlineMs, () => ended.abort(failure));
+    try {
+      return await retry(platform, settings.retry, attempt, signal);
+    } finally {
+      timer?.cancel();
+      unlisten();
+    }
   }
 
   private async init(): Promise<void> {

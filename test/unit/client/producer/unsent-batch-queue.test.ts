@@ -20,7 +20,7 @@ function makeQueue(inFlight = () => 0): { queue: BatchQueue; add: (count: number
   });
   const record = { key: null, value: new Uint8Array(KIB), timestampMs: 1 };
   const add = (count: number): void => {
-    const delivery = new Delivery({ topic: 'a', bytes: 0, isTraced: false }, OWNER);
+    const delivery = new Delivery({ topic: 'a', bytes: 0, isTraced: false, startedMs: 0 }, OWNER);
     delivery.promise.catch(() => undefined);
     queue.add(
       Array.from({ length: count }, () => record),
