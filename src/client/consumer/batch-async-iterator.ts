@@ -34,11 +34,17 @@ interface Offer {
    * continues.
    */
   readonly done: Deferred<void>;
+  /** True if `isStale` has told the loop to stop, so it may have skipped part of the batch. */
+  isAbandoned?: boolean;
 }
 
 type Result = IteratorResult<StreamBatch, undefined>;
 
 const OVER: Result = { done: true, value: undefined };
+
+function resolve({ worker, batch, isAbandoned }: Offer): void {
+  if (!isAbandoned) worker.resolve(batch.endOffset);
+}
 
 export class BatchStream implements AsyncIterableIterator<StreamBatch> {
   /**
@@ -71,15 +77,18 @@ export class BatchStream implements AsyncIterableIterator<StreamBatch> {
     this.looping?.resolve();
     const { currentOffer } = this;
     this.currentOffer = undefined;
-    currentOffer?.worker.resolve(currentOffer.batch.endOffset);
+    if (currentOffer) resolve(currentOffer);
     currentOffer?.done.resolve();
     if (this.state === 'ending') await this.source.stop();
     const { failure } = this;
     this.failure = undefined;
     if (failure) throw failure;
     if (this.state === 'over') return OVER;
-    const [offer] = this.offers;
-    if (offer) return this.take(offer);
+    for (const offer of this.offers) {
+      if (!offer.worker.isStale) return this.take(offer);
+      this.offers.delete(offer);
+      offer.done.resolve();
+    }
     this.waiting = deferred();
     return this.waiting.promise;
   }
@@ -144,10 +153,11 @@ export class BatchStream implements AsyncIterableIterator<StreamBatch> {
     this.currentOffer = offer;
     this.looping = deferred();
     const commit = async (): Promise<void> => {
-      if (this.currentOffer === offer) offer.worker.resolve(offer.batch.endOffset);
+      if (this.currentOffer === offer) resolve(offer);
       await this.source.commitResolved(offer.worker);
     };
-    return { done: false, value: Object.assign(offer.batch, { commit }) };
+    const isStale = (): boolean => (offer.isAbandoned ||= offer.worker.isStale);
+    return { done: false, value: Object.assign(offer.batch, { commit, isStale }) };
   }
 
   private aborted(): void {

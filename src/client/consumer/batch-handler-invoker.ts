@@ -8,6 +8,7 @@ import type { ConsumerContext } from './consumer-context.ts';
 import { reasonOf } from './handler-failure-policy.ts';
 import type { KafkaBatch } from './kafkajs-batch-adapter.ts';
 import type { PartitionWorker } from './partition-worker.ts';
+import type { ShutdownDeadline } from './shutdown-deadline.ts';
 
 /**
  * The config of `consumer.run`, as the client library uses it internally. It differs from the
@@ -19,6 +20,8 @@ export interface RunConfig extends Omit<ConsumerRunConfig, 'eachBatch'> {
 
 /** The consumer operations that a handler can trigger. */
 export interface RunnerHost {
+  readonly deadline: ShutdownDeadline;
+  isSubscribed(topic: string): boolean;
   isRunning(): boolean;
   isPaused(tp: TopicPartition): boolean;
   /** Returns a function that resumes the partition. */

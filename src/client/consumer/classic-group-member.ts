@@ -19,10 +19,13 @@ import {
   Membership,
   type MembershipOptions,
 } from './classic-membership-state-machine.ts';
+import type { LeaveRequest } from './group-membership-base-class.ts';
+import type { SessionLease } from './session-lease.ts';
 
 type Requests = Extract<MemberEffect, { kind: 'join' | 'sync' | 'heartbeat' }>;
 
 export interface GroupMemberOptions extends MembershipOptions {
+  readonly lease: SessionLease;
   readonly assign: (
     protocolName: string,
     members: readonly JoinedMember[],
@@ -36,6 +39,7 @@ export interface GroupMemberOptions extends MembershipOptions {
 const API_NAMES = { join: 'JoinGroup', sync: 'SyncGroup', heartbeat: 'Heartbeat' } as const;
 
 export class GroupMember {
+  readonly protocol = 'classic';
   private readonly context: ConsumerContext;
   private readonly options: GroupMemberOptions;
   private readonly membership: Membership;
@@ -50,6 +54,10 @@ export class GroupMember {
   /** The group generation to send with offset commits. Undefined if commits cannot be sent now. */
   get generation(): Generation | undefined {
     return this.membership.generation;
+  }
+
+  get memberId(): string {
+    return this.membership.memberId;
   }
 
   start(): void {
@@ -68,24 +76,14 @@ export class GroupMember {
     this.step({ kind: 'subscription-changed', topicsDiffer });
   }
 
-  /**
-   * Leaves the group. The request is not retried; if it fails, the coordinator removes the member
-   * after the session timeout. Never rejects.
-   */
-  async leave(): Promise<void> {
-    const { cluster, logger } = this.context;
-    const removalNotices = this.membership.step({ kind: 'leave' }, this.nowMs());
+  leave(): LeaveRequest | undefined {
+    const [effect] = this.membership.step({ kind: 'leave' }, this.nowMs());
     this.timer?.cancel();
-    for (const effect of removalNotices) {
-      const connection = cluster.currentConnection();
-      if (effect.kind !== 'leave' || connection === undefined) continue;
-      const leave = (broker: FlotillaConnection) => broker.group<'leave'>(effect.body);
-      await cluster
-        .send('LeaveGroup', connection, leave)
-        .catch((error: unknown) =>
-          logger.debug('Could not leave the group', { error: String(error) }),
-        );
-    }
+    if (effect?.kind !== 'leave') return undefined;
+    return (connection) =>
+      this.context.cluster.send('LeaveGroup', connection, (broker) =>
+        broker.group<'leave'>(effect.body),
+      );
   }
 
   private step(input: MemberInput): void {
@@ -118,10 +116,12 @@ export class GroupMember {
     const { cluster } = this.context;
     try {
       const connection = await cluster.connection();
+      const sentMs = this.nowMs();
       const input = await cluster.send(API_NAMES[effect.kind], connection, (broker) =>
         responseOf(broker, effect),
       );
       if (effect.kind === 'heartbeat') this.reportHeartbeat(effect);
+      if (effect.kind !== 'join') this.options.lease.renew(sentMs, connection);
       this.step(input);
     } catch (error) {
       this.rejected(request, error);

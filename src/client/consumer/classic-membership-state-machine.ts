@@ -29,6 +29,8 @@ import { typeOf } from './kafka-error-name.ts';
 
 export interface MembershipOptions {
   readonly groupId: string;
+  /** The id under which the coordinator may still know this member. */
+  readonly memberId?: string | undefined;
   readonly groupInstanceId?: string;
   readonly clientId: string;
   readonly sessionTimeoutMs: number;
@@ -116,9 +118,10 @@ const HEARTBEAT_RETRY_MS = 1000;
 const GENERATION_OVER: ReadonlySet<string> = new Set(['ILLEGAL_GENERATION', 'UNKNOWN_MEMBER_ID']);
 
 export class Membership {
+  /** Empty until the coordinator has assigned an id. */
+  memberId: string;
   private readonly options: MembershipOptions;
   private state: State = { kind: 'outside' };
-  private memberId = '';
   private retries = 0;
   private lastRequest = 0;
   private heartbeatDueMs = 0;
@@ -133,6 +136,7 @@ export class Membership {
 
   constructor(options: MembershipOptions) {
     this.options = options;
+    this.memberId = options.memberId ?? '';
   }
 
   /** The current generation, or undefined if the member must not commit offsets right now. */
@@ -303,7 +307,7 @@ export class Membership {
     if (name === 'REBALANCE_IN_PROGRESS') return this.revoke('rebalance');
     // The coordinator is down or unreachable, so retry the heartbeat soon and keep the current
     // generation. If that generation has ended, the coordinator rejects commits that use it, which
-    // does no harm.
+    // does no harm. `SessionLease` stops the handlers before that can happen.
     if (error.retriable && !GENERATION_OVER.has(name)) {
       this.heartbeatDueMs = Math.min(this.heartbeatDueMs, nowMs + HEARTBEAT_RETRY_MS);
       return;

@@ -66,6 +66,8 @@ export class ClassicOwnership extends GroupOwnership<Session> {
     );
     this.member = new GroupMember(context, {
       ...membershipOptions(options),
+      memberId: host.memberIds.classic,
+      lease: host.lease,
       protocols: () => this.assigners.map((one) => one.protocol({ topics: host.topics.names })),
       assign: (protocolName, members) => this.assign(protocolName, members),
       adopt: (generation) => void this.adopt(generation),

@@ -15,12 +15,14 @@ import { BatchRunner, type RunConfig, type RunnerHost } from './batch-handler-in
 import type { ConsumerContext } from './consumer-context.ts';
 import { Consumption, type PartitionStart } from './owned-partitions.ts';
 import { commitsOf } from './validate-offset-arguments.ts';
-import type { CreateOwnership, Ownership } from './partition-assignment-interface.ts';
+import type { CreateOwnership, MemberIds, Ownership } from './partition-assignment-interface.ts';
 import type { FeedStart } from './partition-fetcher.ts';
 import type { PartitionMap } from './topic-partition-map.ts';
 import { PartitionWorker, type Worker, type WorkerOptions } from './partition-worker.ts';
 import type { PausedPartitions } from './paused-partitions.ts';
 import type { Retries } from './retries/retry-topic-router.ts';
+import { SessionLease } from './session-lease.ts';
+import { ShutdownDeadline } from './shutdown-deadline.ts';
 import { isByRecord, retryTopicsOf } from './validate-run-options.ts';
 import type { SubscribedTopics } from './subscribed-topics.ts';
 
@@ -43,6 +45,7 @@ export interface RunOptions {
    * started before the consumer last stopped or crashed.
    */
   readonly handlers: PartitionMap<Set<Promise<void>>>;
+  readonly memberIds: MemberIds;
   /** Resolves when no `for await` loop over `consumer.stream()` is processing a batch. */
   readonly looping: () => Promise<void>;
   readonly failed: (error: Error) => void;
@@ -53,6 +56,8 @@ export class ConsumerRun {
   private readonly options: RunOptions;
   private readonly runnerHost: RunnerHost;
   private readonly concurrency: number;
+  private readonly lease: SessionLease;
+  private readonly deadline: ShutdownDeadline;
   private createWorker: (options: WorkerOptions, partition: PartitionStart) => Worker;
   private retries: Retries | undefined;
   private isRunning = true;
@@ -65,7 +70,11 @@ export class ConsumerRun {
     this.concurrency = isByRecord(run)
       ? optionalNumber(run, 'concurrency', 1, 1)
       : optionalNumber(run, 'partitionsConsumedConcurrently', 1, 1);
+    this.lease = new SessionLease(context, () => this.wake());
+    this.deadline = new ShutdownDeadline(context.platform.clock);
     this.runnerHost = {
+      deadline: this.deadline,
+      isSubscribed: (topic) => topics.has(topic),
       isRunning: () => this.isRunning,
       isPaused: (tp) => options.paused.isPaused(tp),
       pause: (tp) => this.pause(tp),
@@ -84,6 +93,9 @@ export class ConsumerRun {
       host: {
         topics,
         assigned,
+        lease: this.lease,
+        deadline: this.deadline,
+        memberIds: options.memberIds,
         takeSeek: (tp) => this.takeSeek(tp),
         // Once the assignment is complete, any seeks that are still pending are for partitions of
         // other consumers. Discard them, or they would move the group's offset if such a partition
@@ -111,8 +123,11 @@ export class ConsumerRun {
   async stop(): Promise<void> {
     this.isRunning = false;
     this.timer?.cancel();
+    const { deadline, retries } = this;
+    deadline.start();
     await this.ownership.stop();
-    await this.retries?.close();
+    if (retries) await deadline.run(() => retries.close()).catch(() => undefined);
+    deadline.close();
   }
 
   seek(tp: TopicPartition, start: FeedStart): void {
@@ -181,6 +196,7 @@ export class ConsumerRun {
         createWorker: this.createWorker,
         resetTo: (topic) => topics.startOf(topic),
         isPaused: (tp) => paused.isPaused(tp),
+        isExpired: () => this.lease.isExpired(),
         metadataIsStale: () => void this.checkTopics(),
         failed: (error) => this.fail(error),
         progressed,

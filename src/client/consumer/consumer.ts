@@ -20,7 +20,7 @@ import type { ConsumerContext } from './consumer-context.ts';
 import { ConsumerRun } from './consumer-run-lifecycle.ts';
 import type { PartitionStart } from './owned-partitions.ts';
 import { commitsOf, partitionOf, startOf } from './validate-offset-arguments.ts';
-import type { CreateOwnership } from './partition-assignment-interface.ts';
+import type { CreateOwnership, MemberIds } from './partition-assignment-interface.ts';
 import type { FeedStart } from './partition-fetcher.ts';
 import { groupByTopic, PartitionMap } from './topic-partition-map.ts';
 import { PausedPartitions } from './paused-partitions.ts';
@@ -40,6 +40,7 @@ export class FlotillaConsumer {
   private pauses = new PausedPartitions();
   private readonly seeks = new PartitionMap<FeedStart>();
   private readonly handlers = new PartitionMap<Set<Promise<void>>>();
+  private readonly memberIds: MemberIds = {};
   private assigned: PartitionStart[] | undefined;
   private current: ConsumerRun | undefined;
   private stopping: Promise<void> | undefined;
@@ -209,6 +210,7 @@ export class FlotillaConsumer {
       assigned,
       seeks,
       handlers,
+      memberIds: this.memberIds,
       looping: () => this.streaming?.looping?.promise ?? Promise.resolve(),
       paused: this.pauses,
       failed: (error) => void this.crash(error, started, run),

@@ -33,7 +33,13 @@ export function createRecordWorkers(
   // record must not be lost.
   const rules = options.retries === undefined ? {} : { retriesMax: Infinity };
   const last = new PartitionMap<RecordWorker>();
+  let pruneAt = 0;
   return (basics, { start, note }) => {
+    if (last.size >= pruneAt) {
+      // Forget the workers of deleted topics.
+      for (const tp of last.partitions()) if (!options.host.isSubscribed(tp.topic)) last.delete(tp);
+      pruneAt = 2 * last.size;
+    }
     // Handlers that the partition's previous worker started might still be running, so the new
     // worker needs a reference to that worker. After a seek, no reference is passed, because the
     // records must be handled again anyway.
@@ -65,7 +71,7 @@ function recordHandler(options: RecordHandlerOptions): RecordHandler {
         const { offset } = record.message;
         logFailure(context, 'eachMessage', error, { topic, partition, offset, attempt });
         if (retries === undefined) throw error;
-        await retries.handOver(record, error);
+        await host.deadline.run(() => retries.handOver(record, error));
       }
     },
     delayMs: (message, tp) => retries?.delayMs(tp, message, (one) => host.isPaused(one)) ?? 0,

@@ -4,6 +4,7 @@ import { BrokerError } from '../../model/errors.ts';
 import type { Term } from '../../model/branded-id-and-offset-types.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { sleep, withTimeout } from '../../platform/sleep-timeout-backoff.ts';
+import type { FlotillaConnection } from '../connection/open-connection.ts';
 import { KafkaJSError } from '../errors.ts';
 import { optionalNumber } from '../parse-numbers.ts';
 import type { Offsets } from '../types/producer.ts';
@@ -22,8 +23,8 @@ import type { Positions } from './processed-and-committed-offsets.ts';
  */
 const COMMIT_INTERVAL_MS = 1000;
 /**
- * How long a stopping or rejoining consumer waits for its final commit. This is well below the 30 s
- * that orchestrators such as Kubernetes give a process to shut down.
+ * How long a consumer waits for its final commit in a rebalance. A stopping consumer has a shorter
+ * limit (shutdown-deadline.ts).
  */
 const LAST_COMMIT_MS_MAX = 10_000;
 /**
@@ -124,7 +125,7 @@ export class GroupOffsets {
     member: () => MemberIdentity | undefined,
   ): Promise<void> {
     const { cluster, emitter } = this.options.context;
-    const sender = await cluster.request('OffsetCommit', async (broker) => {
+    const commit = async (broker: FlotillaConnection): Promise<MemberIdentity> => {
       const identity = member();
       if (identity === undefined) {
         throw new BrokerError(
@@ -140,7 +141,10 @@ export class GroupOffsets {
       const rejected = response.partitions.find(({ error }) => error !== undefined);
       if (rejected) throw new BrokerError(rejected.error!);
       return identity;
-    });
+    };
+    const sender = await this.options.host.deadline.run((signal) =>
+      cluster.request('OffsetCommit', commit, { signal }),
+    );
     const { groupId, memberId, generationId: groupGenerationId } = sender;
     const payload = { groupId, memberId, groupGenerationId, topics: topicsOf(offsets) };
     emitter.emit('consumer.commit_offsets', payload);

@@ -8,6 +8,7 @@
  */
 import type { OffsetToCommit } from '../../api/group/requests.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
+import type { FlotillaConnection } from '../connection/open-connection.ts';
 import { deferred } from '../deferred.ts';
 import { protocolError } from '../map-broker-errors-to-kafkajs.ts';
 import type { LocalMember, MemberSession } from '../track-rebalances-in-transactions.ts';
@@ -19,6 +20,7 @@ import type { ConsumerContext } from './consumer-context.ts';
 import type { Consumption } from './owned-partitions.ts';
 import { GroupOffsets, topicsOf } from './fetch-and-commit-offsets.ts';
 import type {
+  MemberIds,
   Ownership,
   OwnershipHost,
   OwnershipOptions,
@@ -30,6 +32,19 @@ export interface ActiveSession extends MemberSession {
   readonly consumption: Consumption;
   readonly committer: Committer;
 }
+
+/** Sends the request that leaves the group. */
+export type LeaveRequest = (connection: FlotillaConnection) => Promise<unknown>;
+
+interface GroupMembership {
+  readonly protocol: keyof MemberIds;
+  readonly memberId: string;
+  start(): void;
+  /** Stops the heartbeats. Returns undefined if the coordinator need not be notified. */
+  leave(): LeaveRequest | undefined;
+}
+
+const LEAVE_ATTEMPTS_MAX = 2;
 
 interface JoinResult {
   readonly memberId: string;
@@ -49,7 +64,7 @@ export abstract class GroupOwnership<Session extends ActiveSession>
   protected readonly host: OwnershipHost;
   protected readonly offsets: GroupOffsets;
   protected readonly firstAssignment = deferred<void>();
-  protected abstract readonly member: { start(): void; leave(): Promise<void> };
+  protected abstract readonly member: GroupMembership;
   protected stopping: Promise<void> | undefined;
   private rebalanceStartMs = 0;
   /**
@@ -117,7 +132,7 @@ export abstract class GroupOwnership<Session extends ActiveSession>
     const { session } = this;
     if (session === undefined) throw protocolError('REBALANCE_IN_PROGRESS');
     await this.sendCommit(session, offsets);
-    session.consumption.positions.committed(offsets);
+    session.consumption.positions.committedExplicitly(offsets);
   }
 
   uncommittedOffsets(): Offsets {
@@ -159,8 +174,32 @@ export abstract class GroupOwnership<Session extends ActiveSession>
     this.abandonedHandlers = this.host.runningHandlers();
     const { running } = this.context.client.members;
     void Promise.all(this.abandonedHandlers).then(() => running.delete(this));
-    await this.member.leave();
+    const { member, host } = this;
+    const request = member.leave();
+    const hasLeft = request === undefined || (await this.sendLeave(request));
+    host.memberIds[member.protocol] = hasLeft ? undefined : member.memberId;
     this.firstAssignment.resolve();
+  }
+
+  /**
+   * Returns true if the coordinator has confirmed the leave. Otherwise it removes the member after
+   * the session timeout. The request is repeated only if the client has switched brokers meanwhile.
+   */
+  private async sendLeave(request: LeaveRequest): Promise<boolean> {
+    const { cluster, logger } = this.context;
+    let tried: FlotillaConnection | undefined;
+    for (let attempt = 0; attempt < LEAVE_ATTEMPTS_MAX; attempt += 1) {
+      const connection = cluster.currentConnection();
+      if (connection === undefined || connection === tried) break;
+      tried = connection;
+      try {
+        await this.host.deadline.run(() => request(connection));
+        return true;
+      } catch (error) {
+        logger.debug('Could not leave the group', { error: String(error) });
+      }
+    }
+    return false;
   }
 
   protected fail(error: Error): void {

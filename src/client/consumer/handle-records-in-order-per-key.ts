@@ -164,9 +164,9 @@ export class RecordWorker implements Worker {
     return this.isOpen && !this.options.isPaused() && this.delayMs() <= 0;
   }
 
-  /** True if the partition has been or is being revoked. */
+  /** True if the partition is being revoked, or may already belong to another member. */
   get isRevoked(): boolean {
-    return this.isStopped;
+    return this.isStopped || this.options.isExpired();
   }
 
   attach(link: FeedLink | undefined): void {
@@ -402,6 +402,7 @@ export class RecordWorker implements Worker {
     // If the worker has stopped or a seek is pending, do not retry. The record stays unfinished, so
     // whichever consumer next reads this offset handles it.
     if (this.isStopped || this.seekTo !== undefined) return;
+    if (this.options.isExpired()) return this.order.putBack(job);
     job.failures += 1;
     const next = retryAfter(error, job.failures, this.options);
     if (typeof next === 'number') this.after(next, () => this.order.putBack(job));

@@ -35,12 +35,15 @@ export class OwnPartitions implements Ownership {
   }
 
   /**
-   * Starts consuming any new partitions. They are read from the beginning, because they did not
-   * exist when the consumer subscribed.
+   * Drops deleted topics that a pattern had matched, and starts consuming any new partitions. Those
+   * are read from the beginning, because they did not exist when the consumer subscribed.
    */
   topicsChanged(): void {
     const { consumption, host } = this;
     if (consumption === undefined || host.assigned !== undefined) return;
+    const deleted = consumption.partitions.filter(({ topic }) => !host.topics.has(topic));
+    void consumption.release(deleted, 0);
+    consumption.remove(deleted);
     const known = new PartitionMap<true>();
     for (const tp of consumption.partitions) known.set(tp, true);
     const added = host.topics.partitions.filter((tp) => !known.has(tp));

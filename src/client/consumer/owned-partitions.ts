@@ -29,6 +29,8 @@ export interface ConsumptionOptions {
   /** Where to continue if the requested offset no longer exists. */
   readonly resetTo: (topic: string) => 'earliest' | 'latest';
   readonly isPaused: (tp: TopicPartition) => boolean;
+  /** True while the group may have given the partitions to another member (session-lease.ts). */
+  readonly isExpired: () => boolean;
   /** Called when the broker does not know a partition that is in the client's metadata. */
   readonly metadataIsStale: (topic: string) => void;
   readonly failed: (error: Error) => void;
@@ -227,7 +229,8 @@ export class Consumption {
         positions: this.positions.only(tp),
         clock: context.platform.clock,
         toBytes: context.platform.toBytes,
-        isPaused: () => options.isPaused(tp),
+        isPaused: () => options.isPaused(tp) || options.isExpired(),
+        isExpired: options.isExpired,
         retriesMax: context.retry.retries ?? 5,
         backOffMs: context.backOffMs,
         openFeed: (at, readable) => this.openFeed(tp, at, { creditBytes, readable }),

@@ -10,7 +10,15 @@ import type { RunConfig } from './batch-handler-invoker.ts';
 import type { ConsumerContext } from './consumer-context.ts';
 import type { Consumption, PartitionStart } from './owned-partitions.ts';
 import type { FeedStart } from './partition-fetcher.ts';
+import type { SessionLease } from './session-lease.ts';
+import type { ShutdownDeadline } from './shutdown-deadline.ts';
 import type { SubscribedTopics, TopicsChange } from './subscribed-topics.ts';
+
+/**
+ * The member id of an earlier run that could not leave the group, by protocol. The next run joins
+ * with it. With a new id, it would have to wait until the session of the old one expired.
+ */
+export type MemberIds = Partial<Record<'classic' | 'consumer', string | undefined>>;
 
 /**
  * The functions that the consumer provides to its `Ownership`, the object that decides which
@@ -18,6 +26,9 @@ import type { SubscribedTopics, TopicsChange } from './subscribed-topics.ts';
  */
 export interface OwnershipHost {
   readonly topics: SubscribedTopics;
+  readonly lease: SessionLease;
+  readonly deadline: ShutdownDeadline;
+  readonly memberIds: MemberIds;
   /** The partitions passed to `assign`, or undefined if `assign` was not called. */
   readonly assigned: readonly PartitionStart[] | undefined;
   /** Removes and returns the pending seek of a partition. */

@@ -44,7 +44,10 @@ export interface WorkerOptions extends RetryRules {
   readonly positions: Positions;
   readonly clock: Clock;
   readonly toBytes: (bytes: Uint8Array) => Bytes;
+  /** True while no handler may start. */
   readonly isPaused: () => boolean;
+  /** True while the member's session may have expired. */
+  readonly isExpired: () => boolean;
   /**
    * Creates the feed (the subscription that supplies the partition's records). The new feed is not
    * attached to a connection yet.
@@ -105,12 +108,12 @@ export class PartitionWorker implements Worker {
 
   /** Whether the batch that the handler is processing is no longer wanted. */
   get isStale(): boolean {
-    return this.isStopped || this.seekTo !== undefined;
+    return this.isRevoked || this.seekTo !== undefined;
   }
 
-  /** True if the partition has been or is being revoked. */
+  /** True if the partition is being revoked, or may already belong to another member. */
   get isRevoked(): boolean {
-    return this.isStopped;
+    return this.isStopped || this.options.isExpired();
   }
 
   /**
@@ -177,7 +180,7 @@ export class PartitionWorker implements Worker {
     this.options.positions.begin(this.tp, from);
     try {
       if (batch.isCompressed) await batch.decompress();
-      if (!this.isStopped && this.seekTo === undefined) await this.handle(batch, this);
+      if (!this.isStale) await this.handle(batch, this);
       this.failures = 0;
       if (this.position === from && !this.isStale && !this.options.isPaused()) {
         this.pause(STALL_MS);
@@ -197,7 +200,8 @@ export class PartitionWorker implements Worker {
 
   private handlerFailed(error: unknown): void {
     // Do not retry if the partition was revoked. Its new owner starts at the committed offset.
-    if (this.isStopped) return;
+    // If only the lease has expired, the records are delivered again once it is renewed.
+    if (this.isRevoked) return;
     this.failures = this.position > this.failedAt ? 1 : this.failures + 1;
     this.failedAt = this.position;
     const next = retryAfter(error, this.failures, this.options);

@@ -31,6 +31,8 @@ export class PausedPartitions {
 
   resume(what: TopicAndPartitions): void {
     this.set(what, false);
+    const { isAllPaused, exceptions } = this.topics.get(what.topic)!;
+    if (!isAllPaused && exceptions.size === 0) this.topics.delete(what.topic);
   }
 
   /**

@@ -43,7 +43,10 @@ interface Entry {
    * transaction's offset.
    */
   transaction: object | undefined;
-  /** The offset that a transaction has committed. The consumer commits nothing below it. */
+  /**
+   * The offset that a transaction or the application has committed. Automatic commits never go
+   * below it.
+   */
   floor: number;
   /**
    * True from a seek until the new position is committed. While it is true, commits are allowed to
@@ -174,6 +177,20 @@ export class Positions {
       entry.noted = entry.noting;
       if (!committed.onlyForward) entry.didSeek = false;
     }
+  }
+
+  /**
+   * Records a commit by the application. It may be ahead of the processed offset, for example in the
+   * middle of a batch. The next automatic commit must not move the group's offset back.
+   */
+  committedExplicitly(offsets: readonly OffsetToCommit[]): void {
+    for (const { offset, ...tp } of offsets) {
+      const entry = this.entries.get(tp);
+      if (entry === undefined) continue;
+      const isAhead = offset > (entry.resolved ?? -1) && !entry.didSeek;
+      entry.floor = isAhead ? offset : Math.min(entry.floor, offset);
+    }
+    this.committed(offsets);
   }
 
   /**

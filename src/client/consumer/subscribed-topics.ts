@@ -9,6 +9,8 @@ interface Topic {
   readonly fromBeginning: boolean;
   /** True if the topic was subscribed to by name, not by pattern. */
   readonly isNamed?: boolean;
+  /** True if only a pattern selects the topic. It is forgotten once it has been deleted. */
+  readonly isMatched?: boolean;
   partitions: readonly number[];
 }
 
@@ -48,6 +50,10 @@ export class SubscribedTopics {
     return [...this.topics].flatMap(([topic, { partitions }]) =>
       partitions.map((partition) => ({ topic, partition })),
     );
+  }
+
+  has(topic: string): boolean {
+    return this.topics.has(topic);
   }
 
   /** Where reading begins without a committed offset. */
@@ -104,10 +110,9 @@ export class SubscribedTopics {
    * subscribed topic. Returns what has changed.
    */
   async refresh(): Promise<TopicsChange> {
-    const before = this.topics.size;
-    await this.matchPatterns();
-    let change: TopicsChange = this.topics.size === before ? 'none' : 'topics';
+    let change = await this.matchPatterns();
     for (const [name, topic] of this.topics) {
+      if (topic.isMatched) continue;
       const partitions = await this.partitionsOf(name);
       if (partitions.length === topic.partitions.length) continue;
       topic.partitions = partitions;
@@ -123,16 +128,35 @@ export class SubscribedTopics {
     });
   }
 
-  private async matchPatterns(): Promise<void> {
-    if (this.patterns.length === 0) return;
-    for (const { name, partitions } of await this.context.cluster.topics.listAll()) {
-      if (this.topics.has(name) || isOwnTopic(name) || this.reserved.includes(name)) continue;
-      const match = this.patterns.find(({ pattern }) => pattern.test(name));
-      if (match === undefined) continue;
-      const { fromBeginning } = match;
-      const numbers = partitions.map(({ partition }) => partition).sort((a, b) => a - b);
-      this.topics.set(name, { fromBeginning, partitions: numbers });
+  /** Updates the topics that match a pattern, and their partitions. */
+  private async matchPatterns(): Promise<TopicsChange> {
+    if (this.patterns.length === 0) return 'none';
+    const { topics: cache } = this.context.cluster;
+    const listed = await cache.listAll();
+    const existing = new Set(listed.map(({ name }) => name));
+    const unlisted = this.names.filter(
+      (name) => this.topics.get(name)!.isMatched && !existing.has(name),
+    );
+    let change: TopicsChange = 'none';
+    // The list alone is no proof, because a broker that has no metadata yet lists nothing.
+    for (const name of await cache.findDeleted(unlisted)) {
+      if (this.topics.delete(name)) change = 'topics';
     }
+    for (const { name, partitions } of listed) {
+      const known = this.topics.get(name);
+      if ((known && !known.isMatched) || isOwnTopic(name) || this.reserved.includes(name)) continue;
+      const match = known ?? this.patterns.find(({ pattern }) => pattern.test(name));
+      if (match === undefined) continue;
+      // The assignors read the cache.
+      if (cache.peek(name)?.length !== partitions.length) cache.forget(name);
+      if (known?.partitions.length === partitions.length) continue;
+      const numbers = partitions.map(({ partition }) => partition).sort((a, b) => a - b);
+      const { fromBeginning } = match;
+      this.topics.set(name, { fromBeginning, isMatched: true, partitions: numbers });
+      if (known === undefined) change = 'topics';
+      else if (change === 'none') change = 'partitions';
+    }
+    return change;
   }
 
   /**

@@ -398,6 +398,11 @@ export interface StreamOptions
 export interface StreamBatch extends Batch {
   /** Commits up to the end of this batch. Without a group it does nothing. */
   commit(): Promise<void>;
+  /**
+   * True if the loop should skip the rest of this batch, because its partition may belong to
+   * another member or a seek is pending. The batch then does not count as processed.
+   */
+  isStale(): boolean;
 }
 
 export interface Consumer {

@@ -62,10 +62,11 @@ export class IncrementalOwnership extends GroupOwnership<Session> {
     super(options);
     const { context, host } = options;
     this.useClassic = useClassic;
-    this.memberId = uuidToText(context.platform.random.bytes(16));
+    this.memberId = host.memberIds.consumer ?? uuidToText(context.platform.random.bytes(16));
     const membership = {
       ...membershipOptions(options),
       memberId: this.memberId,
+      lease: host.lease,
       topics: () => host.topics.names,
     };
     this.member = new IncrementalMember(context, membership, (effect) => this.execute(effect));

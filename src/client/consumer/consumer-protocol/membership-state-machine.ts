@@ -23,7 +23,7 @@ import { type KafkaJSError, KafkaJSNumberOfRetriesExceeded } from '../../errors.
 import { typeOf } from '../kafka-error-name.ts';
 import type { MembershipOptions } from '../classic-membership-state-machine.ts';
 
-export interface IncrementalOptions extends Omit<MembershipOptions, 'protocols'> {
+export interface IncrementalOptions extends Omit<MembershipOptions, 'protocols' | 'memberId'> {
   readonly memberId: string;
   readonly topics: () => readonly string[];
 }
@@ -206,7 +206,9 @@ export class IncrementalMembership {
     const { memberEpoch, assignment, heartbeatIntervalMs } = response;
     this.isRequesting = false;
     this.retries = 0;
-    this.intervalMs = Math.max(Math.min(this.options.heartbeatIntervalMs, heartbeatIntervalMs), 1);
+    // The session lease counts from the start of a long poll, and must outlast the next one.
+    const { heartbeatIntervalMs: wantedMs, sessionTimeoutMs } = this.options;
+    this.intervalMs = Math.max(Math.min(wantedMs, heartbeatIntervalMs, sessionTimeoutMs / 3), 1);
     if (memberEpoch !== this.epoch || assignment !== undefined) this.dueMs = nowMs;
     this.epoch = memberEpoch;
     this.isPending = response.isPending === true;
@@ -253,8 +255,8 @@ export class IncrementalMembership {
     if (this.state === 'joining') return this.joinRejected(error, nowMs);
     if (FENCED.has(name)) return this.drop();
     if (!error.retriable) return this.fail(error);
-    // The coordinator is down or unreachable. The member keeps consuming, because at worst a later
-    // commit is rejected, which does no harm.
+    // The coordinator is down or unreachable. The member keeps its partitions, and consumes them
+    // until its `SessionLease` expires.
     this.retries += 1;
     const pauseMs = Math.min(this.options.backOffMs(Math.min(this.retries, 10)), RETRY_MS);
     this.dueMs = nowMs + Math.min(pauseMs, this.intervalMs);

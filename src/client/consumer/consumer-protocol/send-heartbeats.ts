@@ -9,6 +9,8 @@ import { type Deferred, deferred } from '../../deferred.ts';
 import { KafkaJSError, KafkaJSNonRetriableError } from '../../errors.ts';
 import type { FlotillaConnection } from '../../connection/open-connection.ts';
 import { asKafkaJSError, type ConsumerContext } from '../consumer-context.ts';
+import type { LeaveRequest } from '../group-membership-base-class.ts';
+import type { SessionLease } from '../session-lease.ts';
 import {
   IncrementalMembership,
   type IncrementalOptions,
@@ -19,6 +21,9 @@ import {
 export type OwnerEffect = Exclude<MemberEffect, { kind: 'heartbeat' | 'leave' }>;
 
 export class IncrementalMember {
+  readonly protocol = 'consumer';
+  readonly memberId: string;
+  private readonly lease: SessionLease;
   private readonly context: ConsumerContext;
   private readonly membership: IncrementalMembership;
   private readonly notify: (effect: OwnerEffect) => void;
@@ -28,10 +33,12 @@ export class IncrementalMember {
 
   constructor(
     context: ConsumerContext,
-    options: IncrementalOptions,
+    options: IncrementalOptions & { readonly lease: SessionLease },
     notify: (effect: OwnerEffect) => void,
   ) {
     this.context = context;
+    this.memberId = options.memberId;
+    this.lease = options.lease;
     this.membership = new IncrementalMembership(options);
     this.notify = notify;
   }
@@ -76,33 +83,29 @@ export class IncrementalMember {
     this.timer = clock.setTimer(delayMs, () => this.step({ kind: 'tick' }));
   }
 
-  /**
-   * Leaves the group. The leave request is sent only once, and a failure is only logged. If the
-   * request fails, the coordinator removes the member after the session timeout.
-   */
-  async leave(): Promise<void> {
-    const { cluster, logger, platform } = this.context;
-    const [leaveEffect] = this.membership.step({ kind: 'leave' }, platform.clock.monotonic());
+  leave(): LeaveRequest | undefined {
+    const { clock } = this.context.platform;
+    const [effect] = this.membership.step({ kind: 'leave' }, clock.monotonic());
     this.timer?.cancel();
     this.unlisten?.();
-    const connection = cluster.currentConnection();
-    if (leaveEffect?.kind !== 'leave' || connection === undefined) return;
-    await this.send(connection, leaveEffect.body).catch((error: unknown) =>
-      logger.debug('Could not leave the group', { error: String(error) }),
-    );
+    if (effect?.kind !== 'leave') return undefined;
+    return (connection) => this.send(connection, effect.body);
   }
 
   private async beat(request: number, body: ConsumerHeartbeatRequest): Promise<void> {
-    const { cluster, emitter } = this.context;
+    const { cluster, emitter, platform } = this.context;
     const requested = this.nextResponse;
     let input: MemberInput;
+    let renew: (() => void) | undefined;
     try {
       const connection = await cluster.connection();
       // Drop the heartbeat if it became outdated during the wait for a connection. For example, the
       // consumer might have left the group in the meantime. A heartbeat that joins the group would
       // then add a member that no longer exists.
       if (!this.membership.isAwaited(request)) throw new KafkaJSError('It is outdated.');
+      const sentMs = platform.clock.monotonic();
       const response = await this.send(connection, body);
+      renew = () => this.lease.renew(sentMs, connection);
       const { memberId, memberEpoch: groupGenerationId } = response;
       emitter.emit('consumer.heartbeat', { groupId: body.groupId, memberId, groupGenerationId });
       input = { kind: 'answered', request, response };
@@ -111,7 +114,10 @@ export class IncrementalMember {
       const error = known instanceof KafkaJSError ? known : new KafkaJSNonRetriableError(known);
       input = { kind: 'refused', request, error };
     }
+    const isAwaited = this.membership.isAwaited(request);
     this.step(input);
+    // Renew after the step, so that partitions that this response revokes do not resume.
+    if (isAwaited) renew?.();
     if (requested === this.nextResponse) this.nextResponse = undefined;
     requested?.resolve();
   }

@@ -27,6 +27,7 @@ it('a failed record is still retried after a log truncation removes only the rec
       progressed: nothing,
       failed: nothing,
       toBytes: (bytes) => Buffer.from(bytes),
+      isExpired: () => false,
       isPaused: () => false,
       retriesMax: 5,
       backOffMs: () => 1000,
