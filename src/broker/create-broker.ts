@@ -316,6 +316,7 @@ export class BrokerNode {
       this.scheduleHousekeeping();
       this.limits.check();
       this.producerEviction.run();
+      this.groups.pruneLagHistory();
       if (!this.registration.isCaughtUp) return;
       const isAssigned = (key: PartitionKey): boolean => this.wanted.all.has(key);
       this.groups.runtime.releaseMoved(isAssigned);

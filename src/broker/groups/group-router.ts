@@ -80,6 +80,10 @@ export class GroupRouter {
     host.onPeerChange(() => this.calls.peersChanged());
   }
 
+  pruneLagHistory(): void {
+    this.modules.lagHistory.prune();
+  }
+
   /**
    * Notifies the group coordinators of deleted topics and changed partition counts. Call this after
    * each metadata change and before the next one. That way, the deletion of a topic is noticed even

@@ -32,7 +32,10 @@ export interface HandlerModules {
   /** Resolves when this broker's metadata has everything that was committed before the call. */
   readonly metadataCaughtUp: () => Promise<void>;
   readonly logStarts: Pick<LogStarts, 'clampToLogStart'>;
-  readonly lagHistory: Pick<LagHistory, 'committed' | 'list' | 'listForTopic' | 'describe'>;
+  readonly lagHistory: Pick<
+    LagHistory,
+    'committed' | 'list' | 'listForTopic' | 'describe' | 'prune'
+  >;
   readonly admit: Admit;
 }
 

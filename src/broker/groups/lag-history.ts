@@ -16,6 +16,7 @@ import {
 } from './partitions-without-committed-offset.ts';
 
 interface GroupHistory {
+  readonly shard: GroupShard;
   readonly measuredAtMs: number;
   /**
    * True if the group has committed offsets since its lag was last measured, so that measurement
@@ -111,6 +112,15 @@ export class LagHistory {
       activeCoordinator,
       endOf: (tp, end) => this.logs.known(tp, end),
     });
+  }
+
+  /** Forgets the groups that have expired, were deleted, or have another coordinator now. */
+  prune(): void {
+    for (const [groupId, { shard }] of this.histories) {
+      const { image, activeCoordinator } = shard;
+      const exists = image.has(groupId) || image.shares.has(groupId);
+      if (activeCoordinator === undefined || !exists) this.forget(groupId);
+    }
   }
 
   describe(
@@ -253,6 +263,7 @@ export class LagHistory {
     const isNewTotal = isTotalKnown && atMs - appendedMs >= INTERVAL_MS;
     const total = withSample(before?.total, { atMs, lag: sum, isNew: isNewTotal });
     this.histories.set(groupId, {
+      shard,
       measuredAtMs: atMs,
       isOutdated: false,
       total,
@@ -260,9 +271,13 @@ export class LagHistory {
       totalAppendedAtMs: isNewTotal ? atMs : appendedMs,
       appendedAtMs: isNew ? atMs : before.appendedAtMs,
     });
-    if (this.histories.size > GROUPS_MAX)
-      this.histories.delete(this.histories.keys().next().value!);
+    if (this.histories.size > GROUPS_MAX) this.forget(this.histories.keys().next().value!);
     return details.size;
+  }
+
+  private forget(groupId: string): void {
+    this.histories.delete(groupId);
+    this.forgetDetails(groupId);
   }
 
   private keepDetails(groupId: string, details: ByPartition): void {

@@ -195,7 +195,9 @@ export class Journal implements JournalLink {
     const key = keyOf(identity);
     const member = this.members.get(key);
     await member?.forget();
-    if (member?.isIn(this.files.oldest) === false) this.members.delete(key);
+    // The truncation record is durable, so whatever the journal's files have of it is obsolete.
+    const isUnused = member?.isAttached === false && member.entries.length === 0;
+    if (isUnused && this.members.get(key) === member) this.members.delete(key);
   }
 
   /**

@@ -33,7 +33,6 @@ class World {
     { lag: (_tp, from, end) => Math.max(0, end - from) },
     () => 0,
   );
-  readonly shard = { image: this.image } as GroupShard;
   readonly activeCoordinator = {
     nowMs: () => this.nowMs,
     assignedTo: (groupId: string) =>
@@ -43,6 +42,7 @@ class World {
         partition: at + 1,
       })),
   } as unknown as ActiveGroupCoordinator;
+  readonly shard = { image: this.image, activeCoordinator: this.activeCoordinator } as GroupShard;
 
   commit(groupId: string, offset: number): void {
     const value = encodeOffsetValue({ offset, metadata: '', committedAtMs: this.nowMs });
@@ -174,4 +174,17 @@ it('lists the groups that read a topic, with their lag on that topic', () => {
   world.assigned = 1;
   expect(listForTopic('t')).toMatchObject({ unknown: { partitions: 1, lag: 30 } });
   expect(listForTopic('nobody')).toEqual({});
+});
+
+it('forgets the samples of a group that has expired, and keeps those of other groups', () => {
+  const world = new World();
+  for (const groupId of ['expired', 'live']) world.commit(groupId, 4);
+  world.image.replay(encodeOffsetKey({ groupId: 'expired', topic: 't', partition: 0 }), null);
+  world.history.prune();
+  world.nowMs += STEP_MS;
+  const samplesOf = (groupId: string): number => {
+    world.commit(groupId, 5);
+    return world.history.describe(groupId, world.shard, world.activeCoordinator)[0]!.samples.length;
+  };
+  expect([samplesOf('expired'), samplesOf('live')]).toEqual([1, 2]);
 });
