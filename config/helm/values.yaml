@@ -23,6 +23,7 @@ storage:
   # Empty means the default storage class.
   className: ''
 
+# docs/operate/sizing.md says which load this memory is for. If you add limits.memory, Node's heap gets half of it.
 resources:
   requests:
     cpu: 500m

@@ -3,6 +3,7 @@
  * figures per item. The tests in the parent directory are smaller versions of the same checks.
  * Exits with code 1 if a claim does not hold.
  */
+import { showAging, showHeapCosts } from './aging.ts';
 import { showBigMove } from './big-move.ts';
 import { showConsole } from './console.ts';
 import { showDeploys } from './deploys.ts';
@@ -46,6 +47,8 @@ const ITEMS: Readonly<Record<string, Item>> = {
   'power-cut': showPowerCuts,
   start: showStart,
   memory: showMemory,
+  aging: showAging,
+  'heap-costs': showHeapCosts,
   'idle-connections': showIdleConnections,
   'idle-consumers': showIdleConsumers,
   console: showConsole,

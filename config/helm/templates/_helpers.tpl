@@ -137,5 +137,9 @@ export FLOTILLA_CONFIG_ADVERTISED_LISTENERS="EXTERNAL://$host:$kafka_port"
 export FLOTILLA_CONFIG_ADVERTISED_HTTP_LISTENERS="EXTERNAL://$host:$http_port"
 {{- end }}
 {{- end }}
+{{- if dig "limits" "memory" "" (.Values.resources | default dict) }}
+# The other half is for record buffers, which are outside the heap.
+export NODE_OPTIONS="--max-old-space-size=$((MEMORY_LIMIT_MIB / 2)) ${NODE_OPTIONS:-}"
+{{- end }}
 exec flotilla broker start --config /etc/flotilla/broker.yaml
 {{- end }}

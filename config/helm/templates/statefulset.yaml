@@ -52,6 +52,10 @@ spec:
             # The broker creates this subdirectory for its own user only. The root of a volume is often world-readable.
             - name: FLOTILLA_CONFIG_DATA_DIR
               value: /var/lib/flotilla/data
+            {{- if dig "limits" "memory" "" (.Values.resources | default dict) }}
+            - name: MEMORY_LIMIT_MIB
+              valueFrom: { resourceFieldRef: { resource: limits.memory, divisor: 1Mi } }
+            {{- end }}
             {{- with .Values.clusterId }}
             - name: FLOTILLA_CLUSTER_ID
               value: {{ . | quote }}
