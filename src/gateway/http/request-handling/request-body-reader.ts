@@ -61,7 +61,8 @@ export class RequestBodies {
     // A small body usually arrives together with the headers, and needs no timer or listeners.
     if (declaredBytes > 0 && request.readableLength === declaredBytes && !budget.isExhausted) {
       budget.take(declaredBytes);
-      return request.read() as Buffer;
+      // Without a size, Node 26 returns only the first buffered chunk.
+      return request.read(declaredBytes) as Buffer;
     }
     return new Promise((resolve, reject) => {
       const merged: Buffer[] = [];
