@@ -8,7 +8,7 @@ function terminal(isTTY: boolean, typed?: string) {
   const input = Object.assign(new PassThrough(), { isTTY });
   const output = Object.assign(new PassThrough(), { isTTY });
   if (typed !== undefined) input.end(typed);
-  const asked = (): string => String(output.read() ?? '');
+  const asked = (): string => String(output.read(output.readableLength) ?? '');
   const ask = (options: ConfirmOptions = {}) => confirm('Delete it?', options, { input, output });
   return { ask, asked };
 }

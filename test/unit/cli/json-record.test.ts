@@ -102,7 +102,8 @@ describe('a handwritten JSON input line', () => {
 
   it('with a deeply nested value is rejected', () => {
     const line = `{"value":${'['.repeat(99_999)}${']'.repeat(99_999)}}`;
-    expect(() => parse(line)).toThrow('its "value" is nested too deeply');
+    // Newer versions of Node can print the value, because their JSON.stringify is not recursive.
+    expect(() => parse(line)).toThrow(/its "value" (?:is nested too deeply|cannot be \[\[)/);
   });
 
   it('in Latin-1 is rejected, because its text would be corrupted', () => {

@@ -10,7 +10,7 @@ import { newPassword } from '../../../src/cli/read-new-password.ts';
 function terminal(isTTY: boolean, ...typed: readonly string[]) {
   const input = Object.assign(new PassThrough(), { isTTY });
   const output = Object.assign(new PassThrough(), { isTTY });
-  const shown = (): string => String(output.read() ?? '');
+  const shown = (): string => String(output.read(output.readableLength) ?? '');
   const answers = [...typed];
   // On a terminal, type each line only after its prompt has appeared, as a user would.
   if (isTTY) {

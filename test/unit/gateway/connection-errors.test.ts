@@ -143,7 +143,7 @@ describe('the HTTP listener closes the connection and keeps serving', () => {
       'the checks of an upgrade throw',
       upgrade(SUBPROTOCOL).replace('\r\n\r\n', '\r\nOrigin: https://example.org\r\n\r\n'),
       {
-        allowedOrigins: new Proxy([], {
+        allowedOrigins: new Proxy<string[]>([], {
           get: vi.fn<typeof Reflect.get>(Reflect.get).mockImplementationOnce(throwBug),
         }),
       },
