@@ -9,6 +9,7 @@ import { CliError } from '../src/cli/cli-error.ts';
 import { interruption } from '../src/cli/shutdown-signals.ts';
 import { renderError } from '../src/cli/output/render-error.ts';
 import { ROOT } from '../test/support/built-command.ts';
+import { addAvailabilityCommand } from './availability/command.ts';
 import { installPeers, kafkaVersion, missingKafka } from './peers/install.ts';
 import { assertPublishableSetup, publish, ROUNDS_MIN } from './published/publish.ts';
 import { renderMarkdown } from './published/table.ts';
@@ -67,7 +68,9 @@ const command = new Command('npm run bench --')
   )
   .configureOutput({ outputError: () => undefined })
   .exitOverride()
+  .enablePositionalOptions()
   .action(act);
+addAvailabilityCommand(command);
 
 try {
   await command.parseAsync();

@@ -12,7 +12,6 @@ import { renderChart } from './chart.ts';
 import { DISTURBANCE_PERCENT_MAX, isDisturbed, renderMarkdown } from './table.ts';
 
 const CHART = join('docs', 'benchmarks.svg');
-const MARKERS = ['<!-- bench -->', '<!-- end of bench -->'] as const;
 export const ROUNDS_MIN = 5;
 /**
  * The largest fraction of measurements that may be affected by background CPU load. The published
@@ -49,7 +48,11 @@ export function assertPublishableSetup({ settings, machine }: Results): void {
   if ((settings.build ?? settings.against ?? settings.profileDirectory) !== undefined) {
     refuse('the run uses another build or the profiler', 'omit --build, --against and --cpu-prof.');
   }
-  if (!/^[0-9a-f]+$/.test(machine.commit ?? '')) {
+  assertOneCommit(machine);
+}
+
+export function assertOneCommit({ commit }: Results['machine']): void {
+  if (!/^[0-9a-f]+$/.test(commit ?? '')) {
     refuse('the sources are not exactly one commit', 'commit your changes first.');
   }
 }
@@ -72,12 +75,12 @@ function assertPublishableOutcome(results: Results): void {
   }
 }
 
-function refuse(reason: string, hint: string): never {
+export function refuse(reason: string, hint: string): never {
   throw new CliError(`Cannot publish: ${reason}.`, hint);
 }
 
-function replaceBetweenMarkers(page: string, markdown: string): string {
-  const [open, close] = MARKERS;
+export function replaceBetweenMarkers(page: string, markdown: string, name = 'bench'): string {
+  const [open, close] = [`<!-- ${name} -->`, `<!-- end of ${name} -->`];
   const [from, to] = [page.indexOf(open), page.indexOf(close)];
   if (from < 0 || to < from) refuse(`a page lacks ${open} or ${close}`, 'restore it with git.');
   return `${page.slice(0, from + open.length)}\n\n${markdown}\n\n${page.slice(to)}`;

@@ -20,6 +20,11 @@ const JVM_OPTIONS = ['-Xms2G', '-Xmx2G', '-XX:+UseParallelGC'];
  */
 const TIMEOUT_MS = 180_000;
 
+/** The command that runs one of the classes that `JavaClient.start` compiled into `directory`. */
+export function javaCommand(directory: string, jvmOptions: readonly string[]): string[] {
+  return ['java', ...jvmOptions, '-cp', `${join(directory, 'classes')}:${kafkaClassPath()}`];
+}
+
 export class JavaClient implements Disposable {
   private readonly child: ChildProcessWithoutNullStreams;
   private readonly lines: AsyncIterator<string, undefined>;
@@ -43,7 +48,7 @@ export class JavaClient implements Disposable {
       .map((name) => SOURCES + name);
     const classPath = ['-cp', `${classes}:${kafkaClassPath()}`];
     await promisify(execFile)('javac', ['-proc:none', '-d', classes, ...classPath, ...sources]);
-    const [program, ...args] = [...wrapper, 'java', ...JVM_OPTIONS, ...classPath, 'BenchClient'];
+    const [program, ...args] = [...wrapper, ...javaCommand(directory, JVM_OPTIONS), 'BenchClient'];
     return new JavaClient(spawn(program, args));
   }
 

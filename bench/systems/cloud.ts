@@ -5,12 +5,13 @@
  */
 import { execFile, spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { CliError } from '../../src/cli/cli-error.ts';
 import { CLOUD } from '../run/rows.ts';
+import { SlowDisk } from './slow-disk.ts';
 
 const run = promisify(execFile);
 const SOURCES = fileURLToPath(new URL('../peers/cloud/', import.meta.url));
@@ -45,20 +46,17 @@ export function missingForCloud(): string | undefined {
 export class Cloud implements Disposable {
   readonly wrapper: readonly string[];
   private readonly link: ChildProcess;
-  private readonly controlPath: string;
+  private readonly disk: SlowDisk;
 
-  private constructor(link: ChildProcess, library: string, controlPath: string) {
+  private constructor(link: ChildProcess, disk: SlowDisk) {
     this.link = link;
-    this.controlPath = controlPath;
-    const environment = [`LD_PRELOAD=${library}`, `SLOW_SYNC_CONTROL=${controlPath}`];
-    this.wrapper = ['nsenter', `--net=/proc/${link.pid}/ns/net`, 'env', ...environment];
-    writeFileSync(controlPath, new Uint32Array(2));
+    this.disk = disk;
+    this.wrapper = ['nsenter', `--net=/proc/${link.pid}/ns/net`, ...disk.wrapper];
   }
 
   static async start(directory: string): Promise<Cloud> {
-    const library = join(directory, 'slow-sync.so');
+    const disk = new SlowDisk(directory, 'cloud');
     const program = join(directory, 'delay-link');
-    await run('gcc', ['-O2', '-shared', '-fPIC', '-o', library, `${SOURCES}slow-sync.c`, '-ldl']);
     await run('gcc', ['-O2', '-o', program, `${SOURCES}delay-link.c`]);
     const oneWayMicros = String((CLOUD.roundTripMs * 1000) / 2);
     const link = spawn(program, [oneWayMicros], { stdio: ['pipe', 'pipe', 'inherit'] });
@@ -69,37 +67,29 @@ export class Cloud implements Disposable {
       once(link, 'exit').then(() => false),
     ]);
     if (!isReady) throw new CliError('The network namespace for the cloud rows was not created.');
-    const cloud = new Cloud(link, library, join(directory, 'slow-sync.control'));
+    const cloud = new Cloud(link, disk);
     await cloud.shell(NETWORK_SETUP);
     return cloud;
   }
 
   async withDelays<T>(work: () => Promise<T>): Promise<T> {
     await this.shell(`ip rule add ${DELAY_RULE}`);
-    this.setSyncMicros(CLOUD.syncMs * 1000);
+    this.disk.setSyncMs(CLOUD.syncMs);
     try {
       return await work();
     } finally {
-      this.setSyncMicros(0);
+      this.disk.setSyncMs(0);
       await this.shell(`ip rule del ${DELAY_RULE}`);
     }
   }
 
   /** The number of syncs that have been delayed so far. */
   delayedSyncs(): number {
-    return new Uint32Array(new Uint8Array(readFileSync(this.controlPath)).buffer)[1]!;
+    return this.disk.delayedSyncs();
   }
 
   [Symbol.dispose](): void {
     this.link.kill('SIGKILL');
-  }
-
-  /**
-   * Sets the delay that is added to each disk sync. The brokers read the delay from a memory-mapped
-   * file, so the file must be overwritten without being truncated.
-   */
-  private setSyncMicros(micros: number): void {
-    writeFileSync(this.controlPath, Uint32Array.of(micros), { flag: 'r+' });
   }
 
   private async shell(script: string): Promise<void> {

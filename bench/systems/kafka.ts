@@ -12,9 +12,6 @@ import { ServerProcess } from './server-process.ts';
 const NODE_IDS = [1, 2, 3];
 const CLUSTER_ID = 'Zmxvd2VyLWJlbmNoLWthZg';
 const JVM_OPTIONS = [
-  // A 2 GB heap, which is twice the default in kafka-server-start.sh.
-  '-Xms2G',
-  '-Xmx2G',
   // The options of kafka-run-class.sh.
   '-server',
   '-XX:+UseG1GC',
@@ -27,10 +24,12 @@ const JVM_OPTIONS = [
   // only running threads.
   '-XX:-UseDynamicNumberOfCompilerThreads',
 ];
-const BROKER_CONFIG = {
+const ROLES_CONFIG = {
   'process.roles': 'broker,controller',
   'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT',
   'controller.listener.names': 'CONTROLLER',
+};
+const TUNED_CONFIG = {
   'min.insync.replicas': 2,
   // Let the kernel size the socket buffers, as Flotilla does. Kafka's default sizes would limit its
   // throughput on a slow network.
@@ -42,8 +41,17 @@ const BROKER_CONFIG = {
   'log.initial.task.delay.ms': 100,
 };
 
-/** The brokers may not be ready yet when this resolves. */
-export async function startKafka({ directory, wrapper }: ClusterOptions): Promise<Cluster> {
+export interface KafkaNode {
+  readonly listener: string;
+  readonly data: string;
+  start(wrapper: readonly string[]): ServerProcess;
+}
+
+/** Formats the data directories. `heap` is 1G in kafka-server-start.sh. */
+export async function formatKafka(
+  directory: string,
+  { config, heap }: { readonly config: Record<string, number>; readonly heap: string },
+): Promise<KafkaNode[]> {
   const ports = await freePorts(2 * NODE_IDS.length);
   const addresses = ports.map((port) => `${HOST}:${port}`);
   const nodes = NODE_IDS.map((id, i) => ({
@@ -57,7 +65,8 @@ export async function startKafka({ directory, wrapper }: ClusterOptions): Promis
   await Promise.all(
     nodes.map(({ id, listener, controller, data, configPath }) =>
       format(configPath, {
-        ...BROKER_CONFIG,
+        ...ROLES_CONFIG,
+        ...config,
         'node.id': id,
         'controller.quorum.voters': voters,
         listeners: `PLAINTEXT://${listener},CONTROLLER://${controller}`,
@@ -65,11 +74,21 @@ export async function startKafka({ directory, wrapper }: ClusterOptions): Promis
       }),
     ),
   );
-  const java = [...wrapper, 'java', ...JVM_OPTIONS, '-cp', kafkaClassPath(), 'kafka.Kafka'];
-  const brokers = nodes.map(
-    ({ id, data, configPath }) =>
-      new ServerProcess(`Kafka broker ${id}`, [...java, configPath], `${data}.log`),
-  );
+  const java = ['java', `-Xms${heap}`, `-Xmx${heap}`, ...JVM_OPTIONS, '-cp', kafkaClassPath()];
+  return nodes.map(({ id, listener, data, configPath }) => ({
+    listener,
+    data,
+    start(wrapper) {
+      const command = [...wrapper, ...java, 'kafka.Kafka', configPath];
+      return new ServerProcess(`Kafka broker ${id}`, command, `${data}.log`);
+    },
+  }));
+}
+
+/** The brokers may not be ready yet when this resolves. */
+export async function startKafka({ directory, wrapper }: ClusterOptions): Promise<Cluster> {
+  const nodes = await formatKafka(directory, { config: TUNED_CONFIG, heap: '2G' });
+  const brokers = nodes.map((node) => node.start(wrapper));
   const pids = (): number[] => brokers.flatMap((broker) => broker.pids());
   return {
     servers: nodes.map(({ listener }) => listener).join(','),

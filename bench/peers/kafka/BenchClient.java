@@ -34,6 +34,10 @@ public final class BenchClient {
       case "consume" -> ConsumeLoad.run(command);
       case "latency" -> LatencyLoad.run(command);
       case "subscribers" -> SubscriberLoad.run(command);
+      case "paced" -> PacedLoad.run(command);
+      case "in-sync" -> Replicas.waitInSync(command);
+      case "balance" -> Replicas.balance(command);
+      case "dump" -> Topics.dump(command);
       case "ping" -> Ping.run();
       default -> throw new IllegalArgumentException("Unknown command: " + command.name);
     };

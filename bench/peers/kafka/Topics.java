@@ -1,3 +1,6 @@
+import java.io.PrintWriter;
+import java.net.URLDecoder;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -6,8 +9,10 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
 
 final class Topics {
   private static final short REPLICAS = 3;
@@ -43,6 +48,21 @@ final class Topics {
     return Map.of();
   }
 
+  /** Writes the topic's values to a file, one per line. The option `path` is URL-encoded. */
+  static Map<String, Double> dump(Command command) throws Exception {
+    var ends = endOffsets(command);
+    var strings = new StringDeserializer();
+    try (var consumer = new KafkaConsumer<>(command.clientConfig(), strings, strings);
+        var file = new PrintWriter(URLDecoder.decode(command.text("path"), "UTF-8"))) {
+      consumer.assign(ends.keySet());
+      consumer.seekToBeginning(ends.keySet());
+      while (ends.keySet().stream().anyMatch(p -> consumer.position(p) < ends.get(p))) {
+        for (var record : consumer.poll(Duration.ofSeconds(1))) file.println(record.value());
+      }
+    }
+    return Map.of();
+  }
+
   static Map<TopicPartition, Long> endOffsets(Command command) throws Exception {
     var request = new HashMap<TopicPartition, OffsetSpec>();
     for (int i = 0; i < command.number("partitions"); i++) {
@@ -53,7 +73,7 @@ final class Topics {
     return offsets;
   }
 
-  private static Admin admin(Command command) {
+  static Admin admin(Command command) {
     return ADMINS.computeIfAbsent(
         command.text("servers"), servers -> Admin.create(Map.of("bootstrap.servers", servers)));
   }
