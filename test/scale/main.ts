@@ -32,6 +32,7 @@ import { showRollingRestart } from './rolling-restart.ts';
 import { showScheduled } from './scheduled.ts';
 import { showSlowConsumers } from './slow-consumers.ts';
 import { showSlowSubscriber } from './slow-subscriber.ts';
+import { showSoak } from './soak/show.ts';
 import { showStart } from './start.ts';
 import { showUnauthenticated } from './unauthenticated.ts';
 import { showText } from './text.ts';
@@ -75,6 +76,7 @@ const ITEMS: Readonly<Record<string, Item>> = {
   'long-log': showLongLog,
   'large-table': showLargeTable,
   'many-subscribers': showManySubscribers,
+  soak: showSoak,
   pictures: showPictures,
 };
 /**

@@ -21,17 +21,18 @@ export async function produceText(
   return await client.produce({ topic, partition, acks: -1, records, timeoutMs: TIMEOUT_MS });
 }
 
-/** Reads all committed records. */
+/** Reads all committed records, starting with the batch at offset `from`. */
 export async function readText(
   client: FlotillaConnection,
   topic: string,
   partition = 0,
+  from = 0,
 ): Promise<string[]> {
   const at = { topic, partition };
   const { offset: end = 0 } = await client.listOffsets({ ...at, at: { kind: 'latest' } });
   const values: string[] = [];
   const decoder = new TextDecoder();
-  let offset = 0;
+  let offset = from;
   while (offset < end) {
     const range = { offset, bytesMin: 1, bytesMax: 1 << 20, waitMsMax: TIMEOUT_MS };
     const { batches } = await client.fetch({ ...at, ...range });
