@@ -37,8 +37,8 @@ interface Sending {
 /** Creates a producer that is connected to the leader. */
 async function sending(cluster: SimulatedCluster, isIdempotent: boolean): Promise<Sending> {
   const leader = await cluster.leaderOf('orders');
-  const first = cluster.urls[leader - 1]!;
-  const brokers = [first, ...cluster.urls.filter((url) => url !== first)];
+  // The client learns the other brokers' addresses from this one.
+  const brokers = [cluster.urls[leader - 1]!];
   const producer = cluster.kafka({ brokers }).producer({ idempotent: isIdempotent });
   await producer.connect();
   await producer.send({ topic: 'orders', messages: [{ value: 'before' }] });
