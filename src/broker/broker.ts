@@ -82,6 +82,7 @@ import {
   importBatches,
   type ImportRequest,
 } from './archive/append-restored-batches.ts';
+import { PartialBatches } from './archive/partial-batches.ts';
 
 export interface BrokerOptions {
   readonly self: NodeId;
@@ -132,6 +133,7 @@ export class Broker implements LocalBroker {
   private readonly modules: BrokerModules;
   private readonly proxies: LeaderProxies;
   private readonly places: PartitionPlacements;
+  private readonly parts: PartialBatches;
   private readonly answering: OperationContext;
 
   constructor(options: BrokerOptions, modules: BrokerModules) {
@@ -140,6 +142,7 @@ export class Broker implements LocalBroker {
     this.streamService = modules.streamService;
     const { self, leaderWaitMs } = options;
     this.places = new PartitionPlacements(modules);
+    this.parts = new PartialBatches(modules.clock);
     this.answering = this.operationContext();
     const { peers } = modules.host;
     this.proxies = new LeaderProxies({
@@ -303,7 +306,7 @@ export class Broker implements LocalBroker {
     const { metadata, clock, archive } = this.modules;
     const replica = this.own.replicaOf(request);
     archive()?.throttleImport(replica);
-    return importBatches(replica, request, { image: metadata.image, clock });
+    return importBatches(replica, request, { image: metadata.image, clock, parts: this.parts });
   }
 
   async fetch(request: api.FetchRequest): Promise<api.FetchResult> {

@@ -1,6 +1,7 @@
 // Goal: backup, restore and tiered reads follow their rules, also with a bucket that is wrong,
 // damaged or down. Method: simulated brokers with a bucket in memory.
 import { describe, expect, test } from 'vitest';
+import type { BrokerApi } from '../../src/api/broker-api.ts';
 import { listCatalogs } from '../../src/archive/metadata-and-offsets-backup-format.ts';
 import { encodeHead } from '../../src/archive/partition-manifest.ts';
 import { METADATA_PARTITION } from '../../src/broker/metadata/metadata-partition.ts';
@@ -446,6 +447,50 @@ describe('a restore from the archive in object storage', () => {
       await world.restore(request);
       const end = { topic: 'copy', partition: 1, at: { kind: 'latest' } } as const;
       expect((await world.use((broker) => broker.listOffsets(end))).offset).toBe(1);
+    }));
+
+  test.each([
+    ['6,500 small records', Array.from({ length: 6500 }, () => 100)],
+    ['batches that are larger than a request or a frame', [100, 2_000_000, 9_000_000, 100]],
+  ])('brings back %s', (_, sizes) => {
+    const archiveLimits = { objectBytes: 16 * 1024 * 1024, blockBytes: 1024 * 1024 };
+    return withArchive({ brokers: 3, archiveLimits }, async (world) => {
+      await world.create('orders', { 'max.message.bytes': '10000000' });
+      await Promise.all(sizes.map((bytes, n) => world.write('orders', null, `${n}`.padEnd(bytes))));
+      await world.caughtUp('orders');
+      await world.restore({ topic: 'orders', as: 'copy' });
+      const copy = await world.read('copy');
+      expect(copy).toHaveLength(sizes.length);
+      expect(JSON.stringify(copy) === JSON.stringify(await world.read('orders'))).toBe(true);
+    });
+  });
+
+  test('sends a large batch again if a part of it is repeated or reaches a new leader', () =>
+    withArchive({ brokers: 3 }, async (world) => {
+      await world.create('orders', { 'max.message.bytes': '10000000' });
+      await world.write('orders', null, 'large'.padEnd(3_500_000));
+      await world.caughtUp('orders');
+      const faults = ['repeat', 'transfer'];
+      const withFaults =
+        (broker: BrokerApi): BrokerApi['ask'] =>
+        async (operation, request) => {
+          const isMiddle =
+            Object(request).partPosition > 0 && Object(request).hasMoreParts === true;
+          const fault = isMiddle ? faults.shift() : undefined;
+          if (fault === 'repeat') await broker.ask(operation, request);
+          if (fault === 'transfer') {
+            const to = nodeId(((await leaderOf(broker, 'copy'))! % 3) + 1);
+            await broker.transferLeadership({ topic: 'copy', partition: 0 }, to);
+          }
+          return broker.ask(operation, request);
+        };
+      await world.restore({ topic: 'orders', as: 'copy' }, (call) =>
+        world.use((broker) =>
+          call(Object.assign(Object.create(broker), { ask: withFaults(broker) })),
+        ),
+      );
+      expect(faults).toEqual([]);
+      expect((await world.read('copy')).map(([, , value]) => value?.length)).toEqual([3_500_000]);
     }));
 
   test('imports only valid batches, and only into a topic that is being restored', () =>

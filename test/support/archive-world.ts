@@ -12,10 +12,12 @@ import {
   restore,
   type RestoreRequest,
 } from '../../src/cli/restore/restore-cluster-from-archive.ts';
+import { connect } from '../../src/client/connection/connect-from-nodejs.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import type { PartitionId } from '../../src/model/topic-partition.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
-import type { SimClusterOptions } from '../../src/sim/cluster.ts';
+import { hostOf, type SimClusterOptions } from '../../src/sim/cluster.ts';
+import { WEB_SOCKET_PORT } from '../../src/sim/simulated-client-listeners.ts';
 import { endOffsetOf } from '../../src/storage/reading/find-record-by-timestamp.ts';
 import { MemoryBucket } from './memory-bucket.ts';
 import { inWorld, keyedBatchOf, pause, type World } from './sim-broker.ts';
@@ -72,6 +74,7 @@ export function withArchive<T>(
       ...options,
       brokers,
       virtualMsMax: 600_000,
+      hasGateways: true,
       settings: { ...SETTINGS, 'default.replication.factor': brokers, ...options.settings },
       limits: { swapIntervalMs: 100, ...options.limits },
       onLogLine: (line) => void logLines.push(line),
@@ -218,7 +221,21 @@ export class ArchiveWorld implements World {
     return Math.min(...ofTopic.map(({ log }) => log.logStartOffset));
   }
 
-  async restore(request: RestoreRequest = {}, use = this.use) {
+  /** Like `use`, but over a WebSocket session, so that the gateway's limits apply as they do for the CLI. */
+  readonly useGateway: RestoreJob['use'] = (call) =>
+    this.use(async (broker) => {
+      const address = {
+        host: hostOf((await broker.describeCluster()).nodeId),
+        port: WEB_SOCKET_PORT,
+      };
+      const connection = await connect(`ws://${address.host}:${address.port}`, {
+        clock: this.simulation.clock('cli'),
+        createSocket: () => this.simulation.network.node('cli').connect(address),
+      });
+      return call(connection).finally(() => connection.close());
+    });
+
+  async restore(request: RestoreRequest = {}, use = this.useGateway) {
     const { clusterId } = await this.broker.describeCluster();
     const source = await ArchiveSource.find(this.bucket.store(), undefined, clusterId);
     const warn = (sentence: string): void => void this.warnings.push(sentence);

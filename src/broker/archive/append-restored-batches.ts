@@ -30,12 +30,9 @@ import { READ_BYTES_MAX } from '../../record/decompression-budget.ts';
 import { openRecords } from '../../record/iterate-records.ts';
 import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
 import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
+import type { BatchPart, PartialBatches } from './partial-batches.ts';
 
-export interface ImportRequest extends TopicPartition, PartitionId {
-  /** The request is rejected with END_OFFSET_MISMATCH unless the log ends at this offset. */
-  readonly ifEndOffset: number;
-  /** The complete record batches to append. There may be offset gaps before and between them. */
-  readonly records: Uint8Array;
+export interface ImportRequest extends TopicPartition, PartitionId, BatchPart {
   /** The log end offset after the import. It may be beyond the end of the last batch. */
   readonly endOffset: number;
 }
@@ -47,6 +44,8 @@ interface WireImport {
   ifEndOffset?: number | null;
   records?: Uint8Array | null;
   endOffset?: number | null;
+  partPosition?: number | null;
+  hasMoreParts?: boolean | null;
 }
 
 export const IMPORT_MS_MAX = 15_000;
@@ -66,6 +65,8 @@ export function importFromWire(wire: WireImport): ImportRequest {
     ifEndOffset: wire.ifEndOffset ?? 0,
     records: wire.records ?? new Uint8Array(),
     endOffset: wire.endOffset ?? 0,
+    ...(wire.partPosition ? { partPosition: wire.partPosition } : {}),
+    ...(wire.hasMoreParts ? { hasMoreParts: true } : {}),
   };
 }
 
@@ -90,14 +91,16 @@ export function rejectWhileRestoring(image: MetadataImage, topicId: Uuid): void 
 export async function importBatches(
   replica: Replica,
   request: ImportRequest,
-  { image, clock }: { readonly image: MetadataImage; readonly clock: Clock },
+  { image, clock, parts }: { image: MetadataImage; clock: Clock; parts: PartialBatches },
 ): Promise<void> {
   const topic = image.topicById(request.topicId);
   if (topic === undefined || !isRestoring(image, topic)) {
     throw new BrokerError('POLICY_VIOLATION', `The topic ${request.topic} is not being restored.`);
   }
-  const batches = validBatchesOf(request);
   refuseUnlessLeader(replica);
+  const records = parts.add(replica, request);
+  if (records === undefined) return requireEndOffset(replica, request.ifEndOffset);
+  const batches = validBatchesOf({ ...request, records });
   requireEndOffset(replica, request.ifEndOffset);
   const term = replica.raft.currentTerm;
   for (const batch of batches) {

@@ -5,6 +5,7 @@
 import type { Head } from '../../archive/partition-manifest.ts';
 import type { StoredPartition } from '../../archive/read-and-write-archived-partitions.ts';
 import { deleteRecords, importRecords } from '../../broker/admin-operation-registry.ts';
+import type { BatchPart } from '../../broker/archive/partial-batches.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { fitting } from '../../partition/read-records-below-high-watermark.ts';
@@ -15,7 +16,8 @@ import { CliError } from '../cli-error.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
 import type { RestoredTopic, RestoreJob } from './restore-context.ts';
 
-const REQUEST_BYTES = 1024 * 1024;
+/** A request may have 1 MiB, including its other fields. Larger batches are sent in parts. */
+const REQUEST_BYTES = 1020 * 1024;
 
 /**
  * Restores one partition from the archive. `advanced` reports progress: it is called with the size
@@ -40,7 +42,9 @@ export async function restoreRecords(
     const request = { topic, topicId, partition, ifEndOffset: logEnd, endOffset };
     const records = joinBatches(batches);
     try {
-      await use((broker) => broker.ask(importRecords, { ...request, records }));
+      for (const part of partsOf(records)) {
+        await use((broker) => broker.ask(importRecords, { ...request, ...part }));
+      }
       logEnd = endOffset;
       return true;
     } catch (error) {
@@ -73,6 +77,15 @@ export async function restoreRecords(
     // any other policy, throw a retriable error so that the deletion is tried again.
     if (policy !== 'compact') throw new BrokerError('REQUEST_TIMED_OUT', kept.reason);
     warn(`${name} starts at offset 0 instead of ${head.start}: ${kept.reason}`);
+  });
+}
+
+function partsOf(records: Uint8Array): Omit<BatchPart, 'ifEndOffset'>[] {
+  if (records.length <= REQUEST_BYTES) return [{ records }];
+  return Array.from({ length: Math.ceil(records.length / REQUEST_BYTES) }, (_, n) => {
+    const [partPosition, end] = [n * REQUEST_BYTES, (n + 1) * REQUEST_BYTES];
+    const hasMoreParts = end < records.length;
+    return { records: records.subarray(partPosition, end), partPosition, hasMoreParts };
   });
 }
 
