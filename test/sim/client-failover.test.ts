@@ -77,14 +77,14 @@ describe.each([
   { role: 'leader and coordinator', leader: 1, coordinator: 1 },
   { role: 'only a follower', leader: 2, coordinator: 3 },
 ])('clients on every broker, when the failed broker is $role', ({ leader, coordinator }) => {
-  it('write and read again within 7 s of a freeze', () =>
+  it('write and read again within 5 s of a freeze', () =>
     ClientWorld.run({}, async (world) => {
       const gaps = await gapsAround(world, async () => {
         await placeLeaders(world, leader, coordinator);
         world.freeze(1);
       });
-      expect(gaps.ackMs).toBeLessThan(7000);
-      expect(gaps.deliveryMs).toBeLessThan(7000);
+      expect(gaps.ackMs).toBeLessThan(5000);
+      expect(gaps.deliveryMs).toBeLessThan(5000);
     }));
 
   it('write and read again within 1 s of a crash', () =>
