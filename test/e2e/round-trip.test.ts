@@ -108,6 +108,19 @@ describe('the produce and consume commands', () => {
     expect(await backup('copy', '-g', 'backup', '-n', '4')).toEqual(lines);
   });
 
+  test('consume -g -n commits every record that it printed, even in the middle of a later batch', async () => {
+    await cluster.createTopic('large');
+    const env = brokersOf(cluster);
+    const input = Array.from({ length: 120 }, (_, at) => `${at} ${'x'.repeat(50_000)}\n`).join('');
+    await flotilla(['produce', 'large'], { input, env });
+    const offsets = async (count: string): Promise<string> => {
+      const args = ['consume', 'large', '-g', 'large', '-n', count, '-f', String.raw`%o\n`];
+      return (await flotilla(args, { env })).stdout.toString();
+    };
+    expect(await offsets('118')).toMatch(/\n117\n$/);
+    expect(await offsets('1')).toBe('118\n');
+  });
+
   test('produce converts UTF-16 input with a byte order mark, as written by PowerShell, to UTF-8', async () => {
     await cluster.createTopic('windows');
     const input = Buffer.from('\uFEFFeins\r\nzwölf 🚢\r\n', 'utf16le');
