@@ -23,7 +23,7 @@ import {
 } from '../model/topic-partition.ts';
 import type { GroupRequestKind, GroupRequestOf, GroupResponseOf } from '../api/group/requests.ts';
 import type { Host } from '../host/multi-raft-host.ts';
-import { sleep } from '../platform/sleep-timeout-backoff.ts';
+import { sleep, withTimeout } from '../platform/sleep-timeout-backoff.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Random } from '../platform/random.ts';
 import type {
@@ -125,6 +125,7 @@ export interface BrokerModules {
 
 const DESCRIBE_MS_MAX = 1000;
 const DELETE_MS_MAX = 5000;
+const OWN_CHANGE_MS_MAX = 1000;
 
 export class Broker implements LocalBroker {
   readonly own: LocalReplicas;
@@ -325,11 +326,11 @@ export class Broker implements LocalBroker {
   }
 
   createTopic(request: api.CreateTopicRequest): Promise<api.CreatedTopic> {
-    return this.modules.admin.createTopic(request);
+    return this.applied(this.modules.admin.createTopic(request));
   }
 
   deleteTopic(name: string): Promise<void> {
-    return this.modules.admin.deleteTopic(name);
+    return this.applied(this.modules.admin.deleteTopic(name));
   }
 
   addPartitions(
@@ -337,7 +338,7 @@ export class Broker implements LocalBroker {
     partitionCount: number,
     options?: api.AddPartitionsOptions,
   ): Promise<void> {
-    return this.modules.admin.addPartitions(name, partitionCount, options);
+    return this.applied(this.modules.admin.addPartitions(name, partitionCount, options));
   }
 
   async describeTopicConfig(name: string): Promise<api.ConfigEntry[]> {
@@ -345,7 +346,20 @@ export class Broker implements LocalBroker {
   }
 
   alterTopicConfig(name: string, changes: Readonly<Record<string, string | null>>): Promise<void> {
-    return this.modules.admin.alterTopicConfig(name, changes);
+    return this.applied(this.modules.admin.alterTopicConfig(name, changes));
+  }
+
+  /**
+   * Waits briefly until this broker has applied a change that the controller made for it, so that
+   * the client's next request sees the change. The change has succeeded either way.
+   */
+  private async applied<T>(change: Promise<T>): Promise<T> {
+    const result = await change;
+    const { clock, lookup } = this.modules;
+    if (lookup.known(METADATA_PARTITION) === this.options.self) return result;
+    const caughtUp = this.own.metadataCaughtUp().catch(() => undefined);
+    await withTimeout(clock, OWN_CHANGE_MS_MAX, caughtUp, () => undefined);
+    return result;
   }
 
   changeTopicConfig(name: string, decide: TopicConfigDecision): Promise<void> {

@@ -288,3 +288,15 @@ describe('a client keeps its broker', () => {
       expect(seen).toEqual({ records: 5, switches: 0 });
     }));
 });
+
+it.each([1, 2, 3])('an admin client on broker %i reads its own changes', (id) =>
+  ClientWorld.run({}, async (world) => {
+    const admin = world.kafkaOn(id).admin();
+    await admin.connect();
+    await admin.createPartitions({ topicPartitions: [{ topic: TOPIC, count: 2 }] });
+    const { topics } = await admin.fetchTopicMetadata({ topics: [TOPIC] });
+    expect(topics[0]!.partitions).toHaveLength(2);
+    await admin.deleteTopics({ topics: [TOPIC] });
+    expect(await admin.listTopics()).not.toContain(TOPIC);
+  }),
+);

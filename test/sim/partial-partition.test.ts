@@ -75,7 +75,7 @@ async function follow(
   broker: number,
   groupId?: string,
 ): Promise<Follower> {
-  const brokers = [cluster.urls[broker - 1]!, ...cluster.urls];
+  const brokers = [cluster.urls[broker - 1]!];
   const consumer = cluster.kafka({ brokers }).consumer(groupId === undefined ? {} : { groupId });
   const follower: Follower = {
     offsets: PARTITIONS.map(() => []),
@@ -217,7 +217,7 @@ it("a consumer stays in its group when a network partition separates the consume
     // brokers in order to read. Auto-commit is turned off below, so only heartbeats keep the
     // consumer in the group.
     await client.transferLeadership({ topic: 'orders', partition: 0 }, nodeId(broker));
-    const brokers = [cluster.urls[broker - 1]!, ...cluster.urls];
+    const brokers = [cluster.urls[broker - 1]!];
     const consumer = cluster
       .kafka({ brokers })
       .consumer({ groupId: 'group', sessionTimeout: SESSION_MS });
