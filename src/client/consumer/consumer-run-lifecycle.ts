@@ -127,7 +127,6 @@ export class ConsumerRun {
     deadline.start();
     await this.ownership.stop();
     if (retries) await deadline.run(() => retries.close()).catch(() => undefined);
-    deadline.close();
   }
 
   seek(tp: TopicPartition, start: FeedStart): void {

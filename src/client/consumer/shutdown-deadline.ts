@@ -33,11 +33,6 @@ export class ShutdownDeadline {
     for (const call of this.calls.keys()) this.arm(call);
   }
 
-  /** Aborts the calls that nobody has waited for. */
-  close(): void {
-    for (const call of this.calls.keys()) abort(call);
-  }
-
   /** Runs `work`, and rejects if the consumer is stopping and the time is up. */
   async run<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const call = new AbortController();
