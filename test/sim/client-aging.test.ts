@@ -72,7 +72,8 @@ it('with ten times the deleted topics, a producer and pattern consumers hold at 
       const clients = [sender, ...consumers];
       let peaks = clients.map(() => 0);
       while (topics < untilTopics) {
-        const names = Array.from({ length: TOPICS_PER_ROUND }, () => `temp-${(topics += 1)}`);
+        const names = Array.from({ length: TOPICS_PER_ROUND }, (_, at) => `temp-${topics + at}`);
+        topics += names.length;
         for (const name of names) {
           await create(world, name);
           await sender.send(name, [{ value: 'x' }], SEND);

@@ -6,9 +6,6 @@ import { traceLogger } from '../../src/sim/trace-logger-and-no-op-metrics.ts';
 import { GATEWAY_PORT } from './resuming-reader.ts';
 import { inWorld, pause, type World } from './sim-broker.ts';
 import { clientIn } from './sim-clients.ts';
-// Clients cannot load modules in virtual time.
-import '../../src/client/consumer/lazy-loaded-consumer-features.ts';
-import '../../src/client/share/index.ts';
 
 export const TOPIC = 'orders';
 
@@ -23,10 +20,13 @@ export class ClientWorld implements World {
   }
 
   /** Runs the script once `TOPIC` exists. */
-  static run<T>(
+  static async run<T>(
     { seed = 1, partitions = 1 }: { readonly seed?: number; readonly partitions?: number },
     script: (world: ClientWorld) => Promise<T>,
   ): Promise<T> {
+    // Clients cannot load modules in virtual time.
+    await import('../../src/client/consumer/lazy-loaded-consumer-features.ts');
+    await import('../../src/client/share/index.ts');
     const settings = { 'offsets.topic.num.partitions': 1, 'http.port': GATEWAY_PORT };
     return inWorld({ brokers: 3, seed, settings, virtualMsMax: 3_600_000 }, async (parts) => {
       const world = new ClientWorld(parts);
