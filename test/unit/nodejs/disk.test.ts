@@ -120,7 +120,7 @@ async function locker(path: string): Promise<{ child: ChildProcess; said: string
   const script = `
     import { NodeDisk } from '${new URL('../../../src/nodejs/disk.ts', import.meta.url).href}';
     setInterval(() => {}, 1000);
-    new NodeDisk().lock(process.argv[1]).then(() => console.log('got it'), (e) => console.log(e.kind));`;
+    new NodeDisk('${process.platform}').lock(process.argv[1]).then(() => console.log('got it'), (e) => console.log(e.kind));`;
   const child = spawn(
     process.execPath,
     ['--import', 'tsx', '--input-type=module', '-e', script, path],
