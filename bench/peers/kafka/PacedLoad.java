@@ -21,11 +21,15 @@ final class PacedLoad {
     for (int i = 0; i < command.number("producers"); i++) producers.add(command.newProducer());
     for (var producer : producers) new Thread(() -> load.send(producer, command)).start();
     int measureMs = command.number("measureMs");
-    Thread.sleep(measureMs);
-    long records = load.acknowledged.sum();
+    // The first fifth does not count, because the producers are still connecting.
+    Thread.sleep(measureMs / 5);
+    long before = load.acknowledged.sum();
+    long start = System.nanoTime();
+    Thread.sleep(measureMs - measureMs / 5);
+    double perSecond = (load.acknowledged.sum() - before) * 1e9 / (System.nanoTime() - start);
     load.isStopped = true;
     for (var producer : producers) producer.close(Duration.ZERO);
-    return Map.of("recordsPerSecond", records * 1000.0 / measureMs);
+    return Map.of("recordsPerSecond", perSecond);
   }
 
   private void send(KafkaProducer<byte[], byte[]> producer, Command command) {
