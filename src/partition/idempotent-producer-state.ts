@@ -328,6 +328,7 @@ export class Producers {
     if (isCovered && isInTransaction(batch) && this.markAbortsIncomplete())
       void this.writeCheckpoint();
     this.add(batch);
+    this.unknownProducers.written(producerIdAt(batch));
   }
 
   private add(batch: Uint8Array): void {

@@ -18,6 +18,8 @@ interface FirstSeen {
   readonly producerEpoch: number;
   /** The lowest sequence number that has arrived from this producer. */
   readonly sequence: number;
+  /** True once the log has a batch of this producer. */
+  isWritten: boolean;
 }
 
 /**
@@ -44,12 +46,13 @@ export class UnknownProducers {
   admit(wanted: Sequence): undefined {
     const { producerId, producerEpoch, baseSequence } = wanted;
     const seen = this.seen.get(producerId);
-    if (seen?.producerEpoch === producerEpoch) {
+    // A producer that has written and is unknown again was evicted since, and starts over here.
+    if (seen?.producerEpoch === producerEpoch && !seen.isWritten) {
       if (seen.sequence === baseSequence) return undefined;
       if (!isBefore(baseSequence, seen.sequence)) throw outOfOrder(wanted, seen.sequence);
     }
     this.seen.delete(producerId);
-    this.seen.set(producerId, { producerEpoch, sequence: baseSequence });
+    this.seen.set(producerId, { producerEpoch, sequence: baseSequence, isWritten: false });
     if (this.seen.size > SEEN_MAX) this.seen.delete(this.seen.keys().next().value!);
     throw new BrokerError(
       'NOT_ENOUGH_REPLICAS',
@@ -76,6 +79,11 @@ export class UnknownProducers {
     }
     const passed = (baseSequence - seen.sequence + SEQUENCE_COUNT) % SEQUENCE_COUNT;
     if (passed > RECORDS_OPEN_MAX) this.seen.delete(producerId);
+  }
+
+  written(producerId: number): void {
+    const seen = this.seen.get(producerId);
+    if (seen !== undefined) seen.isWritten = true;
   }
 
   clear(): void {

@@ -54,6 +54,10 @@ function write(id: number, sequence: number, more: Partial<ProduceRequest> = {})
   return { topic: TOPIC, partition: 0, acks: -1, records, timeoutMs: 5000, ...more };
 }
 
+function sendAsKafka({ cluster }: World, sequence: number): Promise<string> {
+  return errorOf(cluster.broker(1).produce(write(LONG_LIVED, sequence, { resumesSequence: true })));
+}
+
 async function writeOnceEach({ cluster }: World, firstId: number, count: number, partition = 0) {
   const ids = Array.from({ length: count }, (_, at) => firstId + at);
   await Promise.all(ids.map((id) => cluster.broker(1).produce(write(id, 0, { partition }))));
@@ -95,6 +99,18 @@ describe('idempotent producers', () => {
         value.startsWith(`${LONG_LIVED}/`),
       );
       expect(own).toEqual([0, 1, 2].map((sequence) => `${LONG_LIVED}/${sequence}`));
+    }));
+
+  test('continue after every further eviction', () =>
+    watched(1, { 'producer.id.expiration.ms': 5000 }, async (world) => {
+      expect(await sendAsKafka(world, 0)).toBe('no error');
+      for (const sequence of [1, 2, 3]) {
+        await world.wait(100);
+        await writeOnceEach(world, 200 * sequence, 200);
+        await world.wait(20_000);
+        expect(await sendAsKafka(world, sequence)).toBe('NOT_ENOUGH_REPLICAS');
+        expect(await sendAsKafka(world, sequence)).toBe('no error');
+      }
     }));
 
   test('must start at sequence 0 in a partition that has evicted nobody', () =>
