@@ -204,8 +204,9 @@ export class Producers {
    */
   judge(sequence: Sequence, hasPast = false, resumes = false): ProducedBatch | undefined {
     const { table, unknownProducers } = this;
-    if ((hasPast || resumes) && sequence.baseSequence !== 0) {
+    if (hasPast || resumes) {
       if (table.knows(sequence.producerId)) unknownProducers.refuseBeforeBeginning(sequence);
+      else if (sequence.baseSequence === 0) unknownProducers.startAtZero(sequence);
       else if (table.isComplete ? hasPast : resumes) return unknownProducers.admit(sequence);
     }
     return table.judge(sequence, this.dates.now());

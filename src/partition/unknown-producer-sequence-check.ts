@@ -81,6 +81,15 @@ export class UnknownProducers {
     if (passed > RECORDS_OPEN_MAX) this.seen.delete(producerId);
   }
 
+  /**
+   * Called when an unknown producer sends sequence 0. That batch needs no second attempt, but later
+   * ones must now follow it, even if it is throttled.
+   */
+  startAtZero({ producerId, producerEpoch }: Sequence): void {
+    if (!this.seen.has(producerId)) return;
+    this.seen.set(producerId, { producerEpoch, sequence: 0, isWritten: false });
+  }
+
   written(producerId: number): void {
     const seen = this.seen.get(producerId);
     if (seen !== undefined) seen.isWritten = true;

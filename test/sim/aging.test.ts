@@ -11,7 +11,7 @@ import { GROUPS_TOPIC } from '../../src/model/topic-partition.ts';
 import { PromMeter } from '../../src/nodejs/prometheus-meter.ts';
 import { commitOf, errorOf, joinAndSync, persistently } from '../support/group-member.ts';
 import { producedBatch } from '../support/producer-batches.ts';
-import { inWorld, leaderOf, pause, readAll, type World } from '../support/sim-broker.ts';
+import { batchOf, inWorld, leaderOf, pause, readAll, type World } from '../support/sim-broker.ts';
 
 const TOPIC = 'orders';
 const MINUTE_MS = 60_000;
@@ -112,6 +112,38 @@ describe('idempotent producers', () => {
         expect(await sendAsKafka(world, sequence)).toBe('no error');
       }
     }));
+
+  describe('that are new to a partition that may have evicted others', () => {
+    test('can resend their first batches after a later one has arrived', () =>
+      watched(1, {}, async (world) => {
+        await writeOnceEach(world, 0, 100);
+        expect(await sendAsKafka(world, 2)).toBe('NOT_ENOUGH_REPLICAS');
+        for (const sequence of [0, 1, 2]) {
+          expect(await sendAsKafka(world, sequence)).toBe('no error');
+        }
+      }));
+
+    test('do not skip a first batch that is throttled', () =>
+      inWorld({ brokers: 1, limits: { host: { uncommittedBytesMax: 10_000 } } }, async (world) => {
+        const broker = world.cluster.broker(1);
+        await broker.createTopic({ name: TOPIC, partitionCount: 1, replicationFactor: 1 });
+        for (let id = 0; id < 100; id += 1) await broker.produce(write(id, 0));
+        for (const later of ['NOT_ENOUGH_REPLICAS', 'OUT_OF_ORDER_SEQUENCE_NUMBER']) {
+          const burst = broker.produce(write(0, 0, { records: batchOf('x'.repeat(9900)) }));
+          expect(await sendAsKafka(world, 0)).toBe('THROTTLING_QUOTA_EXCEEDED');
+          await burst;
+          expect(await sendAsKafka(world, 1)).toBe(later);
+        }
+        for (const sequence of [0, 1]) expect(await sendAsKafka(world, sequence)).toBe('no error');
+      }));
+
+    test('are not told that a late first batch is a duplicate', () =>
+      watched(1, {}, async (world) => {
+        await writeOnceEach(world, 0, 100);
+        for (const sequence of [1, 1, 2, 3, 4, 5, 6]) await sendAsKafka(world, sequence);
+        expect(await sendAsKafka(world, 0)).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER');
+      }));
+  });
 
   test('must start at sequence 0 in a partition that has evicted nobody', () =>
     watched(1, {}, async ({ cluster }) => {
