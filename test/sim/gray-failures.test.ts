@@ -2,6 +2,7 @@
 // silent leader holds up forwarded requests only briefly.
 // Method: simulated brokers with default timeouts, and writers that retry as a client does.
 import { describe, expect, test } from 'vitest';
+import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
 import { batchOf, inWorld, leaderOf, pause, type World } from '../support/sim-broker.ts';
@@ -104,6 +105,24 @@ describe('when all disks are slow', () => {
         expect(tookMs).toBeLessThan(2000 + 8 * Math.max(second, third));
       });
     }
+  });
+
+  test('a closed connection between two brokers is replaced without waiting for a sync', async () => {
+    await inWorld({ brokers: 3 }, async (world) => {
+      await create(world, 'quiet', spread(3));
+      slowDisks(world, [2000, 2000, 2000]);
+      const { peers } = world.cluster.node(1).replicas;
+      const reconnect = async (): Promise<void> => {
+        for (let n = 0; n < 3; n += 1) {
+          await pause(world.simulation, 11_300);
+          world.simulation.network.reset(hostOf(1), hostOf(2));
+          await pause(world.simulation, 500);
+          expect(peers.isConnected(nodeId(2))).toBe(true);
+        }
+      };
+      await slowestBeside(world, reconnect());
+      expect(highestEpoch(world)).toBe(1);
+    });
   });
 
   test('more load than they can take throttles its producers, and neither moves leaders nor stops other topics', async () => {

@@ -86,6 +86,8 @@ export class StartHistory {
   private readonly directory: string;
   private readonly own: StartMark[];
   private readonly seen: Map<NodeId, SeenStart>;
+  /** The part of `seen` that is on disk. */
+  private seenOnDisk: ReadonlyMap<NodeId, SeenStart>;
   private newerSeenBy: NodeId | undefined;
   /**
    * The latest entry that this process has written to the `starts` file. Undefined until the first
@@ -102,6 +104,7 @@ export class StartHistory {
     this.directory = directory;
     this.own = [...file.own];
     this.seen = new Map(file.seen);
+    this.seenOnDisk = file.seen;
     this.newerSeenBy = file.outdatedFor;
     this.drawId = () => uuid(uuidToText(random.bytes(16)));
   }
@@ -149,6 +152,11 @@ export class StartHistory {
 
   seenOf(peer: NodeId): SeenStart | undefined {
     return this.seen.get(peer);
+  }
+
+  /** True if this start of the peer is on disk, although perhaps with an earlier mark. */
+  hasStored(peer: NodeId, { startId }: StartMark): boolean {
+    return this.seenOnDisk.get(peer)?.startId === startId;
   }
 
   /**
@@ -205,9 +213,11 @@ export class StartHistory {
   }
 
   private async write(): Promise<void> {
-    const { own, seen, newerSeenBy: outdatedFor } = this;
+    const { own, newerSeenBy: outdatedFor } = this;
+    const seen = new Map(this.seen);
     const bytes = encodeStarts({ own, seen, outdatedFor });
     await replaceFile(this.disk, this.directory, STARTS, bytes);
+    this.seenOnDisk = seen;
   }
 }
 

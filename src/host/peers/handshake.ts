@@ -290,8 +290,12 @@ async function rememberStart({ starts, linkOf }: HandshakeModules, hello: Hello)
   const { nodeId, formatId, start } = hello;
   // Persist nothing for a peer that is not in the metadata, because its id may later be assigned to
   // another broker.
-  if (start !== undefined && linkOf(nodeId) !== undefined)
-    await starts.remember(nodeId, { formatId, ...start });
+  if (start === undefined || linkOf(nodeId) === undefined) return;
+  const storing = starts.remember(nodeId, { formatId, ...start });
+  // Wait only for a new start. Later marks are stored in the background, as they are on an open
+  // connection. On a slow disk, that can take longer than a handshake may.
+  if (starts.hasStored(nodeId, start)) storing.catch(() => undefined);
+  else await storing;
 }
 
 function refusalOf(opening: Opening, from: NodeId | undefined): HandshakeRejected {
