@@ -13,7 +13,7 @@ import { advanceCommitIndex } from './advance-commit-index.ts';
 import { isQuorum, isSameList, isSameReplica, isVoter } from './quorum.ts';
 import { confirmReads } from './read-index.ts';
 import { appendEntry, becomeFollower, peersOf } from './role-transitions.ts';
-import { isServing, send, type Leader, type RaftState } from './state.ts';
+import { followerSyncTicks, isServing, send, type Leader, type RaftState } from './state.ts';
 
 export type MembershipBlocker =
   | 'not-leader'
@@ -151,7 +151,7 @@ function canTakeOver(raft: RaftState, leader: Leader, voters: readonly ReplicaId
 
 /**
  * True if the peer is alive, has disk space, and finished its last round of replication within an
- * election timeout.
+ * election timeout, or about as fast as the voters do.
  */
 function keepsUp(raft: RaftState, leader: Leader, nodeId: ReplicaId['nodeId']): boolean {
   const peer = leader.peers.get(nodeId);
@@ -160,7 +160,7 @@ function keepsUp(raft: RaftState, leader: Leader, nodeId: ReplicaId['nodeId']): 
     peer !== undefined &&
     !peer.lacksRoom &&
     peer.ticksSinceContact < electionTicksMax &&
-    peer.ticksSinceCaughtUp < electionTicksMax
+    peer.ticksSinceCaughtUp < Math.max(electionTicksMax, 2 * followerSyncTicks(raft, leader))
   );
 }
 

@@ -219,6 +219,18 @@ export function isResetting(raft: RaftState): boolean {
 }
 
 /**
+ * How long the fastest voting follower takes to sync new entries, up to two election timeouts.
+ * Limits that involve a follower's sync allow for this, because all disks may be slow.
+ */
+export function followerSyncTicks(raft: RaftState, leader: Leader): number {
+  const { electionTicksMax } = raft.settings;
+  const rounds = [...leader.peers.values()]
+    .filter((peer) => peer.isVoter && peer.ticksSinceContact < electionTicksMax)
+    .map((peer) => peer.roundTicks);
+  return rounds.length === 0 ? 0 : Math.min(...rounds, 2 * electionTicksMax);
+}
+
+/**
  * True if the disk has not responded for a whole election timeout. Such a server does not campaign,
  * and a leader steps down if its followers' disks are much faster (tick.ts).
  */

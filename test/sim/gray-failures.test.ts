@@ -2,6 +2,7 @@
 // silent leader holds up forwarded requests only briefly.
 // Method: simulated brokers with default timeouts, and writers that retry as a client does.
 import { describe, expect, test } from 'vitest';
+import { listMoves, movePartitions } from '../../src/broker/admin-operation-registry.ts';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
@@ -122,6 +123,21 @@ describe('when all disks are slow', () => {
       };
       await slowestBeside(world, reconnect());
       expect(highestEpoch(world)).toBe(1);
+    });
+  });
+
+  test('a partition that is being written to can move to another broker', async () => {
+    await inWorld({ brokers: 4 }, async (world) => {
+      const admin = world.cluster.broker(1);
+      await create(world, 'quiet', spread(3));
+      slowDisks(world, [2000, 2000, 2000, 2000]);
+      const move = async (): Promise<void> => {
+        const moves = [{ topic: 'quiet', partition: 0, replicas: [4, 2, 3] }];
+        await admin.ask(movePartitions, { moves, reason: 'test' });
+        await pause(world.simulation, 70_000);
+        expect(await admin.ask(listMoves, {})).toEqual([]);
+      };
+      await slowestBeside(world, move());
     });
   });
 
