@@ -4,8 +4,14 @@ import { isAtOrBefore, isSamePosition, type Position } from '../model/log-positi
 import { appendConfiguration } from './membership.ts';
 import { isQuorum, isSameReplica, isVoter, membersOf } from './quorum.ts';
 import { endTransfer } from './role-transitions.ts';
-import { hasRecentContact, send, type Leader, type RaftState } from './state.ts';
+import { followerSyncTicks, hasRecentContact, send, type Leader, type RaftState } from './state.ts';
 import { timeoutForTransfer } from './request-vote.ts';
+
+/**
+ * A transfer waits for this many syncs in a row: two until the target has the whole log, one for its
+ * own vote, and two for another vote.
+ */
+const TRANSFER_SYNCS = 5;
 
 export function transferRequested(raft: RaftState, to: NodeId): void {
   const outcome = immediateOutcome(raft, to);
@@ -13,7 +19,9 @@ export function transferRequested(raft: RaftState, to: NodeId): void {
     raft.outbox.emit({ kind: 'transfer-ended', to, outcome });
     return;
   }
-  raft.transfer = { to, ticksLeft: raft.settings.electionTicksMax };
+  const syncTicks = raft.role.kind === 'leader' ? followerSyncTicks(raft, raft.role) : 0;
+  const ticksLeft = Math.max(raft.settings.electionTicksMax, TRANSFER_SYNCS * syncTicks);
+  raft.transfer = { to, ticksLeft };
   raft.settings.trace?.({ mark: 'transfer/begun', text: `transfer to ${to} -> no proposals` });
   sendTimeoutNowIfCaughtUp(raft);
 }
@@ -86,8 +94,8 @@ export function handleTimeoutNowRequest(raft: RaftState, from: NodeId): void {
 }
 
 /**
- * Abandons a leadership transfer after one election timeout, so that the leader accepts proposals
- * again. The transfer target may still win an election afterwards, which is safe.
+ * Abandons a leadership transfer at its deadline, so that the leader accepts proposals again. The
+ * transfer target may still win an election afterwards, which is safe.
  */
 export function tickTransfer(raft: RaftState): void {
   const { transfer } = raft;

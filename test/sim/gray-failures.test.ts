@@ -141,6 +141,20 @@ describe('when all disks are slow', () => {
     });
   });
 
+  test('a partition that is being written to can transfer its leadership', async () => {
+    await inWorld({ brokers: 3 }, async (world) => {
+      await create(world, 'quiet', spread(3));
+      slowDisks(world, [2000, 2000, 2000]);
+      const broker = world.cluster.broker(1);
+      const transfer = async (): Promise<void> => {
+        await pause(world.simulation, 7000);
+        await broker.transferLeadership({ topic: 'quiet', partition: 0 }, nodeId(2));
+        expect(await leaderOf(broker, 'quiet')).toBe(2);
+      };
+      await slowestBeside(world, transfer());
+    });
+  });
+
   test('more load than they can take throttles its producers, and neither moves leaders nor stops other topics', async () => {
     const host = { uncommittedBytesMax: 512 * KIB, unsyncedBytesMax: 2048 * KIB };
     await inWorld({ brokers: 3, limits: { host } }, async (world) => {
