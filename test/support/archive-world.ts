@@ -232,7 +232,11 @@ export class ArchiveWorld implements World {
         clock: this.simulation.clock('cli'),
         createSocket: () => this.simulation.network.node('cli').connect(address),
       });
-      return call(connection).finally(() => connection.close());
+      try {
+        return await call(connection);
+      } finally {
+        await connection.close();
+      }
     });
 
   async restore(request: RestoreRequest = {}, use = this.useGateway) {

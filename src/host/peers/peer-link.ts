@@ -424,8 +424,7 @@ export class PeerLink {
 
   /** Fills the connection's send buffer. A snapshot and the queue take turns. */
   private sendBacklog(): void {
-    const { connection } = this;
-    while (connection !== undefined && connection === this.connection) {
+    for (let { connection } = this; connection !== undefined; connection = this.connection) {
       const hasMore = this.queue.isBacklogged || this.unsentPieces !== undefined;
       if (!hasMore || this.spaceIn(connection) <= 0) return;
       const next = this.unsentPieces?.next();

@@ -93,15 +93,15 @@ async function slowLinks({ world, clients, random }: Stage): Promise<void> {
       simulation.network.link(hostOf(from), hostOf(to)).bytesPerSecondMax = bytesPerSecond;
     }
   }
-  let sending = 0;
+  const sending = new Set<number>();
   for (let producers = random.integer(1, 4), n = 0; n < producers; n += 1) {
-    sending += 1;
+    sending.add(n);
     void burst(world, n, burstBytes / producers)
       .catch((error: unknown) => noteBroken(world, error))
-      .finally(() => (sending -= 1));
+      .finally(() => sending.delete(n));
   }
   do await clients.check(2000, limit);
-  while (sending > 0);
+  while (sending.size > 0);
   checks.progress.keptLeaders(fault, epochs, epochsOf(world));
   await fleet.broker(1).deleteTopic(BURST_TOPIC);
 }
