@@ -103,6 +103,7 @@ export function becomeLeader(raft: RaftState): void {
     peers: peersOf(raft, log.lastPosition),
     termStart,
     ticksAsLeader: 0,
+    voteTicks: raft.electionTicksElapsed,
     isLeaving: false,
     spaceProbePosition: undefined,
     reads: { waiting: [], rounds: [], lastContext: 0, hasStartedThisTick: false },

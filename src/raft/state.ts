@@ -118,6 +118,8 @@ export interface Leader {
    */
   readonly termStart: Position;
   ticksAsLeader: number;
+  /** How long this leader waited for its votes, which is at least a round trip to a majority. */
+  readonly voteTicks: number;
   /**
    * True if the committed configuration excludes this leader. It then accepts no proposals and
    * steps down (membership.ts).
@@ -240,11 +242,14 @@ export function isDiskStalled(raft: RaftState): boolean {
 
 /**
  * True if the leader has heard from the peer within the maximum election timeout. A newly elected
- * leader treats every peer as recently heard from.
+ * leader treats every peer as recently heard from. On a saturated link, the first response takes
+ * about as long as the votes did, which can be more than an election timeout.
  */
 export function hasRecentContact(raft: RaftState, leader: Leader, peer: Peer | undefined): boolean {
   const ticksSinceContact = peer?.ticksSinceContact ?? Infinity;
-  return Math.min(ticksSinceContact, leader.ticksAsLeader) < raft.settings.electionTicksMax;
+  const { ticksAsLeader, voteTicks } = leader;
+  if (ticksSinceContact === Infinity && ticksAsLeader < 2 * voteTicks) return true;
+  return Math.min(ticksSinceContact, ticksAsLeader) < raft.settings.electionTicksMax;
 }
 
 /**

@@ -21,6 +21,7 @@ const LEFT_OUT = new Set([
   'ticksWithoutProgress',
   'ticksSinceSent',
   'ticksAsLeader',
+  'voteTicks',
   'ticksSinceDiskProgress',
   'ticksLeft',
   'electionTicks',

@@ -198,6 +198,18 @@ describe('when a burst saturates the links between brokers', () => {
     });
   });
 
+  test('a failed leader is replaced, although a round trip takes several election timeouts', async () => {
+    await inWorld({ brokers: 3 }, async (world) => {
+      const { cluster, simulation } = world;
+      await create(world, 'orders', spread(1));
+      // A constant delay is cheaper to simulate than the full buffers that cause it.
+      simulation.network.link(hostOf(2), hostOf(3)).latencyUs = [1_500_000, 1_500_000];
+      simulation.network.link(hostOf(3), hostOf(2)).latencyUs = [1_500_000, 1_500_000];
+      cluster.kill(1);
+      expect(await write(world, { topic: 'orders', via: 2 })).toBeLessThan(60_000);
+    });
+  });
+
   test('forwarded reads that do not fit are throttled, and the connection stays open', async () => {
     const lines: string[] = [];
     const limits = { host: { peerBufferedBytesMax: 1024 * KIB } };
