@@ -19,6 +19,11 @@ import { isAtOrBefore, isBefore, isSamePosition, type Position } from '../../mod
  * cache, the threshold is 16 MiB. Even a slow follower reads more often than that.
  */
 const MISSED_CACHES_MAX = 16;
+/**
+ * What an entry costs beyond its bytes: its objects, and its share of the frame in which it arrived.
+ * That is several times the size of a batch with one small record.
+ */
+const ENTRY_OVERHEAD_BYTES = 512;
 
 export class RecentEntries {
   /**
@@ -56,8 +61,10 @@ export class RecentEntries {
     return this.entries.at(-1)?.end ?? this.startsAt;
   }
 
+  /** The memory that the entries take. */
   get bytes(): number {
-    return this.totalBytes - this.droppedBytes;
+    const count = this.entries.length - this.head;
+    return this.totalBytes - this.droppedBytes + count * ENTRY_OVERHEAD_BYTES;
   }
 
   /** The size of the entries that end after `position`. */
