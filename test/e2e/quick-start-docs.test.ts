@@ -63,7 +63,8 @@ async function createProject(): Promise<string> {
   for (const { code } of blocks) {
     const name = /^\/\/ (\S+)\n/.exec(code)?.[1];
     if (name === undefined) continue;
-    outputFileSync(join(directory, name), code.replaceAll(':8081', `:${port}`));
+    const local = code.replaceAll(/:808([123])/g, (_, n: string) => `:${port + Number(n) - 1}`);
+    outputFileSync(join(directory, name), local);
   }
   return directory;
 }
