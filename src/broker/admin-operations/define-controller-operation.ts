@@ -11,17 +11,20 @@ import {
 } from '../../metadata/controller-requests.ts';
 import type { AuditDetails } from '../access-control/audit.ts';
 import { operation, type Operation } from './define-admin-operation.ts';
+import type { OperationContext } from './operation-context.ts';
 import { DONE } from './request-response-protobuf-codecs.ts';
 
 type ChangeOf<Kind extends MetadataRequest['kind']> = Omit<MetadataRequestOf<Kind>, 'kind'>;
 
 /**
  * Defines an admin operation that the controller executes. `detailsOf` returns the details for the
- * audit log, or undefined if nothing was changed.
+ * audit log, or undefined if nothing was changed. `awaitEffect` delays the response until the steps
+ * that follow from the committed change are done.
  */
 export function byController<Kind extends MetadataRequest['kind']>(
   kind: Kind,
   detailsOf: (change: ChangeOf<Kind>) => AuditDetails | undefined,
+  awaitEffect?: (broker: OperationContext, change: ChangeOf<Kind>) => Promise<void>,
 ): Operation<ChangeOf<Kind>, void> {
   const requestOf = (change: ChangeOf<Kind>) =>
     ({ ...change, kind }) as unknown as MetadataRequestOf<Kind>;
@@ -40,8 +43,9 @@ export function byController<Kind extends MetadataRequest['kind']>(
       const details = detailsOf(change);
       return details === undefined ? [] : [['cluster-changed', { operation: kind, ...details }]];
     },
-    execute: async ({ changeMetadata }, change) => {
-      await changeMetadata(requestOf(change));
+    execute: async (broker, change) => {
+      await broker.changeMetadata(requestOf(change));
+      await awaitEffect?.(broker, change);
     },
   });
 }

@@ -89,13 +89,11 @@ export class MetadataMembers {
    * without a majority. A disconnected broker learns of its removal when the other brokers reject
    * it.
    */
-  private release({ raft, log }: Replica): void {
+  private release(replica: Replica): void {
     const { host, image } = this.modules;
     const removed = image().removedBrokers.map(({ nodeId }) => nodeId);
-    if (removed.length === 0) return;
-    const committed = log.configurationAt(raft.commitIndex);
-    const members = [...membersOf(raft.configuration), ...membersOf(committed)];
-    host.peers.remove(removed.filter((id) => !has(members, id)));
+    const leaving = removed.filter((id) => !host.peers.isRemoved(id));
+    host.peers.remove(leaving.filter((id) => hasLeft(replica, id)));
   }
 
   private sendRemovalNotice(turn: number): void {
@@ -121,6 +119,12 @@ export class MetadataMembers {
     this.awaySinceMs.set(broker, sinceMs);
     return nowMs - sinceMs >= LOST_MS;
   }
+}
+
+/** True if neither the committed nor the latest membership of the partition includes the broker. */
+export function hasLeft({ raft, log }: Replica, id: NodeId): boolean {
+  const memberships = [raft.configuration, log.configurationAt(raft.commitIndex)];
+  return !has(memberships.flatMap(membersOf), id);
 }
 
 /**

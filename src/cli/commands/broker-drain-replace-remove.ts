@@ -11,6 +11,7 @@ import type { BrokerState } from '../../model/broker-decommission-status.ts';
 import { NODE_ID_MAX, nodeId, type NodeId } from '../../model/branded-id-and-offset-types.ts';
 import { parseInteger } from '../option-value-parsers.ts';
 import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
+import { isBrokerError } from '../connect/cluster-client.ts';
 import { CliError } from '../cli-error.ts';
 import {
   addMoveOptions,
@@ -20,8 +21,9 @@ import {
 } from '../reassignments/start-reassignments.ts';
 import { planToLeave } from '../reassignments/plan-reassignments.ts';
 import { handedOver } from '../reassignments/wait-for-leadership-drain.ts';
+import { MOVING_EXIT_CODE, STALL_TIMEOUT_S } from '../reassignments/watch-reassignments.ts';
 import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
-import { changeCluster } from '../output-format-and-request-retries.ts';
+import { changeCluster, readFromCluster } from '../output-format-and-request-retries.ts';
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 
 const parseNode = (text: string): NodeId => nodeId(parseInteger(0, NODE_ID_MAX)(text));
@@ -107,9 +109,9 @@ async function retire(id: NodeId, options: MoveOptions, next?: NodeId): Promise<
     if (options.dryRun !== true) await setState(id, 'draining', options);
     const reason = next === undefined ? leaveReason(id) : `broker ${next} replaces ${id}`;
     await startMoves(moves, reason, { ...options, watch: true });
-    if (options.dryRun === true) return;
-    await setState(id, 'removed', options);
-  }
+  } else if (options.dryRun === true) await writeOutput('Nothing needs to move.\n');
+  if (options.dryRun === true) return;
+  await remove(id, options);
   const machine = machineOf(brokers.find((broker) => broker.nodeId === id)!);
   const sharesMachine = brokers.some(
     (other) => other.nodeId !== id && other.state !== 'removed' && machineOf(other) === machine,
@@ -118,6 +120,30 @@ async function retire(id: NodeId, options: MoveOptions, next?: NodeId): Promise<
     ? ', unless it contains the directories of other brokers (see its "brokers" subdirectory)'
     : '';
   await writeOutput(`Broker ${id} is removed. Its data directory can be deleted${caveat}.\n`);
+}
+
+/**
+ * Resolves once the broker has left the metadata quorum. The request waits for that, so it is sent
+ * even if an earlier attempt has already marked the broker as removed.
+ */
+async function remove(id: NodeId, options: MoveOptions): Promise<void> {
+  const deadlineMs = performance.now() + 1000 * (options.patience ?? STALL_TIMEOUT_S);
+  for (;;) {
+    try {
+      // The request is idempotent, so it can be retried like a read.
+      return await readFromCluster(options, (broker) =>
+        broker.ask(setBrokerState, { nodeId: id, state: 'removed' }),
+      );
+    } catch (error) {
+      if (!isBrokerError(error) || error.errorName !== 'REQUEST_TIMED_OUT') throw error;
+      if (performance.now() < deadlineMs) continue;
+      throw new CliError(
+        `Broker ${id} has not left the metadata quorum yet, so do not delete its data.`,
+        'start any brokers that are down, then run the same command again.',
+        MOVING_EXIT_CODE,
+      );
+    }
+  }
 }
 
 async function setState(id: NodeId, state: BrokerState, options: BrokerOption): Promise<void> {

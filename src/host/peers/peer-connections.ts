@@ -285,6 +285,11 @@ export class Peers {
       await sendRemovalNotice(leaver, this.options.self, this.modules);
   }
 
+  /** True if the broker, which may be this one, is known to have left the cluster permanently. */
+  isRemoved(peer: NodeId): boolean {
+    return this.removed.has(peer);
+  }
+
   /** Whether the id belongs to a broker of the cluster, including this one. */
   isKnown(peer: NodeId): boolean {
     return peer === this.options.self.nodeId || this.links.has(peer);
@@ -493,6 +498,7 @@ export class Peers {
   }
 
   private exclude(refusal: Refusal): void {
+    if (refusal.cause === 'removed') this.removed.add(this.options.self.nodeId);
     void this.stop();
     this.modules.excluded(refusal);
   }
