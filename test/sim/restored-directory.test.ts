@@ -2,7 +2,9 @@
 // complete backup can be restored.
 // Method: simulated brokers, whose directories are copied and restored as an operator would do it.
 import { describe, expect, test } from 'vitest';
+import { movePartitions, setBrokerState } from '../../src/broker/admin-operation-registry.ts';
 import { acceptBackup } from '../../src/host/files/restore-from-backup.ts';
+import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { DATA_DIRECTORY, hostOf } from '../../src/sim/cluster.ts';
 import { StorageRefused } from '../../src/storage/unusable-directory-error.ts';
 import { copyDirectory, removeDirectory, type Place } from '../support/directory-copy.ts';
@@ -108,6 +110,26 @@ describe('a broker that is restored from an outdated copy of its data directory'
       expect(await operator.healthAt(2)).toContainEqual(expect.stringMatching(OUTDATED));
       await operator.start(1);
       expect(await operator.read()).toBe(10);
+    });
+  });
+
+  test('is no longer reported by the health check once it has been replaced', async () => {
+    await operate(async (operator) => {
+      const { cluster } = operator;
+      await operator.stop(3);
+      await operator.copy(3);
+      await operator.start(3);
+      await operator.stop(3);
+      await operator.putBack(3);
+      expect(await operator.startRefused(3)).toMatch(OUTDATED);
+      await cluster.join(4);
+      await operator.pause(3000);
+      const moves = [{ topic: TOPIC, partition: 0, replicas: [1, 2, 4] }];
+      await cluster.broker(1).ask(movePartitions, { moves, reason: 'test' });
+      await operator.pause(3000);
+      await cluster.broker(1).ask(setBrokerState, { nodeId: nodeId(3), state: 'removed' });
+      await operator.pause(3000);
+      for (const id of [1, 2, 4]) expect(await operator.healthAt(id)).toEqual([]);
     });
   });
 

@@ -151,7 +151,7 @@ export class Peers {
       acceptTunnel: (peer, client) => this.tunnels.accept(peer, client),
       checkDuplicateBroker: (hello) => this.checkDuplicateBroker(hello),
       lostDisk: (peer, reason) => {
-        if (this.links.has(peer)) this.absent.set(peer, reason.replace(/\.$/, ''));
+        if (this.links.has(peer)) this.markAbsent(peer, reason.replace(/\.$/, ''));
       },
       outdated: (peer) => this.outdated(peer),
       otherProtocol: (connection, frame) => this.otherProtocol?.(connection, frame) === true,
@@ -272,6 +272,7 @@ export class Peers {
       if (peer === nodeId) this.exclude(removedFrom(clusterId, peer));
       this.links.get(peer)?.stop();
       this.links.delete(peer);
+      this.absent.delete(peer);
       this.discovery.forget(peer);
       this.unknownPeers.end(peer);
     }
@@ -481,7 +482,12 @@ export class Peers {
     // The peer has reported that its own data directory is outdated, so mark the peer as absent. If
     // the peer is connected, the report is stale and is ignored: that broker has since restarted
     // and passed the handshake's check for an outdated directory.
-    else if (from !== undefined && !this.isConnected(from)) this.absent.set(from, reason);
+    else if (from !== undefined && !this.isConnected(from)) this.markAbsent(from, reason);
+  }
+
+  /** Ignores a broker that has left the cluster, because nothing would ever clear its entry. */
+  private markAbsent(peer: NodeId, reason: string): void {
+    if (!this.removed.has(peer)) this.absent.set(peer, reason);
   }
 
   private async outdated(peer: NodeId): Promise<Refusal> {
