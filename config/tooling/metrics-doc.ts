@@ -26,7 +26,7 @@ The broker also exports the standard \`process_*\` and \`nodejs_*\` metrics of p
 /** A metric belongs to the first section that matches its name. */
 const SECTIONS: readonly (readonly [title: string, name: RegExp])[] = [
   ['Write latency', /^flotilla_(commit|produce|fsync|answer)_/],
-  ['Partitions and replication', /^flotilla_(partition_|raft_|log_|leaders$|\w+_partitions$)/],
+  ['Partitions and replication', /^flotilla_(partition_|raft_|log_|leaders$|has_controller$|\w+_partitions$)/],
   ['Compaction', /^flotilla_compaction_/],
   ['Groups and queues', /^flotilla_(group|share)|^kafka_consumergroup_/],
   ['Transactions', /^flotilla_transaction/],

@@ -198,8 +198,8 @@ function labelsOf(name: string): Readonly<Record<string, string>> {
 }
 
 /**
- * Registers gauges for failed replicas and for under-replicated and leaderless partitions. Only one
- * broker counts each of them, so the gauges can be summed over all brokers.
+ * Registers gauges for failed replicas and for under-replicated and leaderless partitions. While
+ * there is a controller, only one broker counts each of them, so they can be summed over brokers.
  */
 export function observeUnhealthyPartitions(
   meter: Meter,
@@ -223,12 +223,18 @@ export function observeUnhealthyPartitions(
           replica.inSyncReplicas().length < replica.raft.configuration.voters.length,
       ).length,
   );
+  const metadataKey = partitionKey(METADATA_PARTITION);
+  const hasController = (): boolean => host.leadership.get(metadataKey)?.leader !== undefined;
+  count(
+    'flotilla_has_controller',
+    '1 if this broker knows a leader of the metadata partition, else 0.',
+    () => Number(hasController()),
+  );
   count(
     'flotilla_leaderless_partitions',
-    'Partitions without a leader. Only the controller reports this; other brokers report 0.',
+    'Partitions without a leader. The controller reports this, and so does every broker that knows no controller. Other brokers report 0.',
     () => {
-      const isController = host.replica(partitionKey(METADATA_PARTITION))?.isLeader === true;
-      if (!isController) return 0;
+      if (hasController() && host.replica(metadataKey)?.isLeader !== true) return 0;
       return unhealthyPartitions(image(), host).filter(({ hasLeader }) => !hasLeader).length;
     },
   );

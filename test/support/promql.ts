@@ -7,7 +7,14 @@ export interface Asked {
   readonly labels: readonly string[];
 }
 
-const FUNCTIONS = ['histogram_quantile', 'label_values', 'predict_linear', 'rate', 'time'];
+const FUNCTIONS = [
+  'absent',
+  'histogram_quantile',
+  'label_values',
+  'predict_linear',
+  'rate',
+  'time',
+];
 const AGGREGATIONS = ['count', 'max', 'sum', 'topk'];
 const TOKEN =
   /\s*(?:(?<text>"[^"]*")|(?<name>[a-zA-Z_]\w*)|(?<duration>\[(?:\d+[smhd]|\$__rate_interval)\])|(?<number>\d+(?:\.\d+)?)|(?<sign>=~|==|[-+*/<>=,(){}]))/y;

@@ -55,7 +55,8 @@ export function grafanaDashboard(): object {
     panels: placed([
       [
         number('Brokers up', `count(flotilla_leaders{${OWN}})`),
-        trouble('Partitions without a leader', 'flotilla_leaderless_partitions'),
+        // Without a controller, every broker counts the same partitions.
+        trouble('Partitions without a leader', 'flotilla_leaderless_partitions', 'max'),
         trouble('Failed replicas', 'flotilla_failed_partitions'),
         trouble('Under-replicated partitions', 'flotilla_under_replicated_partitions'),
       ],
@@ -196,8 +197,8 @@ function number(title: string, expr: string, steps: readonly object[] = []): Pan
   };
 }
 
-function trouble(title: string, metric: string): Panel {
-  return number(title, `sum(${metric}{${OWN}})`, [{ color: 'red', value: 1 }]);
+function trouble(title: string, metric: string, aggregation: 'sum' | 'max' = 'sum'): Panel {
+  return number(title, `${aggregation}(${metric}{${OWN}})`, [{ color: 'red', value: 1 }]);
 }
 
 function targetsOf(queries: readonly Query[]): object[] {

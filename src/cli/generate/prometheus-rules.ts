@@ -37,6 +37,22 @@ function alertsOf(job: string): readonly Alert[] {
       HEALTH,
     ],
     [
+      'FlotillaNoBrokers',
+      'critical',
+      '1m',
+      `absent(up{${own}})`,
+      'Prometheus finds no broker to scrape. The cluster is down, or it is not being monitored.',
+      HEALTH,
+    ],
+    [
+      'FlotillaNoController',
+      'critical',
+      '1m',
+      `flotilla_has_controller{${own}} == 0`,
+      'Broker {{ $labels.instance }} knows no controller. It is cut off from its peers, or a majority of the brokers is down.',
+      HEALTH,
+    ],
+    [
       'FlotillaPartitionWithoutLeader',
       'critical',
       '1m',
