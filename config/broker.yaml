@@ -203,7 +203,8 @@
 # misspelled topic name causes an error.
 # auto.create.topics.enable: false
 
-# The default replication factor for new topics. The default in Kafka is 1.
+# The default replication factor for new topics. The topics of durable streams grow to it as
+# brokers join. The default in Kafka is 1.
 # default.replication.factor: 3
 
 # Writes with acks=all are rejected while fewer replicas than this are in sync. The default of 1
@@ -339,8 +340,8 @@
 ## Consumer groups
 
 # Number of partitions of __consumer_offsets, and so the number of coordinators that share the
-# consumer groups. Applies only when the first group creates the topic. The default in Kafka is
-# 50; 6 partitions spread evenly over 1, 2, 3 and 6 brokers and open quickly.
+# consumer groups. The controller adds replicas as brokers join, but never removes any. The
+# default in Kafka is 50; 6 partitions spread evenly over 1, 2, 3 and 6 brokers and open quickly.
 # offsets.topic.num.partitions: 6
 
 # Replication factor of __consumer_offsets, or the number of brokers if that is lower. Applies
@@ -511,8 +512,8 @@
 # streams.max: 500000
 
 # Number of partitions of __transaction_state, and so the number of coordinators that share the
-# transactional IDs. Applies only when the first producer creates the topic. The default in Kafka
-# is 50.
+# transactional IDs. The controller adds replicas as brokers join, but never removes any. The
+# default in Kafka is 50.
 # transaction.state.log.num.partitions: 6
 
 # Replication factor of __transaction_state, or the number of brokers if that is lower. Applies

@@ -37,11 +37,11 @@ export interface BackgroundTasksModules {
 
 export class BackgroundTasks {
   readonly balance: LeaderBalance;
+  readonly automatic: AutomaticMoves;
   private readonly deletions: DeletionPropagation;
   private readonly moves: PartitionMoves;
   private readonly members: MetadataMembers;
   private readonly renewal: ReplicaRenewal;
-  private readonly automatic: AutomaticMoves;
   private readonly modules: BackgroundTasksModules;
 
   constructor(self: NodeId, config: BrokerConfig, modules: BackgroundTasksModules) {
@@ -79,6 +79,7 @@ export class BackgroundTasks {
     });
     this.automatic = new AutomaticMoves({
       ...modules,
+      config,
       isAutomatic: config.autoBalance,
       change: (plan) => admin.changeAsPlanned(plan),
     });

@@ -114,6 +114,7 @@ export interface BrokerModules {
   readonly streamService: StreamService;
   readonly producerIds: ProducerIds;
   readonly balance: LeaderBalance;
+  readonly pendingGrowths: OperationContext['pendingGrowths'];
   readonly authorizer: AclAuthorizer;
   readonly random: Random;
   readonly history: BrokerHistory;
@@ -476,10 +477,10 @@ export class Broker implements LocalBroker {
     const askedMs = clock.now();
     const load = await askBroker(this.answering, nodeId, ownLoad, {}).catch(() => undefined);
     if (load === undefined) return undefined;
-    const { obstacle, uncompacted, archive, timeMs } = load;
+    const { obstacle, uncompacted, archive, timeMs, pendingGrowths } = load;
     if (timeMs === undefined) return { obstacle, uncompacted };
     const ahead = clockAheadMs(timeMs, { askedMs, answeredMs: clock.now() });
-    return { obstacle, uncompacted, archive, clockAheadMs: ahead };
+    return { obstacle, uncompacted, archive, pendingGrowths, clockAheadMs: ahead };
   }
 
   ask<Request, Answer>(

@@ -260,6 +260,7 @@ export class BrokerNode {
         streamService: this.streams,
         producerIds,
         balance: this.tasks.balance,
+        pendingGrowths: () => this.tasks.automatic.pendingGrowths(),
         history,
         traffic,
         authorizer: this.authorizer,

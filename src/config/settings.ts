@@ -188,7 +188,7 @@ export const SETTINGS = {
   'default.replication.factor': {
     schema: z.int().min(1).max(0x7fff),
     default: 3,
-    doc: 'The default replication factor for new topics. The default in Kafka is 1.',
+    doc: 'The default replication factor for new topics. The topics of durable streams grow to it as brokers join. The default in Kafka is 1.',
   },
   'min.insync.replicas': {
     schema: z.int().min(1).max(0x7fff),
@@ -250,7 +250,7 @@ export const SETTINGS = {
   'offsets.topic.num.partitions': {
     schema: z.int().min(1).max(1000),
     default: 6,
-    doc: 'Number of partitions of `__consumer_offsets`, and so the number of coordinators that share the consumer groups. Applies only when the first group creates the topic. The default in Kafka is 50; 6 partitions spread evenly over 1, 2, 3 and 6 brokers and open quickly.',
+    doc: 'Number of partitions of `__consumer_offsets`, and so the number of coordinators that share the consumer groups. The controller adds replicas as brokers join, but never removes any. The default in Kafka is 50; 6 partitions spread evenly over 1, 2, 3 and 6 brokers and open quickly.',
   },
   'offsets.topic.replication.factor': {
     schema: z.int().min(1).max(0x7fff),
@@ -354,7 +354,7 @@ export const SETTINGS = {
   'transaction.state.log.num.partitions': {
     schema: z.int().min(1).max(1000),
     default: 6,
-    doc: 'Number of partitions of `__transaction_state`, and so the number of coordinators that share the transactional IDs. Applies only when the first producer creates the topic. The default in Kafka is 50.',
+    doc: 'Number of partitions of `__transaction_state`, and so the number of coordinators that share the transactional IDs. The controller adds replicas as brokers join, but never removes any. The default in Kafka is 50.',
   },
   'transaction.state.log.replication.factor': {
     schema: z.int().min(1).max(0x7fff),

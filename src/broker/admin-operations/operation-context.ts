@@ -6,6 +6,7 @@ import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { Host } from '../../host/multi-raft-host.ts';
 import type { EntriesChange, EntryBefore } from '../../metadata/generic-key-value-store.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
+import type { Growth } from '../../metadata/internal-topic-growth.ts';
 import type { MetadataRequest } from '../../metadata/controller-requests.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import type { LogDirectory } from '../../model/log-directory-description.ts';
@@ -58,6 +59,8 @@ export interface OperationContext {
   readonly streams: { handleWrite(request: WriteRequest): Promise<WriteResponse> };
   /** Why the broker is not ready, one sentence per reason. */
   readonly readiness: () => readonly string[];
+  /** The internal topics that have too few replicas. Empty unless this broker is the controller. */
+  readonly pendingGrowths: () => readonly Growth[];
   /** This broker's own settings. */
   readonly describeSettings: () => readonly ConfigEntry[];
   /** The contents of this broker's data directory. */

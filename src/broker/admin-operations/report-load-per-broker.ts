@@ -5,6 +5,7 @@ import type {
   Load,
   UncompactedPartition,
 } from '../../api/views/broker-status-and-traffic-types.ts';
+import type { Growth } from '../../metadata/internal-topic-growth.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { BrokerApi } from '../../api/broker-api.ts';
 import type { RecentTraffic } from '../diagnostics/traffic/per-second-traffic-counters.ts';
@@ -20,16 +21,23 @@ import {
   type Empty,
 } from './request-response-protobuf-codecs.ts';
 
-export const ownLoad: BrokerQuery<Empty, Load> = {
+/** What a broker tells its peers. `pendingGrowths` is only for their health checks. */
+interface OwnLoad extends Load {
+  readonly pendingGrowths?: readonly Growth[];
+}
+
+export const ownLoad: BrokerQuery<Empty, OwnLoad> = {
   isWatched: true,
   asked: { toWire: () => ({ load: {} }), fromWire: ({ load }) => (load == null ? undefined : {}) },
   own: textIn('load'),
-  answer: async ({ host, traffic, clock, program, archive }) => {
+  answer: async ({ host, traffic, clock, program, archive, pendingGrowths }) => {
+    const growths = pendingGrowths();
     const space = program?.recentDiskSpace?.();
     return {
       ...loadOf(host.allReplicas(), traffic),
       archive: archive()?.status(),
       timeMs: clock.now(),
+      ...(growths.length > 0 && { pendingGrowths: growths }),
       ...(program && { version: program.version }),
       ...(space && { disk: { size: space.size, available: space.available } }),
     };
@@ -48,7 +56,12 @@ export const listLoads = operation({
     }),
   ),
   question: ownLoad,
-  execute: ({ queryEach }) => queryEach(ownLoad, {}),
+  execute: async ({ queryEach }) =>
+    (await queryEach(ownLoad, {})).map((result) => {
+      if (!('own' in result)) return result;
+      const { pendingGrowths: _, ...own } = result.own;
+      return { ...result, own };
+    }),
 });
 
 function loadOf(

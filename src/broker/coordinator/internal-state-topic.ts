@@ -28,7 +28,7 @@ export function partitionIdForKey({ topicId, partitions }: Topic, key: string): 
 export interface StateTopicOptions {
   readonly name: string;
   readonly partitionCount: number;
-  /** The desired replication factor. It is reduced if the cluster has fewer brokers. */
+  /** The desired replication factor. A smaller cluster reaches it later (internal-topic-growth.ts). */
   readonly replicationFactor: number;
   /** The topic's segment size. The default is the broker's `log.segment.bytes`. */
   readonly segmentBytes?: number;

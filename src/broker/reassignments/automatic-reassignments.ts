@@ -1,5 +1,5 @@
 /**
- * The controller starts partition reassignments automatically in two cases.
+ * The controller starts partition reassignments automatically in three cases.
  *
  * First, if `auto.balance` is on, it moves replicas to a newly joined broker. It does this only
  * once per broker, and only while no partition is moving and no broker is down or leaving. So it
@@ -7,10 +7,19 @@
  *
  * Second, if a destination broker dies before it has finished copying, the controller picks another
  * destination. It does not do this if an operator chose the broker.
+ *
+ * Third, it adds replicas to internal topics that were created while the cluster was smaller.
  */
 import { messageOf } from '../../base/error-message.ts';
 import type { Host } from '../../host/multi-raft-host.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
+import {
+  configuredFactorOf,
+  growthsOf,
+  planGrowth,
+  type Growth,
+  type ReplicationSettings,
+} from '../../metadata/internal-topic-growth.ts';
 import { planForNewBrokers, planWithout } from '../../metadata/plan-automatic-reassignments.ts';
 import type { MetadataRequest } from '../../metadata/controller-requests.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
@@ -26,6 +35,7 @@ export interface AutomaticMovesModules {
   readonly image: () => MetadataImage;
   /** The `auto.balance` setting. */
   readonly isAutomatic: boolean;
+  readonly config: ReplicationSettings;
   /**
    * Submits a metadata change. `plan` is called with a metadata image that includes all earlier
    * changes.
@@ -45,6 +55,11 @@ const SETTLED_MS = 30_000;
  * meantime, so there is no hurry.
  */
 const LOST_MS = 5 * 60_000;
+/**
+ * How long an internal topic does not grow after an operator has lowered its replication factor.
+ * Operators do that just before they remove a broker, which new replicas would prevent.
+ */
+const GROWTH_PAUSE_MS = 60 * 60_000;
 
 interface Presence {
   readonly isConnected: boolean;
@@ -63,6 +78,8 @@ export class AutomaticMoves {
    * because any broker may become the controller.
    */
   private readonly newcomers = new Set<NodeId>();
+  /** When each internal topic was last seen losing replicas. Every broker tracks this too. */
+  private readonly loweredAtMs = new Map<string, number>();
   private timer: Timer | undefined;
   private isRequesting = false;
 
@@ -97,16 +114,37 @@ export class AutomaticMoves {
       // manually.
       if (image.partitionCount > 0) newcomers.add(nodeId);
     }
-    if (newcomers.size === 0) return;
     for (const id of newcomers) if (image.brokerState(id) !== 'active') newcomers.delete(id);
-    for (const { target } of movesOf(image)) {
+    const { clock, config } = this.modules;
+    for (const { topic, target, before } of movesOf(image)) {
+      const isInternal = configuredFactorOf(topic, config) !== undefined;
+      if (isInternal && target.length < before.length) {
+        this.loweredAtMs.set(topic.name, clock.monotonic());
+      }
+      // A new broker that only got replicas of a growing internal topic still needs balancing.
+      if (isInternal && target.length > before.length) continue;
       for (const { nodeId } of target) newcomers.delete(nodeId);
     }
   }
 
-  private async check(): Promise<void> {
+  /** The internal topics that this broker will add replicas to. Empty unless it is the controller. */
+  pendingGrowths(): Growth[] {
+    const { clock, config, image } = this.modules;
+    if (!this.isController()) return [];
+    return growthsOf(image(), config).filter(
+      ({ topic }) =>
+        clock.monotonic() - (this.loweredAtMs.get(topic) ?? -Infinity) >= GROWTH_PAUSE_MS,
+    );
+  }
+
+  /** False at metadata level 0, where partitions cannot move. */
+  private isController(): boolean {
     const { host, image } = this.modules;
-    if (host.replica(partitionKey(METADATA_PARTITION))?.isServing !== true || image().level === 0) {
+    return host.replica(partitionKey(METADATA_PARTITION))?.isServing === true && image().level > 0;
+  }
+
+  private async check(): Promise<void> {
+    if (!this.isController()) {
       this.presences.clear();
       return;
     }
@@ -116,6 +154,7 @@ export class AutomaticMoves {
     try {
       await this.replaceLost();
       await this.balanceOntoNewBrokers();
+      await this.growInternalTopics();
     } catch (error) {
       // Only log the error. The next periodic check tries to start the moves again.
       const reason = messageOf(error);
@@ -167,6 +206,19 @@ export class AutomaticMoves {
     logger.info('replicas-spread', { joined: [...brokers].join(', ') });
   }
 
+  private async growInternalTopics(): Promise<void> {
+    const { change, host, image } = this.modules;
+    for (const { topic } of this.pendingGrowths()) {
+      const plan = (latest: MetadataImage): MetadataRequest | undefined => {
+        const growth = this.pendingGrowths().find((one) => one.topic === topic);
+        const ids = latest.brokers.map(({ nodeId }) => nodeId);
+        const away = new Set(ids.filter((id) => !host.peers.isConnected(id)));
+        return growth && planGrowth(latest, growth, away);
+      };
+      if (plan(image()) !== undefined) await change(plan);
+    }
+  }
+
   /** True if no partition is moving, and no broker is down or about to leave. */
   private isQuiet(image: MetadataImage): boolean {
     return (
@@ -180,7 +232,9 @@ export class AutomaticMoves {
 }
 
 function* movesOf(image: MetadataImage) {
-  for (const { moved } of image.topics) {
-    for (const { move } of moved?.values() ?? []) if (move !== undefined) yield move;
+  for (const topic of image.topics) {
+    for (const { move } of topic.moved?.values() ?? []) {
+      if (move !== undefined) yield { topic, target: move.target, before: move.before };
+    }
   }
 }

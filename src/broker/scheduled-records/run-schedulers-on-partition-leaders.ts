@@ -2,6 +2,7 @@
  * Scheduled records are stored in an internal topic. This file runs one scheduler for each
  * partition of that topic that this broker leads. Nothing runs until the topic exists.
  */
+import { SCHEDULE_REPLICATION_FACTOR } from '../../metadata/internal-topic-growth.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { Host } from '../../host/multi-raft-host.ts';
 import { SCHEDULING_LEVEL } from '../../metadata/metadata-feature-level.ts';
@@ -46,7 +47,7 @@ export interface SchedulersModules
 const STORE = {
   name: SCHEDULE_TOPIC,
   partitionCount: 6,
-  replicationFactor: 3,
+  replicationFactor: SCHEDULE_REPLICATION_FACTOR,
   segmentBytes: 16 * 1024 * 1024,
   configs: {
     'cleanup.policy': 'compact',

@@ -16,6 +16,7 @@ import {
 } from '../../../model/topic-partition.ts';
 import type { Host } from '../../../host/multi-raft-host.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
+import type { Growth } from '../../../metadata/internal-topic-growth.ts';
 import { absenceReasons } from './unreachable-brokers.ts';
 import type { ClusterHealth } from '../../../api/broker-api.ts';
 import { clockReasons } from './clock-skew.ts';
@@ -70,6 +71,11 @@ export interface BrokerState {
   readonly uncompacted?: UncompactedPartition | undefined;
   readonly archive?: ArchiveStatus | undefined;
   readonly clockAheadMs?: number | undefined;
+  /**
+   * Only the controller reports these, because its version and settings decide what will happen.
+   * Otherwise a rolling restart could wait for replicas that an older controller never adds.
+   */
+  readonly pendingGrowths?: readonly Growth[] | undefined;
 }
 
 export async function clusterHealthOf(
@@ -153,17 +159,19 @@ async function stateReasons(
 ): Promise<Reason[]> {
   const ahead = new Map<NodeId, number>();
   const archives = new Map<NodeId, ArchiveStatus | undefined>();
+  const growths: Reason[] = [];
   const obstacles = await reasonsOf(brokers, async (nodeId) => {
     const state = await stateOf(nodeId);
     if (state !== undefined) archives.set(nodeId, state.archive);
-    const { obstacle, uncompacted, clockAheadMs } = state ?? {};
+    const { obstacle, uncompacted, clockAheadMs, pendingGrowths = [] } = state ?? {};
+    growths.push(...pendingGrowths.map(growthReason));
     if (clockAheadMs !== undefined) ahead.set(nodeId, clockAheadMs);
     // Report the reason for rejected writes first, because a full disk also explains why compaction
     // fails.
     if (obstacle !== undefined) return faultReason(nodeId, obstacle);
     return uncompacted && compactionReason(nodeId, uncompacted);
   });
-  return [...obstacles, ...clockReasons(ahead), ...archiveReasons(archives, image)];
+  return [...obstacles, ...growths, ...clockReasons(ahead), ...archiveReasons(archives, image)];
 }
 
 async function reasonsOf(
@@ -179,6 +187,13 @@ function faultReason(nodeId: NodeId, { partition, reason }: LeaderBlocker): Reas
   return includesAdvice(reason)
     ? { text }
     : { text, command: `npx flotilla raft describe ${shellOperand(partition)}` };
+}
+
+function growthReason({ topic, replicationFactor }: Growth): Reason {
+  return {
+    text: `The internal topic ${topic} has fewer than ${replicationFactor} replicas; the controller adds them when enough brokers are reachable.`,
+    command: `npx flotilla topic describe ${shellOperand(topic)}`,
+  };
 }
 
 function compactionReason(
