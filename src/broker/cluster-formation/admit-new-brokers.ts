@@ -19,7 +19,7 @@ import {
 } from './status-and-join-messages.ts';
 
 const LOST_MAJORITY_ADVICE =
-  "If a majority of the brokers is down, start them. If a majority has lost its data, restore it from a backup, or delete the remaining brokers' data to start a new, empty cluster.";
+  'If a majority of the brokers is down, start them. If a majority has lost its data, restore it from a backup, or save the remaining brokers\' records with "npx flotilla log export" before you delete their data to start a new, empty cluster.';
 
 export function admitBrokers(parts: MemberParts): void {
   const { config, meta, clock, host, metadata } = parts;

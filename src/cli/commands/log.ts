@@ -32,6 +32,53 @@ export function registerLog(program: Command): void {
     printNotice(`${countOf(faults, 'fault')} found.`);
     process.exitCode = 1;
   });
+  log
+    .command('export')
+    .description(
+      'print the records of a topic for "produce --format json"; needs no cluster and changes nothing',
+    )
+    .requiredOption('--data <directory>', 'data directory of a stopped broker')
+    .requiredOption('--topic <name>', 'topic to export')
+    .action(async ({ data, topic }: { readonly data: string; readonly topic: string }) => {
+      const faults = await exportTopic(resolve(data), topic);
+      if (faults === 0) return;
+      printNotice(`The export is incomplete: ${countOf(faults, 'fault')} found.`);
+      process.exitCode = 1;
+    });
+}
+
+/** Returns the number of faults. */
+async function exportTopic(data: string, topic: string): Promise<number> {
+  const { LogExport } = await import('../../host/files/log-export.ts');
+  const { jsonLineOf } = await import('../../record/format-record-as-json-line.ts');
+  const { base64Of } = await import('../consume/output-formats.ts');
+  const { NodeClock } = await import('../../nodejs/clock.ts');
+  const { NodeDisk } = await import('../../nodejs/disk.ts');
+  const { NodeRandom } = await import('../../nodejs/random.ts');
+  const { installNatives } = await import('../load-compression-codecs-and-crc32c.ts');
+  await installNatives();
+  let text = '';
+  let faults = 0;
+  await new LogExport(data, topic, {
+    disk: new NodeDisk(),
+    clock: new NodeClock(),
+    random: new NodeRandom(),
+    write: async (from, records) => {
+      for (const record of records) {
+        text += `${jsonLineOf(from, record, base64Of)}\n`;
+        if (text.length <= CHUNK_CHARACTERS) continue;
+        await writeOutput(text);
+        text = '';
+      }
+    },
+    notice: printNotice,
+    fault: (line) => {
+      faults += 1;
+      printNotice(line);
+    },
+  }).run();
+  await writeOutput(text);
+  return faults;
 }
 
 async function dump(path: string, options: DumpOptions): Promise<number> {
