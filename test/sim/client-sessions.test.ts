@@ -207,6 +207,32 @@ describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupPr
       expect(await world.time(world.until(() => started.length > before))).toBeLessThan(15_000);
     }));
 
+  it('an explicit commit that arrives late does not rewind the group', () =>
+    ClientWorld.run({}, async (world) => {
+      await fill(world, 50);
+      const consumer = await member(world, 'a', 1);
+      let handled = 0;
+      await consumer.run({
+        autoCommit: false,
+        eachMessage: async ({ topic, partition, message }) => {
+          if (message.offset === '10') world.simulation.network.partition('a', hostOf(1));
+          const offset = String(Number(message.offset) + 1);
+          await consumer.commitOffsets([{ topic, partition, offset }]);
+          handled += 1;
+        },
+      });
+      await world.until(() => handled === 50);
+      world.simulation.network.heal();
+      await world.pause(10_000);
+      expect(await committed(world)).toBe('50');
+      // The application can still rewind, even while a higher commit is in flight.
+      const commit = (offset: string) =>
+        consumer.commitOffsets([{ topic: TOPIC, partition: 0, offset }]);
+      await commit('5');
+      await Promise.all([commit('30'), commit('20')]);
+      expect(await committed(world)).toBe('20');
+    }));
+
   it('the final automatic commit does not undo an explicit commit in the middle of a batch', () =>
     ClientWorld.run({}, async (world) => {
       await fill(world, 10);

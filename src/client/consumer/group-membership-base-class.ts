@@ -131,8 +131,10 @@ export abstract class GroupOwnership<Session extends ActiveSession>
   async commit(offsets: readonly OffsetToCommit[]): Promise<void> {
     const { session } = this;
     if (session === undefined) throw protocolError('REBALANCE_IN_PROGRESS');
-    await this.sendCommit(session, offsets);
-    session.consumption.positions.committedExplicitly(offsets);
+    const { positions } = session.consumption;
+    const sent = offsets.map((one) => positions.toCommitExplicitly(one));
+    await this.sendCommit(session, sent);
+    positions.committedExplicitly(sent);
   }
 
   uncommittedOffsets(): Offsets {

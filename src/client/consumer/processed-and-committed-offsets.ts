@@ -13,6 +13,8 @@ interface Entry {
   resolved: number | undefined;
   leaderEpoch: number | undefined;
   committed: number | undefined;
+  /** The offset of the latest commit request, which may still be in flight. */
+  sent: number;
   /**
    * The last committed offset, or the first delivered offset if nothing has been committed. The
    * number of processed but uncommitted records is `resolved - countedFrom`.
@@ -68,6 +70,7 @@ export class Positions {
       resolved: undefined,
       leaderEpoch: undefined,
       committed,
+      sent: 0,
       countedFrom: committed,
       records: undefined,
       note,
@@ -233,10 +236,26 @@ export class Positions {
    */
   toCommit(): OffsetToCommit[] {
     return this.uncommitted().flatMap((one): OffsetToCommit[] => {
-      const { transaction, committed = 0, didSeek } = this.entries.get(one)!;
+      const entry = this.entries.get(one)!;
+      const { transaction, committed = 0, didSeek } = entry;
       if (transaction !== undefined) return [];
+      entry.sent = one.offset;
       return [one.offset >= committed && !didSeek ? { ...one, onlyForward: true } : one];
     });
+  }
+
+  /**
+   * Marks a commit by the application `onlyForward`, unless it is meant to rewind. A request that
+   * the client has retried on another broker can still arrive over the old connection, after later
+   * commits.
+   */
+  toCommitExplicitly(one: OffsetToCommit): OffsetToCommit {
+    const entry = this.entries.get(one);
+    if (entry === undefined) return one;
+    const { committed = 0, sent, didSeek, transaction } = entry;
+    entry.sent = one.offset;
+    const isForward = one.offset >= Math.max(committed, sent) && !didSeek && !transaction;
+    return isForward ? { ...one, onlyForward: true } : one;
   }
 
   uncommitted(): OffsetToCommit[] {
