@@ -300,3 +300,20 @@ it.each([1, 2, 3])('an admin client on broker %i reads its own changes', (id) =>
     expect(await admin.listTopics()).not.toContain(TOPIC);
   }),
 );
+
+it.each([2, 3])('a producer does not fence itself when its frozen broker %i resumes', (id) =>
+  ClientWorld.run({}, async (world) => {
+    const other = world.kafka().producer({ transactionalId: 'other' });
+    await other.connect();
+    await other.transaction((transaction) => transaction.send(RECORD));
+    const producer = world.kafkaOn(id).producer({ transactionalId: 't' });
+    await producer.connect();
+    await world.pause(1000);
+    world.freeze(id);
+    await producer.transaction((transaction) => transaction.send(RECORD));
+    world.thaw(id);
+    await world.pause(5000);
+    const written = await producer.transaction((transaction) => transaction.send(RECORD));
+    expect(written).toMatchObject([{ errorCode: 0 }]);
+  }),
+);

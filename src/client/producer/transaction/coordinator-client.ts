@@ -150,9 +150,12 @@ export class CoordinatorLink {
     const timeoutMs = Math.min(this.settings.transactionTimeout, 2 ** 31 - 1);
     const current = identity === undefined ? {} : { current: identity };
     this.adopt(
-      await this.request('InitProducerId', (broker) =>
-        broker.transaction<'init'>({ kind: 'init', transactionalId, timeoutMs, ...current }),
-      ),
+      await this.request('InitProducerId', async (broker) => {
+        // Without `current`, a request that a frozen broker executes after the retry would fence
+        // this producer. So send it only to a broker that has just responded.
+        if (identity === undefined) await broker.describeCluster();
+        return broker.transaction<'init'>({ kind: 'init', transactionalId, timeoutMs, ...current });
+      }),
     );
   }
 
