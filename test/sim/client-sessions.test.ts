@@ -113,6 +113,22 @@ describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupPr
       ),
     ));
 
+  it('a machine that slept starts no buffered record, although its monotonic clock stood still', () =>
+    ClientWorld.run({}, async (world) => {
+      await fill(world, 3000);
+      const { started } = await start(world, 'a', 'eachMessage without autoCommit');
+      await world.until(() => started.length > 10);
+      world.cutOff('a');
+      await world.pause(100);
+      world.simulation.skewOf('a').wallMs += 600_000;
+      const before = started.length;
+      await world.pause(2000);
+      expect(started).toHaveLength(before);
+      // If only the clock was set, the next heartbeat resumes the member.
+      world.simulation.network.heal();
+      await world.until(() => started.length > before, 10_000);
+    }));
+
   it.each(['eachMessage without autoCommit', 'eachBatch', 'stream'])(
     '%s continues without a rebalance or a gap if the session has survived an outage',
     (style) =>

@@ -19,6 +19,8 @@ export class SessionLease {
   private connection: FlotillaConnection | undefined;
   /** Infinity before the first renewal, and for a consumer without a group. */
   private renewedMs = Infinity;
+  /** `renewedMs` on the wall clock. */
+  private renewedDateMs = Infinity;
   private timeoutMs = 0;
   private wasExpired = false;
 
@@ -27,10 +29,15 @@ export class SessionLease {
     this.resumed = resumed;
   }
 
-  /** Reads the clock, because a timer fires too late after the process was suspended. */
+  /**
+   * Reads the clock, because a timer fires too late after the process was suspended. It reads the
+   * wall clock too, because the monotonic one stops while a machine sleeps.
+   */
   isExpired(): boolean {
     const { platform, logger } = this.context;
-    if (platform.clock.monotonic() - this.renewedMs < this.timeoutMs) return false;
+    const { clock } = platform;
+    const ageMs = Math.max(clock.monotonic() - this.renewedMs, clock.now() - this.renewedDateMs);
+    if (ageMs < this.timeoutMs) return false;
     if (!this.wasExpired) logger.warn('The session may have expired; waiting for the coordinator');
     this.wasExpired = true;
     return true;
@@ -42,7 +49,9 @@ export class SessionLease {
    */
   renew(sentMs: number, connection: FlotillaConnection): void {
     const { sessionTimeout, heartbeatInterval } = this.context.settings;
+    const { clock } = this.context.platform;
     this.renewedMs = sentMs;
+    this.renewedDateMs = clock.now() - (clock.monotonic() - sentMs);
     if (connection !== this.connection) {
       this.connection = connection;
       this.timeoutMs = sessionTimeout;
