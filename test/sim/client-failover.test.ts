@@ -317,3 +317,24 @@ it.each([2, 3])('a producer does not fence itself when its frozen broker %i resu
     expect(written).toMatchObject([{ errorCode: 0 }]);
   }),
 );
+
+it('a client does not return to a broker that is cut off from the others', () =>
+  ClientWorld.run({}, async (world) => {
+    const producer = world.kafkaOn(1).producer();
+    await producer.connect();
+    await producer.send(RECORD);
+    await world.stop(1);
+    await world.start(1);
+    await world.pause(3000);
+    for (const id of [2, 3]) world.simulation.network.partition(hostOf(1), hostOf(id));
+    await world.pause(5000);
+    await producer.send(RECORD);
+    for (let sent = 0; sent < 70; sent += 1) {
+      expect(await world.time(producer.send(RECORD))).toBeLessThan(1000);
+      await world.pause(1000);
+    }
+    world.simulation.network.heal();
+    await world.pause(130_000);
+    const { value } = await producer.status().next();
+    expect(value).toMatchObject({ broker: expect.stringContaining(hostOf(1)) as string });
+  }));
