@@ -6,6 +6,7 @@ import { describe, expect, it } from 'vitest';
 import type { Connection } from '../../src/platform/network.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
 import { ClientWorld, TOPIC } from '../support/client-world.ts';
+import { GATEWAY_PORT } from '../support/resuming-reader.ts';
 import { leaderOf } from '../support/sim-broker.ts';
 
 const RECORD = { topic: TOPIC, messages: [{ value: 'x' }] };
@@ -337,4 +338,17 @@ it('a client does not return to a broker that is cut off from the others', () =>
     await world.pause(130_000);
     const { value } = await producer.status().next();
     expect(value).toMatchObject({ broker: expect.stringContaining(hostOf(1)) as string });
+  }));
+
+it('a client with one URL reconnects to it before it tries the brokers that it discovered', () =>
+  ClientWorld.run({}, async (world) => {
+    // The URL may be a load balancer's, and the brokers' own addresses may be unreachable.
+    const url = `ws://${hostOf(1)}:${GATEWAY_PORT}`;
+    const producer = world.kafka({ config: { brokers: [url] } }).producer();
+    await producer.connect();
+    await producer.send(RECORD);
+    await world.pause(2000);
+    world.simulation.network.reset('client', hostOf(1));
+    await world.pause(1000);
+    expect((await producer.status().next()).value).toEqual({ kind: 'connected', broker: url });
   }));

@@ -34,6 +34,7 @@ export class BrokerList {
    * client left first comes first.
    */
   private readonly avoidedUntilMs = new Map<string, number>();
+  private lostUrl: string | undefined;
 
   constructor(
     configured: readonly string[] | BrokersFunction,
@@ -48,6 +49,14 @@ export class BrokerList {
   left(url: string, nowMs: number, forMs = LEFT_MS): void {
     this.avoidedUntilMs.delete(url);
     this.avoidedUntilMs.set(url, nowMs + forMs);
+  }
+
+  /**
+   * Moves an address whose connection has failed behind the other configured ones. It stays ahead
+   * of the discovered ones, because it may be a load balancer and the only way to the brokers.
+   */
+  lost(url: string): void {
+    this.lostUrl = url;
   }
 
   /**
@@ -134,7 +143,7 @@ export class BrokerList {
     const shuffled = urls.slice(0, 1);
     for (const url of urls.slice(1))
       shuffled.splice(this.random.integer(0, shuffled.length), 0, url);
-    return shuffled;
+    return shuffled.sort((a, b) => Number(a === this.lostUrl) - Number(b === this.lostUrl));
   }
 
   private secured(url: string): string {

@@ -539,13 +539,13 @@ export class Cluster {
   }
 
   private leaveSilentBroker(connection: FlotillaConnection, signal: AbortSignal): Promise<void> {
-    const { platform, logger } = this.options;
+    const { logger } = this.options;
     const { url: broker } = connection;
     return this.failover.run({
       signal,
       isNeeded: () => this.isSettledOn(connection) && connection.isSilent(),
       open: () => {
-        this.brokers.left(broker, platform.clock.monotonic());
+        this.brokers.lost(broker);
         return this.open(signal);
       },
       adopt: (other) => {
@@ -562,7 +562,7 @@ export class Cluster {
     this.current = undefined;
     this.options.logger.info('Connection lost', { broker: connection.url, reason });
     this.feed.push({ kind: 'disconnected', reason });
-    this.brokers.left(connection.url, this.options.platform.clock.monotonic(), STEADY_MS);
+    this.brokers.lost(connection.url);
     void this.reconnect();
   }
 
