@@ -17,6 +17,7 @@ import { noMeter } from './trace-logger-and-no-op-metrics.ts';
 
 export interface SessionGatewayModules {
   readonly broker: BrokerApi;
+  readonly metadataCaughtUp?: () => Promise<void>;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly network: Network;
@@ -30,11 +31,12 @@ export interface SessionGateway {
 }
 
 export async function openSessionGateway(
-  { broker, clock, logger, network }: SessionGatewayModules,
+  { broker, metadataCaughtUp, clock, logger, network }: SessionGatewayModules,
   address: Address,
 ): Promise<SessionGateway> {
   const modules: SessionModules = {
     broker,
+    metadataCaughtUp,
     clock,
     logger,
     meter: createSessionMeter(noMeter),

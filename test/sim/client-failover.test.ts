@@ -352,3 +352,26 @@ it('a client with one URL reconnects to it before it tries the brokers that it d
     await world.pause(1000);
     expect((await producer.status().next()).value).toEqual({ kind: 'connected', broker: url });
   }));
+
+it.each(['name', 'pattern'])(
+  'a consumer finds by %s a topic just created on another broker',
+  (by) =>
+    ClientWorld.run({}, async (world) => {
+      const controller = (await world.cluster.broker(1).describeCluster()).controller!;
+      // The topic's only replica goes to another broker, so its creation does not wait for this one.
+      const lagging = world.cluster.ids.findLast((id) => id !== controller)!;
+      const admin = world.kafkaOn(controller).admin();
+      const consumer = world.kafkaOn(lagging).consumer();
+      const producer = world.kafkaOn(controller).producer();
+      await Promise.all([admin.connect(), consumer.connect(), producer.connect()]);
+      world.simulation.network.link(hostOf(controller), hostOf(lagging)).latencyUs = [1e5, 1e5];
+      const topic = 'payments';
+      await admin.createTopics({ topics: [{ topic, replicationFactor: 1 }] });
+      await consumer.subscribe({ topic: by === 'name' ? topic : /^pay/, fromBeginning: true });
+      let received = 0;
+      await consumer.run({ eachMessage: async () => void (received += 1) });
+      await producer.send({ ...RECORD, topic });
+      await world.pause(5000);
+      expect(received).toBe(1);
+    }),
+);

@@ -104,6 +104,7 @@ export class ClientWorld implements World {
     const host = hostOf(id);
     const modules = {
       broker: cluster.broker(id),
+      metadataCaughtUp: () => cluster.broker(id).own.metadataCaughtUp(),
       clock: simulation.clock(host),
       logger: traceLogger(() => undefined, {}),
       network: simulation.network.node(host),

@@ -351,6 +351,7 @@ function createGateway(
   const { consoleWrites = false } = options;
   const modules = {
     broker,
+    metadataCaughtUp: options.metadataCaughtUp,
     authorizer,
     quotas,
     ...(kafka === undefined ? {} : { kafka }),

@@ -1,6 +1,6 @@
 /** Executes one client request: decodes it, calls the BrokerApi, and encodes the response. */
 import { unreachable } from '../../base/invariant.ts';
-import type { BrokerApi } from '../../api/broker-api.ts';
+import type { BrokerApi, TopicDescription } from '../../api/broker-api.ts';
 import { administer } from '../../broker/admin-operations/decode-and-run-admin-operation.ts';
 import * as requests from '../../api/wire/broker-api-request-codec.ts';
 import { partitionDescription } from '../../api/wire/replica-description-codec.ts';
@@ -40,6 +40,8 @@ export interface OperationContext {
    * determine which broker addresses the responses advertise.
    */
   readonly way?: ClientRoute | undefined;
+  /** Waits briefly for the latest cluster metadata. Never rejects. */
+  readonly catchUp?: (() => Promise<void>) | undefined;
 }
 
 /** The chunks of a response frame. */
@@ -128,7 +130,7 @@ export async function handleOperation(
       });
     }
     default:
-      return aboutTopics(broker, operation, frame);
+      return aboutTopics(broker, operation, frame, context);
   }
 }
 
@@ -158,15 +160,34 @@ type TopicOperation = Extract<
   | 'alterTopicConfig'
 >;
 
+/**
+ * Catches up with the metadata before it omits a topic or reports it as unknown. The application
+ * may have just created that topic, with a client that is connected to another broker.
+ */
+async function describeTopics(
+  broker: BrokerApi,
+  names: readonly string[] | undefined,
+  { catchUp }: OperationContext,
+): Promise<TopicDescription[]> {
+  if (catchUp === undefined) return broker.describeTopics(names);
+  if (names !== undefined) {
+    const topics = await broker.describeTopics(names);
+    if (topics.every(({ error }) => error?.name !== 'UNKNOWN_TOPIC_OR_PARTITION')) return topics;
+  }
+  await catchUp();
+  return broker.describeTopics(names);
+}
+
 async function aboutTopics(
   broker: BrokerApi,
   operation: TopicOperation,
   frame: ClientFrame,
+  context: OperationContext,
 ): Promise<Answer> {
   switch (operation) {
     case 'describeTopics': {
       const names = requests.describeTopicsRequest.fromWire(frame.describeTopics!);
-      const topics = await broker.describeTopics(names);
+      const topics = await describeTopics(broker, names, context);
       return encodeResponse(frame.correlationId, {
         describeTopics: responses.topicDescriptions.toWire(topics),
       });

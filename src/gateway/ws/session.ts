@@ -32,6 +32,7 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import { ConnectionGuard, INTERNAL_ERROR } from '../../platform/connection-guard.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { ConnectionHandlers } from '../../platform/network.ts';
+import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';
 import {
   encodeResponse,
   type ClientFrame,
@@ -75,6 +76,8 @@ export interface SessionModules {
    * (`SessionAccess`).
    */
   readonly broker: BrokerApi;
+  /** Resolves when the broker has all metadata that was committed before the call. */
+  readonly metadataCaughtUp?: (() => Promise<void>) | undefined;
   /** If undefined, every client may do everything. */
   readonly authorizer?: Authorizer | undefined;
   /** If undefined, clients are not throttled. */
@@ -127,6 +130,8 @@ const PROGRESS_NOTICE_BYTES_MIN = 64 * 1024;
  * length in which it sent nothing else. Otherwise the client would switch to another broker.
  */
 const BUSY_NOTICE_MS = 500;
+/** A broker that cannot reach the controller answers from its own metadata after this long. */
+const CATCH_UP_MS_MAX = 500;
 
 export class Session implements ConnectionHandlers, SubscriptionSession, WatchingSession {
   readonly guard: ConnectionGuard;
@@ -151,6 +156,10 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private readonly helloTimer: Timer;
   private endPendingLogin: () => void = () => undefined;
   private readonly proceed = (): void => this.guard.run(() => this.resumeReading());
+  private readonly catchUp = async (): Promise<void> => {
+    const caughtUp = this.modules.metadataCaughtUp?.().catch(() => undefined);
+    if (caughtUp) await withTimeout(this.modules.clock, CATCH_UP_MS_MAX, caughtUp, () => undefined);
+  };
 
   constructor(modules: SessionModules, connection: SessionConnection) {
     this.modules = modules;
@@ -443,6 +452,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
           signal: this.lifetime,
           host,
           way,
+          catchUp: this.catchUp,
         });
       }
     }
