@@ -70,6 +70,17 @@ describe.each(OUTAGES)('when $name', ({ ids, isFrozen }) => {
       expect(await sent).toMatchObject([{ errorCode: 0 }]);
     }));
 
+  it('schedule and cancelScheduled fail at deliveryTimeoutMs', async () => {
+    await import('../../src/client/producer/scheduled-records.ts');
+    await ClientWorld.run({}, async (world) => {
+      const producer = world.kafka().producer({ deliveryTimeoutMs: TIMEOUT_MS });
+      await producer.connect();
+      fail(world);
+      await expectDeadline(world, producer.schedule({ ...record('a'), delay: 1000 }));
+      await expectDeadline(world, producer.cancelScheduled({ topic: TOPIC, ids: ['a'] }));
+    });
+  });
+
   it('a commit of a transaction fails at deliveryTimeoutMs', () =>
     ClientWorld.run({}, async (world) => {
       const producer = world

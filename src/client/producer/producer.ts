@@ -149,15 +149,20 @@ class FlotillaProducer {
       parts: { cluster },
       sender,
     } = this;
+    const ended = new AbortController();
     const sending = {
       cluster,
       sender,
+      signal: ended.signal,
       encodeMessage,
       durationMsOf,
       wholeNumber,
       Invalid: KafkaJSNonRetriableError,
     };
-    const result = import('./scheduled-records.ts').then((all) => call(all, sending));
+    const startedMs = cluster.options.platform.clock.monotonic();
+    const work = import('./scheduled-records.ts').then((all) => call(all, sending));
+    const result = sender.inTime({ startedMs }, work);
+    result.catch((error: unknown) => ended.abort(error));
     this.scheduled.add(result);
     return result.finally(() => this.scheduled.delete(result));
   }

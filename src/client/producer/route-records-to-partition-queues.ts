@@ -221,7 +221,7 @@ export class RecordSender {
   }
 
   /** Settles like `work`, or rejects at the send's delivery deadline. */
-  private inTime<T>({ startedMs }: Sending, work: Promise<T>): Promise<T> {
+  inTime<T>({ startedMs }: Pick<Sending, 'startedMs'>, work: Promise<T>): Promise<T> {
     const { clock } = this.cluster.options.platform;
     const { deadlineMs } = this.settings;
     if (deadlineMs === Infinity) return work;

@@ -20,6 +20,8 @@ const { ClusterRequest, ClusterResponse } = flotilla.cluster.v1;
 
 export interface Sending {
   readonly cluster: Cluster;
+  /** Aborted once the call has failed, so that it sends nothing after its deadline. */
+  readonly signal: AbortSignal;
   readonly sender: {
     readonly partitioner: Partitioner;
     partitionsOf(topic: string): Promise<PartitionMetadata[]>;
@@ -77,7 +79,7 @@ export async function schedule(
   }
   for (const part of requests) {
     const requestId = randomId(cluster);
-    await send(cluster, { scheduleRecords: { topic, requestId, ...time, messages: part } });
+    await send(sending, { scheduleRecords: { topic, requestId, ...time, messages: part } });
   }
   return { ids: encoded.map(({ id }) => id) };
 }
@@ -94,7 +96,7 @@ export async function cancel(
   for (let first = 0; first < ids.length; first += REQUEST_RECORDS_MAX) {
     const part = ids.slice(first, first + REQUEST_RECORDS_MAX);
     const cancelScheduled = { topic, requestId: randomId(cluster), ids: part };
-    cancelled.push(...((await send(cluster, { cancelScheduled })).cancelledIds?.ids ?? []));
+    cancelled.push(...((await send(sending, { cancelScheduled })).cancelledIds?.ids ?? []));
   }
   return { cancelled };
 }
@@ -103,9 +105,15 @@ export async function cancel(
  * Sends a schedule or cancel request. Every retry carries the same request id, so the brokers apply
  * the request only once.
  */
-async function send(cluster: Cluster, request: flotilla.cluster.v1.ClusterRequest.$Properties) {
+async function send(
+  { cluster, signal }: Sending,
+  request: flotilla.cluster.v1.ClusterRequest.$Properties,
+) {
   const bytes = ClusterRequest.encode(request).finish();
-  const response = await cluster.request('Produce', (broker) => broker.administer(bytes));
+  const response = await cluster.request('Produce', (broker) => {
+    signal.throwIfAborted();
+    return broker.administer(bytes);
+  });
   return guarded('a response', () => ClusterResponse.decode(response));
 }
 
