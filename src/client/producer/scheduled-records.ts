@@ -111,7 +111,7 @@ async function send(
 ) {
   const bytes = ClusterRequest.encode(request).finish();
   const response = await cluster.request('Produce', (broker) => {
-    signal.throwIfAborted();
+    if (signal.aborted) throw signal.reason as Error;
     return broker.administer(bytes);
   });
   return guarded('a response', () => ClusterResponse.decode(response));
