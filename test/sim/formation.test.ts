@@ -7,6 +7,7 @@ import { placementsOf } from '../../src/metadata/plan-automatic-reassignments.ts
 import { nodeId, uuid } from '../../src/model/branded-id-and-offset-types.ts';
 import { partitionKey } from '../../src/model/topic-partition.ts';
 import type { MetaProperties } from '../../src/storage/meta-properties.ts';
+import { copyDirectory } from '../support/directory-copy.ts';
 import { DATA, SeededPods, type Pod } from '../support/seeded-pods.ts';
 import { batchOf, pause, readAll } from '../support/sim-broker.ts';
 
@@ -253,6 +254,50 @@ describe('a running cluster', () => {
       const { image } = b.node!.memberParts.metadata;
       expect(image.brokers.map(({ nodeId }) => nodeId)).toContain(1);
       expect((await b.node!.broker.clusterHealth()).reasons.join()).toContain('single/');
+    }));
+
+  it('reverses an unfinished replacement when the old volume returns, and reports ready only afterwards', () =>
+    withCluster(async (world, a, _b, c) => {
+      await a.node!.broker.createTopic({ name: 'single', placed: [[3]] });
+      await pause(world.simulation, 1000);
+      const disk = world.simulation.disk(c.name);
+      const data = { disk, path: DATA };
+      const volume = { disk, path: '/volume' };
+      world.kill(c);
+      await copyDirectory(data, volume);
+      await disk.syncDirectory('/');
+      world.wipe(c);
+      world.start(c);
+      expect(await untilReady(world, c)).toBe(true);
+      const { metadata } = a.node!.memberParts;
+      const replicas = () => placementsOf(metadata.image).map((one) => one.replicas.toSorted());
+      expect(replicas()).toEqual([[1, 2, 4], [4]]);
+
+      world.wipe(c);
+      await copyDirectory(volume, data);
+      world.start(c);
+      expect(await untilReady(world, c)).toBe(true);
+      expect(replicas()).toEqual([[1, 2, 3], [3]]);
+      expect(await world.until(() => world.isHealthy())).toBe(true);
+      expect(metadata.image.brokerState(nodeId(4))).toBe('removed');
+      world.kill(a);
+      await pause(world.simulation, 5000);
+      await produce(c, 'milk');
+      expect(await readAll(c.node!.broker, 'orders')).toEqual(['tea', 'milk']);
+    }));
+
+  it('leaves a replacement broker draining if an operator has drained it', () =>
+    withCluster(async (world, a, _b, c) => {
+      await a.node!.broker.createTopic({ name: 'single', placed: [[3]] });
+      world.wipe(c);
+      world.start(c);
+      expect(await untilReady(world, c)).toBe(true);
+      const { admin, metadata } = a.node!.memberParts;
+      await admin.change({ kind: 'set-broker-state', nodeId: nodeId(4), state: 'draining' });
+      world.kill(c);
+      world.start(c);
+      await pause(world.simulation, 10_000);
+      expect(metadata.image.brokerState(nodeId(4))).toBe('draining');
     }));
 });
 

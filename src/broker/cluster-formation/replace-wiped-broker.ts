@@ -3,6 +3,9 @@
  * existing broker, it is running on the same machine with a new disk. The new broker takes over the
  * old broker's replicas and then removes the old broker, as `broker replace` does. Each step is
  * derived from the current metadata, so the work continues after a restart.
+ *
+ * The old disk may return, for example if its volume was only unmounted. The two brokers then swap
+ * roles: the old one becomes active again and replaces its successor.
  */
 import { BrokerLoads } from '../../metadata/broker-replica-counts.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
@@ -25,7 +28,6 @@ export function predecessorsOf({ config, meta, metadata }: MemberParts): NodeId[
   const { image } = metadata;
   const own = image.broker(meta.nodeId);
   if (config.seeds.length === 0 || own === undefined) return [];
-  if (image.brokerState(meta.nodeId) !== 'active') return [];
   const stored = [...meta.voters, ...(meta.others ?? [])];
   const storedHere = (id: NodeId): boolean[] =>
     stored
@@ -38,10 +40,16 @@ export function predecessorsOf({ config, meta, metadata }: MemberParts): NodeId[
   // So also check the addresses in `meta.properties`. If they show that A or B has moved, A must
   // not replace B.
   if (!storedHere(meta.nodeId).includes(true)) return [];
-  return image.brokers
+  const others = image.brokers
     .filter((other) => other.nodeId !== meta.nodeId && hasSameAddress(other, own))
     .map(({ nodeId }) => nodeId)
     .filter((id) => !storedHere(id).includes(false));
+  const isActive = (id: NodeId): boolean => image.brokerState(id) === 'active';
+  if (isActive(meta.nodeId)) return others;
+  // An active broker at this address was replacing this one. Without such a broker, it was an
+  // operator who drained this one, and that must not be undone.
+  const hasReturned = image.brokerState(meta.nodeId) === 'draining' && others.some(isActive);
+  return hasReturned ? others : [];
 }
 
 /**
@@ -75,7 +83,14 @@ async function takeNextSteps(parts: MemberParts): Promise<void> {
   const { meta, admin, metadata, host, logger } = parts;
   if (!parts.isRegistered() || predecessorsOf(parts).length === 0) return;
   await parts.caughtUp();
-  for (const old of predecessorsOf(parts)) {
+  const predecessors = predecessorsOf(parts);
+  // A returning broker becomes active before it drains its successor. After a crash between the two
+  // changes, two draining brokers would look like an operator's decision.
+  if (predecessors.length > 0 && metadata.image.brokerState(meta.nodeId) === 'draining') {
+    if (predecessors.some((id) => host.peers.isConnected(id))) return;
+    await admin.change({ kind: 'set-broker-state', nodeId: meta.nodeId, state: 'active' });
+  }
+  for (const old of predecessors) {
     if (host.peers.isConnected(old)) continue;
     if (metadata.image.brokerState(old) === 'active') {
       await admin.change({ kind: 'set-broker-state', nodeId: old, state: 'draining' });
