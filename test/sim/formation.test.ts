@@ -286,6 +286,26 @@ describe('a running cluster', () => {
       expect(await readAll(c.node!.broker, 'orders')).toEqual(['tea', 'milk']);
     }));
 
+  it('replaces a wiped broker that is registered under another name than the seeds use', () =>
+    withEmptyPods(async (world, ...pods) => {
+      const [a, , c] = pods;
+      world.resolve = (_from, host) => ({ host: host.replace('10.0.0.', 'pod-') });
+      const byName = a.settings['seeds'];
+      for (const pod of pods) pod.settings['seeds'] = '10.0.0.0:9090,10.0.0.1:9090,10.0.0.2:9090';
+      await startAll(world);
+      await a.node!.broker.createTopic({ name: 'orders', placed: [[1, 2, 3]] });
+      for (const pod of pods) {
+        world.kill(pod);
+        pod.settings['seeds'] = byName;
+        await startAll(world);
+      }
+      world.wipe(c);
+      world.start(c);
+      expect(await untilReady(world, c)).toBe(true);
+      expect(placementsOf(a.node!.memberParts.metadata.image)[0]!.replicas).toEqual([1, 2, 4]);
+      expect(await world.until(() => world.isHealthy())).toBe(true);
+    }));
+
   it('leaves a replacement broker draining if an operator has drained it', () =>
     withCluster(async (world, a, _b, c) => {
       await a.node!.broker.createTopic({ name: 'single', placed: [[3]] });

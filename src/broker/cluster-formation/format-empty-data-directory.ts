@@ -5,7 +5,7 @@
  * crash.
  */
 import { isUuidText, uuidToText } from '../../base/kafka-uuid-base64url.ts';
-import { isAnyAddress } from '../../config/classify-listener-addresses.ts';
+import { isAnyAddress, isLoopback } from '../../config/classify-listener-addresses.ts';
 import { seedsOf, showSeed } from '../../config/parse-seed-addresses.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import { formatOfLevel, METADATA_LEVEL } from '../../metadata/metadata-feature-level.ts';
@@ -230,13 +230,46 @@ class Formation {
     const request = { kind: 'join', clusterId, host, broker } as const;
     const response = await sendRequest(contact, request, this.modules);
     if (response.kind === 'joined') {
-      const others = [{ nodeId: response.nodeId, host: broker.host, port: broker.peerPort }];
+      const own = { host: broker.host, port: broker.peerPort };
+      const address = (await this.predecessorAddress(own, response.brokers)) ?? own;
+      const others = [{ nodeId: response.nodeId, host: address.host, port: address.port }];
       const attempt = this.enter(response, response.nodeId);
       return 'meta' in attempt ? { meta: { ...attempt.meta, others } } : attempt;
     }
     const cause = response.kind === 'rejected' ? response.reason : 'unexpected response';
     const reason = `Cluster ${clusterId} exists, but ${showSeed(contact)} cannot add this broker to it: ${cause}.`;
     return { reasons: [reason] };
+  }
+
+  /**
+   * Returns the registered address of another broker if it reaches this process under a different
+   * host name, as when the seeds have names and the cluster was formatted with IP addresses. This
+   * broker takes over that address, because it replaces only brokers whose address equals its own.
+   */
+  private async predecessorAddress(
+    own: Address,
+    registered: readonly Address[],
+  ): Promise<Address | undefined> {
+    const { advertisedHost, peerHost } = this.config;
+    // Either setting fixes the host that this broker and its predecessor register.
+    if (advertisedHost !== undefined || !isAnyAddress(peerHost)) return undefined;
+    const samePort = registered.filter(({ port }) => port === own.port);
+    if (samePort.some(({ host }) => host === own.host)) return undefined;
+    // The loopback address of a broker on another machine would reach this process too.
+    const hosts = [...new Set(samePort.map(({ host }) => host))].filter(
+      (host) => isLoopback(host) === isLoopback(own.host),
+    );
+    const responses = await Promise.all(
+      hosts.map((host) =>
+        sendRequest({ host, port: own.port }, { kind: 'status', seedHost: host }, this.modules),
+      ),
+    );
+    const reached = hosts.filter((_, at) => this.isOwn(responses[at]!));
+    return reached.length === 1 ? { host: reached[0]!, port: own.port } : undefined;
+  }
+
+  private isOwn(response: SeedStatus['response']): boolean {
+    return response.kind === 'empty' && response.directoryId === this.self.directoryId;
   }
 
   /**
@@ -247,9 +280,7 @@ class Formation {
   private ownHost(statuses: readonly SeedStatus[]): string | undefined {
     const { advertisedHost, peerHost } = this.config;
     if (advertisedHost !== undefined) return advertisedHost.replaceAll(/[[\]]/g, '');
-    const own = statuses.filter(
-      ({ response }) => response.kind === 'empty' && response.directoryId === this.self.directoryId,
-    );
+    const own = statuses.filter(({ response }) => this.isOwn(response));
     if (own.length === 1) return own[0]!.seed.host;
     return isAnyAddress(peerHost) ? undefined : peerHost;
   }
