@@ -99,30 +99,38 @@ const HARMLESS = new Set([
   FORMAT_REJECTED,
 ]);
 
-/** Rejects with StorageRefused if the directory is not empty. When this resolves, the new files are durable. */
+/**
+ * Rejects with StorageRefused if the directory has anything but the names in `allowed`. When this
+ * resolves, the new files are durable.
+ */
 export async function formatDirectory(
   disk: Disk,
   directory: string,
   meta: MetaProperties,
+  allowed: readonly string[] = [],
 ): Promise<void> {
   for (const voter of meta.voters) checkVoter(voter);
   await disk.makeDirectory(directory);
   await disk.syncDirectory(directory.slice(0, directory.lastIndexOf('/')) || '/');
-  await requireUnformatted(disk, directory);
+  await requireUnformatted(disk, directory, allowed);
   await replaceFile(disk, directory, HARD_STATE, encodeHardStateFile([]).bytes);
   await replaceFile(disk, directory, JOURNAL_FILES, encodeBounds(NO_WRITES));
   await replaceFile(disk, directory, META_PROPERTIES, encodeMeta(meta));
 }
 
 /** Rejects with StorageRefused unless the directory is empty enough to be formatted. */
-export async function requireUnformatted(disk: Disk, directory: string): Promise<void> {
+export async function requireUnformatted(
+  disk: Disk,
+  directory: string,
+  allowed: readonly string[] = [],
+): Promise<void> {
   const names = (await disk.list(directory)).map((entry) => entry.name);
   if (names.includes(META_PROPERTIES)) {
     throw new StorageRefused(
       `${directory} is already formatted; start the broker with it, or name another directory.`,
     );
   }
-  const foreign = foreignAmong(names);
+  const foreign = foreignAmong(names.filter((name) => !allowed.includes(name)));
   if (foreign !== undefined) {
     throw new StorageRefused(
       `${directory} is not empty (it has ${foreign}); name an empty or a new directory.`,

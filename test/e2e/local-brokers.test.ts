@@ -2,7 +2,7 @@
 // processes. When it adds brokers to a cluster that had no racks, the replicas end up balanced.
 // Method: real processes with mutual TLS between the brokers. Each supervisor process represents
 // one machine and has its own rack.
-import { rmSync, statSync } from 'node:fs';
+import { readdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { listBrokers, listMoves } from '../../src/broker/admin-operation-registry.ts';
@@ -129,6 +129,46 @@ it(
     rmSync(secondPath, { recursive: true });
     process.kill((await pidIn(dataPath))!, 'SIGKILL');
     await waitConnected(3);
+    await cluster.stopBroker(1);
+  },
+);
+
+it(
+  'with seeds, the first and the second broker of a machine each rejoin after losing their files',
+  { timeout: 400_000 },
+  async () => {
+    await using cluster = await ClusterProcesses.format({ waitMsMax: WAIT_MS });
+    const seeds = cluster.places.map(({ host, peerPort }) => `${host}:${peerPort}`).join();
+    const step = await freePortStep(cluster.ports, 2);
+    const start = (id: number) =>
+      cluster.startBroker(
+        id,
+        { FLOTILLA_CONFIG_SEEDS: seeds, FLOTILLA_CONFIG_BROKER_RACK: `machine-${id}` },
+        id === 1 ? ['--brokers', '2', '--port-step', String(step)] : [],
+      );
+    const waitForMembers = (expected: string) =>
+      cluster.until(`the brokers are ${expected}`, async () => {
+        const { brokers } = await cluster.ask((client) => client.describeCluster(), 2);
+        const ids = brokers.map(({ nodeId }) => nodeId).join();
+        return ids === expected && brokers.every(({ isConnected }) => isConnected);
+      });
+    const { dataPath } = cluster.place(1);
+    for (const id of cluster.nodeIds) start(id);
+    await waitForMembers('1,2,3,4');
+
+    const secondPath = join(dataPath, 'brokers/2');
+    const second = (await pidIn(secondPath))!;
+    process.kill(second, 'SIGSTOP');
+    rmSync(secondPath, { recursive: true });
+    process.kill(second, 'SIGKILL');
+    await waitForMembers('1,2,3,5');
+
+    await cluster.stopBroker(1);
+    for (const name of readdirSync(dataPath)) {
+      if (name !== 'brokers') rmSync(join(dataPath, name), { recursive: true });
+    }
+    start(1);
+    await waitForMembers('2,3,5,6');
     await cluster.stopBroker(1);
   },
 );

@@ -52,6 +52,12 @@ const MEMBER_MEMORY_MS = 15_000;
 type Attempt = { readonly meta: MetaProperties } | { readonly reasons: readonly string[] };
 
 /**
+ * With `--brokers N`, this subdirectory holds the other brokers of the machine. They may have kept
+ * their data although the first broker has lost its own.
+ */
+const ALLOWED = ['brokers'];
+
+/**
  * Creates or joins a cluster through the seed brokers, and formats the data directory, which must
  * exist and be locked. If `clusterId` is given, the broker can only join that cluster. Resolves
  * with undefined if the signal is aborted first.
@@ -63,7 +69,7 @@ export async function formatFromSeeds(
 ): Promise<MetaProperties | undefined> {
   const { clock, disk, signal } = modules;
   const { dataDir } = config;
-  await requireUnformatted(disk, dataDir);
+  await requireUnformatted(disk, dataDir, ALLOWED);
   const directoryId = await pendingDirectoryId(dataDir, modules);
   const formation = new Formation(config, { directoryId, clusterId }, modules);
   const closeListener = await listenWhileEmpty(config, modules, {
@@ -75,7 +81,7 @@ export async function formatFromSeeds(
     while (!signal.aborted) {
       const attempt = await formation.attempt();
       if ('meta' in attempt) {
-        await formatDirectory(disk, dataDir, attempt.meta);
+        await formatDirectory(disk, dataDir, attempt.meta, ALLOWED);
         await removeIfThere(disk, `${dataDir}/${PENDING_DIRECTORY_ID}`);
         return attempt.meta;
       }

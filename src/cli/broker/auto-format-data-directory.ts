@@ -86,7 +86,9 @@ async function withSeeds(
   const { whileEmpty } = await import('./health-probes-before-joining-cluster.ts');
   const { formatFromSeeds } =
     await import('../../broker/cluster-formation/format-empty-data-directory.ts');
-  const wanted = clusterId === undefined ? undefined : uuid(clusterId);
+  const { localClusterId } = await import('../local-brokers/data-directories.ts');
+  // Never found a second cluster next to local brokers that still belong to the first.
+  const wanted = clusterId === undefined ? await localClusterId(config.dataDir) : uuid(clusterId);
   return inDataDirectory(config.dataDir, { locks: true }, () =>
     whileEmpty(config, stop, (modules) => formatFromSeeds(config, wanted, modules)),
   );

@@ -152,7 +152,11 @@ function registerStart(broker: Command): void {
     // directory. Formatting can wait indefinitely for the seed brokers, and the operator must be
     // able to stop the broker during that wait.
     const stop = withStopFile(interrupted, config.dataDir);
-    if (await formatOnce(config, withEnvironment(options), stop)) await run(config, options, stop);
+    // `config` describes the first broker, which formats the directories of the additional ones.
+    const isAdditional = (options.localBroker ?? 1) > 1;
+    if (isAdditional || (await formatOnce(config, withEnvironment(options), stop))) {
+      await run(config, options, stop);
+    }
   });
 }
 

@@ -5,6 +5,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
 import { NodeDisk } from '../../nodejs/disk.ts';
 import { readWholeFile, replaceFile } from '../../storage/disk/checksummed-binary-file.ts';
 import { isUnused, META_PROPERTIES, readMetaProperties } from '../../storage/meta-properties.ts';
@@ -46,7 +47,7 @@ export async function storedRack(dataDir: string): Promise<string | undefined> {
  * node id stored there.
  */
 export async function hasJoined(directory: string): Promise<boolean> {
-  return existsSync(join(directory, META_PROPERTIES)) && !(await isUnused(disk, directory));
+  return isFormatted(directory) && !(await isUnused(disk, directory));
 }
 
 /**
@@ -56,11 +57,7 @@ export async function hasJoined(directory: string): Promise<boolean> {
  */
 export async function rejectStrandedBrokers(dataDir: string, brokers: number): Promise<void> {
   const directory = localDirectory(dataDir);
-  if (!existsSync(directory)) return;
-  const stranded = readdirSync(directory)
-    .filter((name) => /^\d+$/.test(name) && existsSync(join(directory, name, META_PROPERTIES)))
-    .map(Number)
-    .filter((position) => position > brokers);
+  const stranded = formattedPositions(directory).filter((position) => position > brokers);
   if (stranded.length === 0) return;
   const last = Math.max(...stranded);
   const path = join(directory, String(last));
@@ -71,6 +68,25 @@ export async function rejectStrandedBrokers(dataDir: string, brokers: number): P
     `${path} belongs to local broker ${last}, which may hold replicas and would not be started.`,
     `start with --brokers ${last}. To run fewer brokers, then run "npx flotilla broker remove ${id}" and delete that directory once the broker is removed.`,
   );
+}
+
+/** The cluster that the additional brokers belong to. Undefined if there are none. */
+export async function localClusterId(dataDir: string): Promise<Uuid | undefined> {
+  const directory = localDirectory(dataDir);
+  const [position] = formattedPositions(directory);
+  if (position === undefined) return undefined;
+  return (await readMetaProperties(disk, join(directory, String(position)))).clusterId;
+}
+
+export function isFormatted(directory: string): boolean {
+  return existsSync(join(directory, META_PROPERTIES));
+}
+
+function formattedPositions(directory: string): number[] {
+  if (!existsSync(directory)) return [];
+  return readdirSync(directory)
+    .filter((name) => /^\d+$/.test(name) && isFormatted(join(directory, name)))
+    .map(Number);
 }
 
 /**

@@ -4,8 +4,6 @@
  * This work uses the first broker's inter-broker connections, so it needs no client credentials.
  * Every step is safe to repeat after a crash.
  */
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { addressesOf, voterHostOf } from '../../broker/advertised-addresses.ts';
@@ -21,13 +19,14 @@ import { BALANCE_REASON } from '../../metadata/reassignment-reasons.ts';
 import { planBalance, wantedOf } from '../../metadata/plan-replica-balancing.ts';
 import { NodeDisk } from '../../nodejs/disk.ts';
 import type { Logger } from '../../platform/logger.ts';
-import { META_PROPERTIES, readMetaProperties } from '../../storage/meta-properties.ts';
+import { readMetaProperties } from '../../storage/meta-properties.ts';
 import { formatAndRegister, readCluster } from '../broker/join-cluster.ts';
 import { placementsIn } from '../reassignments/start-reassignments.ts';
 import {
   clearBalancePending,
   hasJoined,
   isBalancePending,
+  isFormatted,
   markBalancePending,
 } from './data-directories.ts';
 import {
@@ -48,6 +47,7 @@ export interface EnrollmentModules {
 }
 
 const RETRY_MS = 500;
+const WATCH_MS = 1000;
 /**
  * The delay before the first warning about a failing step. Shorter waits are normal while a cluster
  * starts.
@@ -61,22 +61,53 @@ const WARN_AGAIN_MS = 60_000;
 const SETTLE_MS = 5000;
 
 /**
- * Registers this machine's additional brokers with the cluster. `configs` lists all brokers of the
- * machine. Resolves when the work is done or the signal aborts, and never rejects.
+ * Registers this machine's additional brokers with the cluster, and again if one loses its
+ * directory. `configs` lists all brokers of the machine. Runs until the signal aborts, and never
+ * rejects.
  */
 export async function enroll(
   configs: readonly BrokerConfig[],
   modules: EnrollmentModules,
 ): Promise<void> {
-  const first = configs[0]!;
-  for (const [at, config] of configs.entries()) {
-    if (at === 0) continue;
+  const [first, ...additional] = configs as [BrokerConfig, ...BrokerConfig[]];
+  const register = async (config: BrokerConfig): Promise<void> => {
     await retry('local-brokers-cannot-join', () => joinOne(first, config, modules), modules);
-    if (modules.signal.aborted) return;
-    modules.joined(at + 1);
+    if (!modules.signal.aborted) modules.joined(configs.indexOf(config) + 1);
+  };
+  for (const config of additional) await register(config);
+  const rejoins = additional.map((config) =>
+    repeat(modules.signal, async () => {
+      if (await hasLostDirectory(first, config, modules).catch(() => false)) await register(config);
+    }),
+  );
+  const balancing = repeat(modules.signal, async () => {
+    if (!isBalancePending(first.dataDir)) return;
+    await retry('local-brokers-not-balanced', balancer(first, modules), modules);
+  });
+  await Promise.all([...rejoins, balancing]);
+}
+
+async function repeat(signal: AbortSignal, step: () => Promise<void>): Promise<void> {
+  while (!signal.aborted) {
+    await step();
+    await sleep(WATCH_MS, undefined, { signal, ref: false }).catch(() => undefined);
   }
-  if (!isBalancePending(first.dataDir)) return;
-  await retry('local-brokers-not-balanced', balancer(first, modules), modules);
+}
+
+/**
+ * False for a broker that has been removed. Deleting its directory is part of scaling down, and
+ * must not bring it back.
+ */
+async function hasLostDirectory(
+  first: BrokerConfig,
+  config: BrokerConfig,
+  { broker }: EnrollmentModules,
+): Promise<boolean> {
+  if (isFormatted(config.dataDir)) return false;
+  const firstMeta = await readMetaProperties(new NodeDisk(), first.dataDir);
+  const { host, peerPort } = addressesOf(config, voterHostOf(first, firstMeta));
+  const { brokers } = await broker.describeCluster();
+  return brokers.some((one) => one.host === host && one.peerPort === peerPort);
 }
 
 /**
@@ -110,7 +141,7 @@ async function joinOne(
   const disk = new NodeDisk();
   const firstMeta = await readMetaProperties(disk, first.dataDir);
   const voterHost = voterHostOf(first, firstMeta);
-  const { directoryId } = existsSync(join(dataDir, META_PROPERTIES))
+  const { directoryId } = isFormatted(dataDir)
     ? await readMetaProperties(disk, dataDir)
     : { directoryId: undefined };
   const cluster = await readCluster(broker);

@@ -10,6 +10,8 @@ import { BrokerProcess, type Death } from '../broker/spawn-child-broker.ts';
 export interface SupervisedBrokerOptions {
   readonly args: readonly string[];
   readonly logger: Logger;
+  /** False while a restart would fail, because the broker has lost its data directory. */
+  readonly canRestart: () => boolean;
   readonly onMessage: (message: BrokerMessage) => void;
   readonly onDied: () => void;
 }
@@ -64,16 +66,23 @@ export class SupervisedBroker {
   /**
    * Starts the broker for the first time, or starts it again after the cluster has rejected it
    * (state `excluded`). A rejected broker can start successfully once its data directory has been
-   * registered as a new broker.
+   * registered as a new broker. A pending backoff is skipped.
    */
   start(): void {
-    if (this.state === 'new' || this.state === 'excluded') this.spawn();
+    if (this.state === 'running' || this.state === 'ended') return;
+    clearTimeout(this.timer);
+    this.spawn();
   }
 
   async stop(): Promise<void> {
     this.state = 'ended';
     clearTimeout(this.timer);
     await this.process.stop();
+  }
+
+  private restart(): void {
+    if (this.options.canRestart()) this.spawn();
+    else this.timer = setTimeout(() => this.restart(), BACKOFF_MS.first);
   }
 
   private spawn(): void {
@@ -100,7 +109,7 @@ export class SupervisedBroker {
       this.state = 'backing-off';
       this.backoffMs = nextBackoffMs(this.backoffMs, performance.now() - this.startedMs);
       logger.error('local-broker-exited', { pid, reason: how, restartInMs: this.backoffMs });
-      this.timer = setTimeout(() => this.spawn(), this.backoffMs);
+      this.timer = setTimeout(() => this.restart(), this.backoffMs);
     }
     onDied();
   }

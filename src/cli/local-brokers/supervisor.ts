@@ -13,7 +13,7 @@ import { readMetaProperties } from '../../storage/meta-properties.ts';
 import { CliError } from '../cli-error.ts';
 import { assertPortsFree } from '../assert-ports-free.ts';
 import { boundAddresses, localConfigs } from './derive-broker-configs.ts';
-import { defaultRack, hasJoined } from './data-directories.ts';
+import { defaultRack, hasJoined, isFormatted } from './data-directories.ts';
 import { localDirectory, PORT_STEP, startArguments, type LocalOptions } from './options.ts';
 import { SupervisedBroker } from './supervised-broker.ts';
 
@@ -50,7 +50,7 @@ export async function supervise(
 async function lockLocalDirectory(dataDir: string): Promise<DiskLock> {
   const disk = new NodeDisk();
   // Check that the data directory is formatted before creating the `brokers` subdirectory. A
-  // directory that already contains this subdirectory can no longer be formatted.
+  // directory that already contains this subdirectory can be formatted only from seeds.
   await readMetaProperties(disk, resolve(dataDir));
   const directory = localDirectory(dataDir);
   await disk.makeDirectory(directory);
@@ -81,6 +81,7 @@ async function runBrokers(
       new SupervisedBroker({
         args: [...startArguments(options), '--local-broker', String(at + 1)],
         logger: logger.child({ localBroker: at + 1, data: dataDir }),
+        canRestart: () => at === 0 || isFormatted(dataDir),
         onMessage: (message) => {
           if (typeof message === 'object') brokers[message.joined - 1]?.start();
         },

@@ -10,6 +10,7 @@ import { formatBroker } from '../../../src/cli/broker/format-data-directory.ts';
 import { localConfigs } from '../../../src/cli/local-brokers/derive-broker-configs.ts';
 import {
   defaultRack,
+  localClusterId,
   rejectStrandedBrokers,
 } from '../../../src/cli/local-brokers/data-directories.ts';
 import {
@@ -94,6 +95,15 @@ describe('the files that --brokers keeps in the data directory', () => {
     await expect(defaultRack(data, 'localhost.localdomain')).rejects.toThrow('cannot serve');
     expect(await defaultRack(data, 'first')).toBe('first');
     expect(await defaultRack(data, 'second')).toBe('first');
+  });
+
+  it('name the cluster that an emptied first broker has to join', async () => {
+    const data = join(root, 'emptied');
+    expect(await localClusterId(data)).toBeUndefined();
+    const clusterId = newId();
+    const voters = [{ nodeId: 8, host: 'a', port: 1, directoryId: undefined }];
+    await formatBroker(join(data, 'brokers/2'), { clusterId, nodeId: 8, voters });
+    expect(await localClusterId(data)).toBe(clusterId);
   });
 
   it('cause an error that suggests `broker remove` when --brokers is lower than the number of existing brokers', async () => {
