@@ -18,6 +18,20 @@ clusterDomain: cluster.local
 # Broker settings by their dotted names, such as "num.partitions: 6". A change restarts the brokers one at a time.
 config: {}
 
+backup:
+  # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, for the bucket in the setting remote.storage.url.
+  # Each of its keys becomes a variable of the brokers, which read it when they start.
+  secret: ''
+
+# Added to the broker's container and pod, in the format of Kubernetes.
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+# Keeps the pods idle with their volumes mounted, for commands that need a stopped broker. The cluster is down meanwhile.
+# Delete all pods after each change of this value.
+maintenance: false
+
 storage:
   size: 20Gi
   # Empty means the default storage class.

@@ -13,6 +13,7 @@ import { Load } from './load.ts';
 import { PodRunner, type RunningPod } from './pod-runner.ts';
 import { eventually, run, step } from './programs.ts';
 import type { Sandbox } from './sandbox.ts';
+import { checkTemplates } from './templates.ts';
 
 const DOMAIN = `flotilla-brokers.${NAMESPACE}.svc.cluster.local`;
 const USERS = { shop: 'shop-password', prometheus: 'prometheus-password' };
@@ -74,6 +75,7 @@ export async function testChart(sandbox: Sandbox): Promise<void> {
 }
 
 async function checkValues(): Promise<void> {
+  checkTemplates();
   const install = (values: string) =>
     run('helm', 'install', 'trial', 'config/helm', '--dry-run=server', '--set', values);
   await install('replicas=1');

@@ -38,7 +38,17 @@ spec:
       containers:
         - name: broker
           {{- include "flotilla.container" . | nindent 10 }}
+          {{- if .Values.maintenance }}
+          # Process 1 ignores SIGTERM unless it has a handler.
+          command: [sh, -c, 'trap "exit 0" TERM; while :; do sleep 3600 & wait; done']
+          {{- else }}
           command: [sh, /etc/flotilla/start.sh]
+          {{- end }}
+          {{- /* After "helm upgrade --reuse-values" from an older chart, there is no "backup". */}}
+          {{- with (.Values.backup).secret }}
+          envFrom:
+            - secretRef: { name: {{ quote . }} }
+          {{- end }}
           env:
             - name: POD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
@@ -61,6 +71,9 @@ spec:
               value: {{ . | quote }}
             {{- end }}
             {{- include "flotilla.cliEnv" (list . $host) | nindent 12 }}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           ports:
             - { name: peer, containerPort: 9090 }
             - { name: kafka, containerPort: 9092 }
@@ -69,6 +82,7 @@ spec:
             - { name: kafka-external, containerPort: 9094 }
             - { name: http-external, containerPort: 8081 }
             {{- end }}
+          {{- if not .Values.maintenance }}
           # Recovery after a crash may take long on a large volume.
           startupProbe:
             httpGet: { path: /livez, port: http, scheme: {{ $scheme }} }
@@ -84,6 +98,7 @@ spec:
             httpGet: { path: /readyz/broker, port: http, scheme: {{ $scheme }} }
             periodSeconds: 2
             timeoutSeconds: 5
+          {{- end }}
           resources: {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
             - { name: data, mountPath: /var/lib/flotilla }
@@ -91,12 +106,18 @@ spec:
             {{- if .Values.tls.secret }}
             - { name: tls, mountPath: /etc/flotilla-tls, readOnly: true }
             {{- end }}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         - name: config
           configMap: { name: {{ $name }} }
         {{- with .Values.tls.secret }}
         - name: tls
           secret: { secretName: {{ . | quote }}, defaultMode: 288 }
+        {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
   volumeClaimTemplates:
     - apiVersion: v1

@@ -1,4 +1,4 @@
-{{- if .Values.auth.usersSecret }}
+{{- if and .Values.auth.usersSecret (not .Values.maintenance) }}
 {{- $name := include "flotilla.name" . }}
 # Creates the users of the Secret, or sets their passwords, after each install and upgrade. It removes no users.
 apiVersion: batch/v1

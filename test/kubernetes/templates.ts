@@ -1,0 +1,62 @@
+/** Checks what the chart renders for its optional values. It needs Helm, but no cluster. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { parseAllDocuments } from 'yaml';
+
+interface Manifest {
+  readonly kind: string;
+  readonly spec: { readonly template: { readonly spec: Pod } };
+}
+
+interface Pod {
+  readonly containers: readonly [Container];
+  readonly volumes: readonly object[];
+}
+
+interface Container {
+  readonly command: readonly string[];
+  readonly env: readonly object[];
+  readonly envFrom?: readonly object[];
+  readonly volumeMounts: readonly object[];
+}
+
+function render(values: object): { kinds: string[]; pod: Pod; broker: Container } {
+  const text = execFileSync('helm', ['template', 'flotilla', 'config/helm', '--values', '-'], {
+    input: JSON.stringify(values),
+    encoding: 'utf8',
+    stdio: 'pipe',
+  });
+  const manifests = parseAllDocuments(text).map((one) => one.toJS() as Manifest);
+  const pod = manifests.find(({ kind }) => kind === 'StatefulSet')!.spec.template.spec;
+  return { kinds: manifests.map(({ kind }) => kind), pod, broker: pod.containers[0] };
+}
+
+export function checkTemplates(): void {
+  const variable = { name: 'NODE_EXTRA_CA_CERTS', value: '/etc/s3/ca.crt' };
+  const volume = { name: 's3', secret: { secretName: 's3-ca' } };
+  const mount = { name: 's3', mountPath: '/etc/s3' };
+  const values = {
+    tls: { secret: 'tls' },
+    auth: { usersSecret: 'users' },
+    backup: { secret: 'keys' },
+    extraEnv: [variable],
+    extraVolumes: [volume],
+    extraVolumeMounts: [mount],
+  };
+  const [running, idle] = [render(values), render({ ...values, maintenance: true })];
+  for (const { pod, broker } of [running, idle]) {
+    assert.deepEqual(broker.envFrom, [{ secretRef: { name: 'keys' } }]);
+    assert.deepEqual(broker.env.at(-1), variable);
+    assert.deepEqual(broker.volumeMounts.at(-1), mount);
+    assert.deepEqual(pod.volumes.at(-1), volume);
+  }
+  const probesOf = (broker: Container) =>
+    Object.keys(broker).filter((key) => key.endsWith('Probe'));
+  assert.equal(probesOf(running.broker).length, 3);
+  assert.deepEqual(probesOf(idle.broker), []);
+  assert.doesNotMatch(idle.broker.command.join(' '), /start\.sh/);
+  assert.deepEqual([running.kinds.includes('Job'), idle.kinds.includes('Job')], [true, false]);
+  // A release of an older chart that is upgraded with --reuse-values lacks the value.
+  assert.equal(render({ backup: null }).broker.envFrom, undefined);
+  assert.throws(() => render({ extraVolumes: [{ name: 'data' }] }), /extraVolumes/);
+}
