@@ -56,3 +56,28 @@ it('a new broker replaces one that died and lost its disk', async () => {
   }
   expect(fourth.log).toContain('Broker 4 joins cluster');
 });
+
+it('the only broker can be killed as soon as `broker replace` has succeeded through it', async () => {
+  const settings = { 'default.replication.factor': 1 };
+  await using cluster = await ClusterProcesses.start({ brokers: 1, settings });
+  const old = { FLOTILLA_BROKERS: cluster.urls.join() };
+  await flotilla(['topic', 'create', 'orders', '--partitions', '1'], { env: old });
+  expect((await flotilla(['produce', 'orders'], { env: old, input: 'tea\n' })).code).toBe(0);
+  await using second = await JoinedBroker.start(cluster, 2);
+  const replaced = await flotilla(['broker', 'replace', '1', '2'], { env: old, msMax: 120_000 });
+  if (cluster.isRunning(1)) await cluster.kill9(1);
+  expect(replaced.stdout.toString()).toContain('Broker 1 is removed.');
+
+  const env = { FLOTILLA_BROKERS: second.url };
+  await cluster.until('the second broker is healthy by itself', async () => {
+    return (await flotilla(['cluster', 'health'], { env })).code === 0;
+  });
+});
+
+it('a follower reports its own removal before it stops', async () => {
+  await using cluster = await ClusterProcesses.start({ brokers: 1 });
+  await using second = await JoinedBroker.start(cluster, 2);
+  const removed = await flotilla(['broker', 'remove', '2', '--broker', second.url]);
+  expect(removed.stderr).toBe('');
+  expect(removed.stdout.toString()).toContain('Broker 2 is removed.');
+});

@@ -270,7 +270,8 @@ describe('a running cluster', () => {
       world.start(c);
       expect(await untilReady(world, c)).toBe(true);
       const { metadata } = a.node!.memberParts;
-      const replicas = () => placementsOf(metadata.image).map((one) => one.replicas.toSorted());
+      const replicas = () =>
+        placementsOf(metadata.image).map((one) => one.replicas.toSorted((x, y) => x - y));
       expect(replicas()).toEqual([[1, 2, 4], [4]]);
 
       world.wipe(c);

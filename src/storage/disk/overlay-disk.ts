@@ -95,10 +95,14 @@ export class OverlayDisk implements Disk {
   private async contentOf(path: string): Promise<Content> {
     if (!this.files.has(path)) {
       const file = await this.lower.open(path, 'read');
-      const size = await file.size().finally(() => file.close());
-      // Another call may have added the file in the meantime.
-      if (!this.files.has(path)) {
-        this.files.set(path, { source: path, sourceBytes: size, size, writes: [] });
+      try {
+        const size = await file.size();
+        // Another call may have added the file in the meantime.
+        if (!this.files.has(path)) {
+          this.files.set(path, { source: path, sourceBytes: size, size, writes: [] });
+        }
+      } finally {
+        await file.close();
       }
     }
     const content = this.files.get(path);
