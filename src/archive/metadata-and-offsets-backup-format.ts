@@ -30,6 +30,11 @@ const CONTENT = z.object({
    * the restored records. A restore prefers such a snapshot.
    */
   ends: z.array(z.object({ topicId: z.string(), offsets: z.array(count.nullable()) })),
+  /**
+   * The brokers' defaults for the topic configs of retention and compaction. Absent if an older
+   * version wrote the catalog, or if too few brokers responded.
+   */
+  defaults: z.record(z.string(), z.string()).optional(),
 });
 
 const STORED = CONTENT.extend({ metadata: z.string() });
@@ -42,21 +47,21 @@ export interface CatalogRef {
   readonly timeMs: number;
 }
 
-export function encodeCatalog({ image, groups, ends }: Catalog): Uint8Array {
+export function encodeCatalog({ image, ...content }: Catalog): Uint8Array {
   const metadata = Array.from(image.snapshot(), (byte) => byte.toString(16).padStart(2, '0'));
-  return encodeDocument('catalog', { metadata: metadata.join(''), groups, ends });
+  return encodeDocument('catalog', { metadata: metadata.join(''), ...content });
 }
 
 /** Throws MalformedBytes, NewerFormat or MetadataTooNew. */
 export function decodeCatalog(bytes: Uint8Array): Catalog {
-  const { metadata, groups, ends } = decodeDocument('catalog', STORED, bytes);
+  const { metadata, ...content } = decodeDocument('catalog', STORED, bytes);
   if (metadata.length % 2 !== 0 || /[^\da-f]/.test(metadata)) {
     throw new MalformedBytes('its metadata is not hexadecimal');
   }
   const snapshot = Uint8Array.from({ length: metadata.length / 2 }, (_, at) =>
     Number.parseInt(metadata.slice(2 * at, 2 * at + 2), 16),
   );
-  return { image: MetadataImage.fromSnapshot(snapshot), groups, ends };
+  return { image: MetadataImage.fromSnapshot(snapshot), ...content };
 }
 
 /** Lists the archive's catalogs (snapshots of the metadata and group offsets), oldest first. */

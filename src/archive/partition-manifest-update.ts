@@ -65,10 +65,11 @@ export class HeadUpdate {
     return hasNewValue || this.obsolete.length > 0;
   }
 
+  /** Adds an object, whose offsets must not overlap those of an entry. */
   async upload(builder: ObjectBuilder): Promise<void> {
     const { ref, chunks } = builder.finish(newObjectName(this.version, this.modules.random));
     await this.modules.stored.writeObject(ref.name, chunks);
-    this.entries.push(ref);
+    this.entries.splice(this.entries.findLastIndex(({ from }) => from < ref.from) + 1, 0, ref);
   }
 
   /** Removes all objects from the manifest, so that the log can be uploaded again from `start`. */

@@ -59,15 +59,17 @@ export function runArchiveScenario(seed: number): Promise<void> {
 
     await world.until(
       'the archive has followed retention',
-      async () => (await world.head('plain')).start >= (await world.offset('plain', 'earliest')),
+      async () => (await world.head('plain')).start >= world.localStart('plain'),
     );
     const [plain, archivedPlain] = [await world.read('plain'), await world.archived('plain')];
     // The archive's start offset can be higher than the current leader's log start offset. Each
     // replica applies retention independently, so a previous leader might have deleted more
     // records.
+    // It can also be lower, while another replica still has the records.
     const { start } = await world.head('plain');
+    const earliest = await world.offset('plain', 'earliest');
     assert.deepEqual(
-      archivedPlain,
+      archivedPlain.filter(([offset]) => offset >= earliest),
       plain.filter(([offset]) => offset >= start),
     );
     assert.deepEqual(tableOf(await world.archived('table')), tableOf(await world.read('table')));

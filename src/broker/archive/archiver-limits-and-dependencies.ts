@@ -1,5 +1,6 @@
 import type { ObjectStore } from '../../platform/object-store.ts';
 import type { ArchiveHostModules } from './archiver-interface.ts';
+import type { SharedCleanup } from './shared-cleanup.ts';
 
 const MIB = 1024 * 1024;
 const HOUR_MS = 3_600_000;
@@ -34,6 +35,7 @@ export type ArchiveLimits = Readonly<typeof ARCHIVE_LIMITS>;
 export interface ArchiveContext extends ArchiveHostModules {
   readonly store: ObjectStore;
   readonly limits: ArchiveLimits;
+  readonly cleanup: SharedCleanup;
   /** Counts a failure, and logs it unless a failure of the same kind was logged recently. */
   readonly failed: (event: string, error: unknown, partition?: string) => void;
   readonly uploaded: (bytes: number) => void;

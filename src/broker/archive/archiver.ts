@@ -33,6 +33,7 @@ import { HeadConflict, PartitionHead } from './partition-manifest-cache.ts';
 import { PartitionUploader } from './partition-uploader.ts';
 import { PeriodicTask } from './periodic-task.ts';
 import { RemoteReader, storageError, type ReadCaches } from './remote-reader.ts';
+import { SharedCleanup } from './shared-cleanup.ts';
 import type { ArchiveProblem, ArchiveStatus } from '../../api/archive-status.ts';
 
 interface Partition {
@@ -97,7 +98,8 @@ export class Archiver implements ArchiveHost {
       this.logFailure(event, error, partition);
     };
     const uploaded = (bytes: number): void => counters.uploadedBytes.add(bytes);
-    const context = { ...modules, store, limits, failed, uploaded };
+    const cleanup = new SharedCleanup(modules);
+    const context = { ...modules, store, limits, cleanup, failed, uploaded };
     this.context = context;
     this.bucket = new BucketCheck(context);
     const downloads = {

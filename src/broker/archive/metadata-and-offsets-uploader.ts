@@ -31,6 +31,7 @@ export async function writeCatalog(
   const { store, clusterId, clock, broker } = context;
   const newestMs = previousMs ?? (await listCatalogs(store, clusterId)).at(-1)?.timeMs ?? 0;
   await context.metadataCaughtUp();
+  const defaults = await context.cleanup.defaults();
   const topicIds = new Map(context.image().topics.map(({ name, topicId }) => [name, topicId]));
   const { groups: listed } = await broker.group({ kind: 'list' });
   const groups = await mapConcurrently(listed, REQUESTS_AT_ONCE, (group) =>
@@ -46,7 +47,9 @@ export async function writeCatalog(
   // offset. If the catalog has that commit, its log end offsets must also cover those output
   // records.
   const ends = await endsOf(image, context);
-  await store.put(catalogKey(clusterId, timeMs), [encodeCatalog({ image, groups, ends })]);
+  await store.put(catalogKey(clusterId, timeMs), [
+    encodeCatalog({ image, groups, ends, defaults }),
+  ]);
   return timeMs;
 }
 

@@ -8,13 +8,16 @@ import {
   ArchiveDamage,
   type StoredHead,
 } from '../../archive/read-and-write-archived-partitions.ts';
+import { BrokerError } from '../../model/errors.ts';
 import { position } from '../../model/log-position.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { ArchiveSettings } from '../metadata/effective-topic-settings.ts';
 import type { BacklogAge } from './upload-backlog-age.ts';
 import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
 import { readLogPart, segmentsOf, type LogPart } from './read-log-for-upload.ts';
+import { exceedsLocalRetention } from './local-retention.ts';
 import type { PartitionHead } from './partition-manifest-cache.ts';
+import type { TopicCleanup } from './shared-cleanup.ts';
 
 export interface RoundModules {
   readonly replica: Replica;
@@ -47,8 +50,8 @@ export async function runRound(settings: ArchiveSettings, modules: RoundModules)
   // after a broker default has changed.
   const isCompacted = settings.isCompacted && !update.next.isTiered;
   const isDone = !settings.isCopied || (await upload(update, isCompacted, modules));
-  if (update.isChanged) await head.commit(update);
-  return isDone;
+  if (update.isChanged) base = await head.commit(update);
+  return isDone && (await backfill(base, settings, modules));
 }
 
 /**
@@ -81,33 +84,80 @@ async function applyRetention(
   update: HeadUpdate,
   modules: RoundModules,
 ): Promise<void> {
-  const { replica } = modules;
-  // Without tiered storage, the archive is only a backup of the local log. So remove from the
-  // archive the records that the local log has already deleted.
-  //
-  // `isTiered` comes from the archive itself, because this broker's metadata might be outdated.
-  if (!base.isTiered) return update.advanceStart(replica.log.logStartOffset);
+  const { replica, context } = modules;
   await update.advanceStart(replica.producers?.deletedBefore ?? 0);
-  await dropExpired(update, modules);
+  // `isTiered` comes from the archive itself, because this broker's metadata might be outdated.
+  if (base.isTiered) await dropExpired(update, Infinity, modules);
+  else await followLogs(update, modules);
   const { logStartOffset } = replica.log;
   if (update.next.end >= logStartOffset) return;
-  if (update.entries.length === 0) return update.clear(logStartOffset);
+  // The records between the archive and the log are gone from this replica. Another replica may
+  // still have them, and can upload them when it becomes the leader. It completes a plain backup
+  // that starts too late, but with tiering it would drop those records from its disk.
+  const isEmpty = update.entries.length === 0;
+  const isTiered = base.isTiered || context.settings.archive(replica.options.id.topicId)?.isTiered;
+  if (isEmpty && isTiered !== true) return update.clear(logStartOffset);
+  if ((await sharedCleanup(modules))?.isOwnRetention !== true) throw defaultsDiffer();
+  if (isEmpty || !base.isTiered) return update.clear(logStartOffset);
   throw new ArchiveDamage(
     `its archive ends at offset ${update.next.end}, but its log starts at ${logStartOffset}`,
   );
 }
 
-async function dropExpired(update: HeadUpdate, { replica, context }: RoundModules): Promise<void> {
-  const { clock, settings, skippedSince, metadataCaughtUp } = context;
+/**
+ * Drops from a plain backup what retention has deleted from the logs. The leader's log alone proves
+ * nothing, because its broker may have, or may once have had, a shorter retention than the others.
+ */
+async function followLogs(update: HeadUpdate, modules: RoundModules): Promise<void> {
+  const { replica, context } = modules;
+  const { logStartOffset } = replica.log;
+  if (update.next.start >= logStartOffset || update.entries.length === 0) return;
+  await dropExpired(update, logStartOffset, modules);
+  if (update.next.start >= logStartOffset) return;
+  if ((await sharedCleanup(modules))?.isOwnRetention !== true) return;
+  const { topicId, partition } = replica.options.id;
+  const topic = context.image().topicById(topicId)?.name;
+  if (topic === undefined) return;
+  const { replicas } = await context.broker.describePartition({ topic, partition });
+  const starts = replicas.flatMap((one) => (one.isReachable ? one.logStartOffset : []));
+  if (starts.length > replicas.length / 2) {
+    await update.advanceStart(Math.min(logStartOffset, ...starts));
+  }
+}
+
+async function sharedCleanup({
+  replica,
+  context,
+}: RoundModules): Promise<TopicCleanup | undefined> {
+  const defaults = await context.cleanup.defaults();
+  return defaults && context.cleanup.of(replica.options.id.topicId, defaults);
+}
+
+function defaultsDiffer(): BrokerError {
+  return new BrokerError(
+    'INVALID_CONFIG',
+    'this broker has deleted records that other brokers may keep; give all brokers the same log.retention.ms, log.retention.bytes and log.cleanup.policy',
+  );
+}
+
+/** Drops the expired objects that end at or before `limit`. */
+async function dropExpired(
+  update: HeadUpdate,
+  limit: number,
+  { replica, context }: RoundModules,
+): Promise<void> {
+  const { clock, settings, cleanup, skippedSince, metadataCaughtUp } = context;
+  const { topicId } = replica.options.id;
+  let retention = settings.archive(topicId)?.retention;
   const nowMs = clock.now();
   // The retention size covers the archive plus the local segments that come after it. Skip local
   // segments that are already fully or partly archived, so that no record is counted twice.
   const unarchivedBytes = bytesOf(
     segmentsOf(replica.log).filter(({ from }) => from.nextOffset >= update.next.end),
   );
-  const isExpired = ({ maxTimestampMs }: ObjectRef, bytesLeft: number): boolean => {
-    const { retentionMs = -1, retentionBytes = -1 } =
-      settings.archive(replica.options.id.topicId)?.retention ?? {};
+  const isExpired = ({ to, maxTimestampMs }: ObjectRef, bytesLeft: number): boolean => {
+    const { retentionMs = -1, retentionBytes = -1 } = retention ?? {};
+    if (to > limit) return false;
     if (retentionBytes >= 0 && bytesLeft + unarchivedBytes >= retentionBytes) return true;
     const newestMs = maxTimestampMs >= 0 ? maxTimestampMs : update.next.completeAtMs;
     return retentionMs >= 0 && nowMs - newestMs - skippedSince(newestMs) > retentionMs;
@@ -115,6 +165,8 @@ async function dropExpired(update: HeadUpdate, { replica, context }: RoundModule
   const [first] = update.entries;
   if (first === undefined) return;
   if (first.kind === 'object' && !isExpired(first, bytesOf(update.entries) - first.bytes)) return;
+  const defaults = await cleanup.defaults();
+  if (defaults === undefined) return;
   // Catch up with the cluster metadata before deleting objects, because this broker's copy of the
   // retention config could be stale. If catching up fails, skip the deletion but continue with the
   // upload.
@@ -122,6 +174,7 @@ async function dropExpired(update: HeadUpdate, { replica, context }: RoundModule
     () => true,
     () => false,
   );
+  retention = cleanup.of(topicId, defaults)?.retention;
   if (isConfirmed) await update.dropWhile(isExpired);
 }
 
@@ -135,15 +188,20 @@ async function upload(
   const { lastStableOffset: before, highWatermark } = replica;
   const [from, startedMs] = [update.next.end, clock.monotonic()];
   if (before < from) return true;
-  if (isCompacted && bytesOf(update.entries) > 2 * replica.log.sizeBytes) {
+  const isOversized = isCompacted && bytesOf(update.entries) > 2 * replica.log.sizeBytes;
+  if (isOversized && (await mayReplace(update, modules))) {
     await replaceAll(update, before, modules);
   } else if (from < before) {
     const part = await readLogPart(replica, { from, before }, limits);
     // If compaction has changed this part of the log, it may have removed a tombstone whose key
     // still has a value in the archive. In that case, replace the whole archive instead of
     // appending to it.
-    if (isCompacted && !part.isIntact) await replaceAll(update, before, modules);
-    else await append(update, part, modules);
+    if (isCompacted && !part.isIntact) {
+      if (!(await mayReplace(update, modules))) throw defaultsDiffer();
+      await replaceAll(update, before, modules);
+    } else {
+      await append(update, part, modules);
+    }
   }
   const { end } = update.next;
   const completeMs = end >= highWatermark ? startedMs : backlog.completeAt(end);
@@ -153,13 +211,20 @@ async function upload(
   return end >= before;
 }
 
+/** False if this broker's log may lack archived records that the other brokers keep. */
+async function mayReplace(update: HeadUpdate, modules: RoundModules): Promise<boolean> {
+  const shared = await sharedCleanup(modules);
+  if (shared?.isCompacted !== true) return false;
+  return shared.isOwnRetention || update.next.start >= modules.replica.log.logStartOffset;
+}
+
 async function replaceAll(
   update: HeadUpdate,
   before: number,
   modules: RoundModules,
 ): Promise<void> {
   const { replica, context } = modules;
-  update.clear(update.next.start);
+  update.clear(Math.max(update.next.start, replica.log.logStartOffset));
   // Pause compaction during the upload. Otherwise compaction could remove a tombstone that has not
   // been uploaded yet, and the archive would keep the deleted value.
   replica.compaction.isPaused = true;
@@ -170,6 +235,46 @@ async function replaceAll(
     }
   } finally {
     replica.compaction.isPaused = false;
+  }
+}
+
+/**
+ * Uploads one segment of the records that the log has before the start of a plain backup. An earlier
+ * leader with a shorter log leaves such records. Returns false if there are more of them.
+ */
+async function backfill(
+  base: StoredHead,
+  { isCopied, isTiered, retention }: ArchiveSettings,
+  modules: RoundModules,
+): Promise<boolean> {
+  const { replica, head, context } = modules;
+  const { logStartOffset } = replica.log;
+  const { start, end, entries } = base.head;
+  if (!isCopied || isTiered || base.head.isTiered || start <= logStartOffset) return true;
+  // Retention is about to delete the oldest segment, as it already has on the earlier leader.
+  if (exceedsLocalRetention(replica, retention, context.clock.now())) return true;
+  const segment = segmentsOf(replica.log).findLast(({ from }) => from.nextOffset < start);
+  const from = Math.max(logStartOffset, segment?.from.nextOffset ?? 0);
+  const update = head.update(base);
+  await uploadRange(update, { from, before: entries[0]?.from ?? end }, modules);
+  update.next.start = from;
+  await head.commit(update);
+  return from === logStartOffset;
+}
+
+/** Uploads a range below the end of the archive that no entry covers. */
+async function uploadRange(
+  update: HeadUpdate,
+  { from, before }: { readonly from: number; readonly before: number },
+  { replica, context }: RoundModules,
+): Promise<void> {
+  for (let next = from; next < before;) {
+    const { builder, end } = await readLogPart(replica, { from: next, before }, context.limits);
+    if (builder.bytes > 0) await update.upload(builder);
+    context.uploaded(builder.bytes);
+    // The end of an empty archive can lie inside a batch, if DeleteRecords has set it.
+    if (end > update.next.end) Object.assign(update.next, { end, term: 0 });
+    next = end;
   }
 }
 

@@ -12,6 +12,7 @@ import type { Topic } from '../../metadata/broker-and-topic-types.ts';
 import { targetOf } from '../../metadata/apply-reassignment-records.ts';
 import { isOwnTopic } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
+import { readTargetDefaults, topicConfigsOf, warnOfDefaults } from './topic-configs.ts';
 import type { ArchiveSource } from './archive-reader.ts';
 import { restoreAccess, restoreGroupConfigs } from './restore-users-acls-and-quotas.ts';
 import { findSafeCatalog, restoreGroups } from './restore-group-offsets.ts';
@@ -71,6 +72,8 @@ async function attempt(job: RestoreJob, request: RestoreRequest): Promise<Restor
   // problem is found before the cluster is changed.
   const heads = await mapConcurrently(archived, 1, (topic) => readHeads(job.source, topic));
   const { brokers } = await job.use((broker) => broker.describeCluster());
+  const target = await readTargetDefaults(job, brokers);
+  const defaults = { source: newest.defaults, target };
   const begin = (topic: Topic, validateOnly: boolean) =>
     job.use((broker) =>
       broker.ask(beginRestore, {
@@ -78,7 +81,7 @@ async function attempt(job: RestoreJob, request: RestoreRequest): Promise<Restor
         source: `${job.source.clusterId}/${topic.topicId}`,
         partitionCount: topic.partitions.length,
         replicationFactor: Math.min(targetOf(topic, 0).length, brokers.length),
-        configs: configsOf(topic, request),
+        configs: topicConfigsOf(topic, request.configs, defaults),
         validateOnly,
       }),
     );
@@ -89,6 +92,7 @@ async function attempt(job: RestoreJob, request: RestoreRequest): Promise<Restor
   });
   const topics = all.filter(({ isComplete }) => !isComplete);
   for (const topic of topics) warnOfDifferences(job, topic, newest, brokers.length);
+  warnOfDefaults(job, topics, request.configs, defaults);
 
   const bytes = await restoreAllRecords(job, topics);
   if (request.topic === undefined) await restoreGroupConfigs(job, newest.image);
@@ -131,18 +135,6 @@ async function selectTopics(source: ArchiveSource, request: RestoreRequest): Pro
     `The archive has no topic ${request.topic}.`,
     'check the name; a deleted topic is kept for a day.',
   );
-}
-
-function configsOf(topic: Topic, request: RestoreRequest): Record<string, string> {
-  const configs = { ...Object.fromEntries(topic.configs), ...request.configs };
-  // Drop `remote.storage.enable` if the topic is compacted or has `remote.log.copy.disable=true`,
-  // because topic creation rejects both combinations. The original topic can still have one of them
-  // if it was created before the cluster had an archive.
-  const isExcluded = /true/i.test(configs['remote.log.copy.disable'] ?? '');
-  if (isExcluded || /compact/i.test(configs['cleanup.policy'] ?? '')) {
-    delete configs['remote.storage.enable'];
-  }
-  return configs;
 }
 
 /**

@@ -1,0 +1,57 @@
+/**
+ * Each broker has its own defaults for retention and compaction, but all brokers share the archive.
+ * So the archive follows the defaults that keep the most records.
+ */
+import type { BrokerApi } from '../../api/broker-api.ts';
+import { TOPIC_SETTINGS } from '../../metadata/topic-configs.ts';
+import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
+import { brokerSettings } from '../admin-operations/describe-broker-settings.ts';
+import { successesIn } from '../admin-operations/per-broker-query-result.ts';
+
+/** The values of topic configs, by name. */
+export type CleanupDefaults = Readonly<Record<string, string>>;
+
+const limitOf = (text: string): number => (Number(text) < 0 ? Infinity : Number(text));
+const longer = (a: string, b: string): string => (limitOf(b) > limitOf(a) ? b : a);
+const commonPolicy = (a: string, b: string): string =>
+  a
+    .split(',')
+    .filter((one) => b.includes(one))
+    .join(',');
+
+const MERGES = {
+  'cleanup.policy': commonPolicy,
+  'retention.ms': longer,
+  'retention.bytes': longer,
+  'delete.retention.ms': longer,
+  'min.compaction.lag.ms': longer,
+  'max.compaction.lag.ms': longer,
+};
+
+/** Returns the defaults of each broker that responds. */
+export async function readCleanupDefaults(
+  broker: Pick<BrokerApi, 'ask'>,
+  brokers: readonly { readonly nodeId: NodeId }[],
+): Promise<CleanupDefaults[]> {
+  const responses = await Promise.all(
+    brokers.map(({ nodeId }) => broker.ask(brokerSettings, { nodeId })),
+  );
+  return successesIn(responses.flat()).map(({ own }) =>
+    Object.fromEntries(
+      Object.keys(MERGES).flatMap((config) => {
+        const setting = own.find(({ name }) => name === TOPIC_SETTINGS[config]!.fallback);
+        return setting === undefined ? [] : [[config, setting.value]];
+      }),
+    ),
+  );
+}
+
+/** Returns the defaults that delete a record only if each of `all` would. */
+export function mergeCleanupDefaults(all: readonly CleanupDefaults[]): CleanupDefaults {
+  return Object.fromEntries(
+    Object.entries(MERGES).flatMap(([config, merge]) => {
+      const values = all.flatMap((defaults) => defaults[config] ?? []);
+      return values.length === 0 ? [] : [[config, values.reduce(merge)]];
+    }),
+  );
+}
