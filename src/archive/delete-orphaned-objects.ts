@@ -1,9 +1,9 @@
 /** Deletes the objects that failed or interrupted updates have left behind (partition-manifest-update.ts). */
-import type { Head } from './partition-manifest.ts';
+import type { Head, ObjectRef } from './partition-manifest.ts';
 import type { StoredPartition } from './read-and-write-archived-partitions.ts';
 
 export interface SweepResult {
-  /** True if the cleanup stopped early because it reached its limit on deletions (`deletesMax`). */
+  /** True if the cleanup left objects because it reached its limit on deletions (`deletesMax`). */
   readonly isIncomplete: boolean;
   /**
    * True if the cleanup kept some unreferenced objects because they are newer than the partition's
@@ -11,6 +11,8 @@ export interface SweepResult {
    * be deleted only after the manifest has been written again.
    */
   readonly hasNewerObjects: boolean;
+  /** The objects that the manifest lists and the bucket does not, in offset order. */
+  readonly missing: readonly ObjectRef[];
 }
 
 /**
@@ -24,15 +26,16 @@ export async function sweep(
   head: Head,
   deletesMax: number,
 ): Promise<SweepResult> {
-  const named = new Set(head.entries.map(({ name }) => name));
-  for await (const { name } of stored.objectsOf(head.entries)) named.add(name);
+  const unseen = new Map<string, ObjectRef>();
+  for await (const object of stored.objectsOf(head.entries)) unseen.set(object.name, object);
+  const named = new Set([...head.entries.map(({ name }) => name), ...unseen.keys()]);
   let hasNewerObjects = false;
-  let deletes = 0;
+  let orphans = 0;
   for await (const { name, version } of stored.listObjects()) {
+    unseen.delete(name);
     if (named.has(name)) continue;
     if (version > head.version) hasNewerObjects = true;
-    else if (deletes++ === deletesMax) return { isIncomplete: true, hasNewerObjects };
-    else await stored.deleteObject(name);
+    else if (orphans++ < deletesMax) await stored.deleteObject(name);
   }
-  return { isIncomplete: false, hasNewerObjects };
+  return { isIncomplete: orphans > deletesMax, hasNewerObjects, missing: [...unseen.values()] };
 }

@@ -13,6 +13,7 @@
  * The old objects are not deleted right away, because the manifest might have been stored despite
  * the error. The periodic cleanup handles them (delete-orphaned-objects.ts).
  */
+import { invariant } from '../base/invariant.ts';
 import type { Random } from '../platform/random.ts';
 import {
   bytesOf,
@@ -70,6 +71,20 @@ export class HeadUpdate {
     const { ref, chunks } = builder.finish(newObjectName(this.version, this.modules.random));
     await this.modules.stored.writeObject(ref.name, chunks);
     this.entries.splice(this.entries.findLastIndex(({ from }) => from < ref.from) + 1, 0, ref);
+  }
+
+  /** Removes one object or page, so that its range can be uploaded again. */
+  async remove({ name, from }: HeadEntry): Promise<void> {
+    const at = this.entries.findIndex(({ to }) => to > from);
+    const entry = this.entries[at]!;
+    const isInPage = entry.kind === 'page' && entry.name !== name;
+    const listed = isInPage ? await this.modules.stored.readPage(entry) : [entry];
+    invariant(
+      listed.some((one) => one.name === name),
+      'the head lists the entry',
+    );
+    this.entries.splice(at, 1, ...listed.filter((one) => one.name !== name));
+    this.obsolete.push(...new Set([entry.name, name]));
   }
 
   /** Removes all objects from the manifest, so that the log can be uploaded again from `start`. */

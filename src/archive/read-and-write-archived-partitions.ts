@@ -121,6 +121,13 @@ export class StoredPartition {
     }
   }
 
+  /** True if the head lists the entry, directly or through a page. */
+  async isListed({ entries }: Head, { name, from }: HeadEntry): Promise<boolean> {
+    const entry = entries.find(({ to }) => to > from);
+    if (entry?.kind !== 'page' || entry.name === name) return entry?.name === name;
+    return (await this.readPage(entry)).some((one) => one.name === name);
+  }
+
   async readIndex(ref: ObjectRef): Promise<readonly Block[]> {
     const bytes = await this.get(ref.name, { start: ref.bytes, length: ref.indexBytes });
     return this.decode(ref.name, () => decodeIndex(ref, bytes));

@@ -196,6 +196,13 @@ export class Archiver implements ArchiveHost {
       const text = `is ${showDuration(lagMs)} behind in archiving ${replica.options.name}: ${why}`;
       return { text, command };
     }
+    const unreadable = this.uploaders.find((one) => one.unreadable !== undefined)?.unreadable;
+    if (unreadable !== undefined) {
+      return {
+        text: unreadable,
+        command: `npx flotilla archive check --from ${shellOperand(url)}`,
+      };
+    }
     if (catalogAgeMs <= lagMsMax) return undefined;
     const why = this.controller?.catalogs.problem ?? 'the bucket does not respond';
     return {

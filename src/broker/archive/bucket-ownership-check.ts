@@ -28,6 +28,11 @@ import { ObjectStoreError } from '../../platform/object-store.ts';
 import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
 
 export class BucketCheck {
+  /**
+   * Counts the successful checks. The bucket may have been replaced between two of them, so what was
+   * read before the latest one is not to be trusted.
+   */
+  generation = 0;
   private readonly context: ArchiveContext;
   /**
    * Identifies the bucket ownership metadata that was current at the last successful check. If that
@@ -65,6 +70,7 @@ export class BucketCheck {
     const { key, bytes } = await this.requireOwner();
     await requireConditionalWrites(store, key, bytes);
     this.verified = version;
+    this.generation += 1;
     logger.info('archive-ready', { url: store.url });
   }
 

@@ -4,7 +4,7 @@
  * uploads, reads and local retention.
  */
 import { HeadUpdate } from '../../archive/partition-manifest-update.ts';
-import type { Head } from '../../archive/partition-manifest.ts';
+import type { Head, HeadEntry } from '../../archive/partition-manifest.ts';
 import {
   ArchiveDamage,
   StoredPartition,
@@ -22,6 +22,7 @@ import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
  * objects.
  */
 const DELETES_MAX = 100;
+const SUSPECTS_MAX = 1000;
 
 export class HeadConflict extends ObjectStoreError {
   constructor() {
@@ -36,6 +37,8 @@ export class PartitionHead {
    * background cleanup of such objects (the sweep) clears this flag.
    */
   mayHaveOrphans = false;
+  /** The entries that were missing or unreadable, by name. The leader checks and repairs them. */
+  readonly suspects = new Map<string, HeadEntry>();
   private readonly replica: Replica;
   private readonly bucket: BucketCheck;
   private readonly context: ArchiveContext;
@@ -50,6 +53,7 @@ export class PartitionHead {
    * has an unknown outcome.
    */
   private isInDoubt = false;
+  private loadedInGeneration = 0;
   private hasWrittenMarker = false;
 
   constructor(replica: Replica, bucket: BucketCheck, context: ArchiveContext) {
@@ -79,8 +83,14 @@ export class PartitionHead {
     return this.known?.head.end ?? 0;
   }
 
+  /** True if the bucket may have been replaced since the manifest was read. */
+  get isFromEarlierBucket(): boolean {
+    return this.loadedInGeneration !== this.bucket.generation;
+  }
+
   async load(): Promise<StoredHead> {
     const { replica, known: before } = this;
+    const { generation } = this.bucket;
     if (!this.bucket.isVerified) throw new ObjectStoreError('the bucket has not been verified yet');
     const term = replica.isLeader ? replica.raft.currentTerm : undefined;
     const found = await this.stored.readHead();
@@ -90,6 +100,7 @@ export class PartitionHead {
     }
     this.observe(found, before);
     if (term === replica.raft.currentTerm) this.loadedInTerm = term;
+    this.loadedInGeneration = generation;
     this.isInDoubt = false;
     return found;
   }
@@ -99,7 +110,8 @@ export class PartitionHead {
    * store only if the cached copy may be stale.
    */
   async forUpdate(): Promise<StoredHead> {
-    return this.current === undefined || this.isInDoubt ? this.load() : this.known!;
+    const isStale = this.current === undefined || this.isInDoubt || this.isFromEarlierBucket;
+    return isStale ? this.load() : this.known!;
   }
 
   /** Makes the next update read the archive manifest (head) from the object store again. */
@@ -155,6 +167,22 @@ export class PartitionHead {
       if (!(error instanceof ArchiveDamage)) throw error;
       throw (await this.load()).head.version === head.version ? error : new HeadConflict();
     }
+  }
+
+  /** Like `unlessOutdated`, for reading one entry, which becomes a suspect if that fails. */
+  async download<T>(head: Head, entry: HeadEntry, work: () => Promise<T>): Promise<T> {
+    try {
+      return await this.unlessOutdated(head, work);
+    } catch (error) {
+      this.suspect(entry);
+      throw error;
+    }
+  }
+
+  suspect(entry: HeadEntry): void {
+    const { suspects } = this;
+    suspects.set(entry.name, entry);
+    if (suspects.size > SUSPECTS_MAX) suspects.delete(suspects.keys().next().value!);
   }
 
   /**

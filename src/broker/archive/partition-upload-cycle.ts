@@ -212,13 +212,13 @@ async function upload(
 }
 
 /** False if this broker's log may lack archived records that the other brokers keep. */
-async function mayReplace(update: HeadUpdate, modules: RoundModules): Promise<boolean> {
+export async function mayReplace(update: HeadUpdate, modules: RoundModules): Promise<boolean> {
   const shared = await sharedCleanup(modules);
   if (shared?.isCompacted !== true) return false;
   return shared.isOwnRetention || update.next.start >= modules.replica.log.logStartOffset;
 }
 
-async function replaceAll(
+export async function replaceAll(
   update: HeadUpdate,
   before: number,
   modules: RoundModules,
@@ -263,7 +263,7 @@ async function backfill(
 }
 
 /** Uploads a range below the end of the archive that no entry covers. */
-async function uploadRange(
+export async function uploadRange(
   update: HeadUpdate,
   { from, before }: { readonly from: number; readonly before: number },
   { replica, context }: RoundModules,

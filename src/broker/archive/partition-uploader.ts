@@ -11,12 +11,14 @@ import type { ArchiveLag } from './archive-lag.ts';
 import { BacklogAge } from './upload-backlog-age.ts';
 import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
 import { estimateBytes } from './read-log-for-upload.ts';
+import { repairObjects } from './object-repair.ts';
 import type { PartitionHead } from './partition-manifest-cache.ts';
 import { retryDelayMs } from './periodic-task.ts';
 import { runRound } from './partition-upload-cycle.ts';
 
 const SWEEP_DELETES_MAX = 200;
 const BACKLOG_OBJECTS_MAX = 8;
+const RECHECK_MS_MAX = 60_000;
 
 /**
  * Uploads one partition to the archive. An instance lasts for one term of the partition's leader.
@@ -26,6 +28,8 @@ export class PartitionUploader {
   readonly term: number;
   /** Why the last attempt failed. */
   failure: { readonly reason: string; readonly isDamage: boolean } | undefined;
+  /** Describes archived records that cannot be read, and that the log cannot replace. */
+  unreadable: string | undefined;
   private readonly head: PartitionHead;
   private readonly context: ArchiveContext;
   private readonly lag: ArchiveLag;
@@ -40,6 +44,7 @@ export class PartitionUploader {
   private retryAtMs = -Infinity;
   private roundAtMs = -Infinity;
   private sweepAtMs: number;
+  private repairAtMs = -Infinity;
 
   constructor(replica: Replica, head: PartitionHead, lag: ArchiveLag, context: ArchiveContext) {
     this.replica = replica;
@@ -72,7 +77,15 @@ export class PartitionUploader {
     const nowMs = context.clock.monotonic();
     if (!replica.isServing || replica.raft.currentTerm !== this.term) return false;
     if (nowMs < this.retryAtMs || this.settings === undefined) return false;
-    return nowMs >= Math.min(this.roundAtMs, this.sweepAtMs) || this.hasFullObject;
+    return nowMs >= this.sweepAtMs || this.isRoundDue(nowMs) || this.isRepairDue(nowMs);
+  }
+
+  private isRoundDue(nowMs: number): boolean {
+    return nowMs >= this.roundAtMs || this.hasFullObject || this.head.isFromEarlierBucket;
+  }
+
+  private isRepairDue(nowMs: number): boolean {
+    return nowMs >= this.repairAtMs && this.head.suspects.size > 0;
   }
 
   get hasFullObject(): boolean {
@@ -103,12 +116,13 @@ export class PartitionUploader {
     const { clock, config } = context;
     const startedMs = clock.monotonic();
     try {
-      if (startedMs >= this.roundAtMs || this.hasFullObject) {
+      if (this.isRoundDue(startedMs)) {
         const isDone = await runRound(this.settings!, { replica, head, backlog, context });
-        if (isDone) this.roundAtMs = startedMs + config.remoteUploadIntervalMs;
+        this.roundAtMs = startedMs + (isDone ? config.remoteUploadIntervalMs : 0);
         backlog.forgetBefore(head.current?.end ?? 0);
       }
       if (startedMs >= this.sweepAtMs) await this.sweep();
+      if (this.isRepairDue(startedMs)) await this.repair();
       this.failure = undefined;
       this.failures = 0;
     } catch (error) {
@@ -129,21 +143,35 @@ export class PartitionUploader {
   async reset(): Promise<void> {
     await this.head.reset();
     this.failure = undefined;
-    this.retryAtMs = this.roundAtMs = -Infinity;
+    this.retryAtMs = this.roundAtMs = this.repairAtMs = -Infinity;
     this.observe();
+  }
+
+  private async repair(): Promise<void> {
+    const { replica, head, backlog, context, settings } = this;
+    if (settings === undefined) return;
+    const result = await repairObjects(settings, { replica, head, backlog, context });
+    if (result.kind === 'unfinished') return;
+    this.unreadable = result.kind === 'unreadable' ? result.problem : undefined;
+    const delayMs = Math.min(context.config.remoteUploadIntervalMs, RECHECK_MS_MAX);
+    this.repairAtMs = context.clock.monotonic() + delayMs;
   }
 
   private async sweep(): Promise<void> {
     const { head, context } = this;
     const base = await head.load();
-    const { isIncomplete, hasNewerObjects } = await head.unlessOutdated(base.head, () =>
+    const { isIncomplete, hasNewerObjects, missing } = await head.unlessOutdated(base.head, () =>
       sweep(head.stored, base.head, SWEEP_DELETES_MAX),
     );
+    for (const object of missing) head.suspect(object);
     // Objects that are newer than the manifest cannot be deleted yet, because a manifest update
     // that refers to them might still be in flight. Write a new version of the manifest, so that
     // any such update fails. The next sweep can then delete those objects safely.
     if (hasNewerObjects) await head.commit(head.update(base));
     if (isIncomplete || hasNewerObjects) return;
-    this.sweepAtMs = context.clock.monotonic() + context.limits.sweepIntervalMs;
+    // Look again soon if objects are missing, because the number of suspects is limited.
+    const { clock, config, limits } = context;
+    const delayMs = missing.length > 0 ? config.remoteUploadIntervalMs : limits.sweepIntervalMs;
+    this.sweepAtMs = clock.monotonic() + delayMs;
   }
 }

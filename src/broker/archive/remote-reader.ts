@@ -222,19 +222,19 @@ export class RemoteReader implements RemoteLog {
   }
 
   private objectsOf(head: Head, page: PageRef): readonly ObjectRef[] | Pending {
-    const load = () => this.head.unlessOutdated(head, () => this.head.stored.readPage(page));
+    const load = () => this.head.download(head, page, () => this.head.stored.readPage(page));
     return this.cached({ key: page.name, bytes: PAGE_BYTES, load });
   }
 
   private blocksOf(head: Head, object: ObjectRef): readonly Block[] | Pending {
-    const load = () => this.head.unlessOutdated(head, () => this.head.stored.readIndex(object));
+    const load = () => this.head.download(head, object, () => this.head.stored.readIndex(object));
     return this.cached({ key: object.name, bytes: INDEX_BYTES, load });
   }
 
   private blockDownload(head: Head, located: Located): Download<readonly Uint8Array[]> {
     const { object, block } = located;
     const load = () =>
-      this.head.unlessOutdated(head, () => this.head.stored.readBlock(object, block));
+      this.head.download(head, object, () => this.head.stored.readBlock(object, block));
     return { key: keyOf(located), bytes: block.bytes, load };
   }
 

@@ -21,7 +21,11 @@ import {
   type ReadingOptions,
 } from '../output-format-and-request-retries.ts';
 import { ArchiveSource } from '../restore/archive-reader.ts';
-import { checkArchive, type CheckedPartition } from '../restore/verify-archive-checksums.ts';
+import {
+  checkArchive,
+  isBehind,
+  type CheckedPartition,
+} from '../restore/verify-archive-checksums.ts';
 import {
   addSourceOptions,
   withStore,
@@ -106,8 +110,15 @@ async function check(
   );
   await printRows(options.format, CHECK_COLUMNS, partitions);
   printNotice(`The newest catalog is from ${new Date(catalogMs).toISOString()}.`);
-  const damaged = partitions.filter(({ problem }) => problem !== undefined);
-  if (damaged.length === 0) return;
+  const failed = partitions.filter(({ problem }) => problem !== undefined);
+  if (failed.length === 0) return;
+  const damaged = failed.filter((one) => !isBehind(one));
+  if (damaged.length === 0) {
+    throw new CliError(
+      `The archive of ${countOf(failed.length, 'partition')} is behind.`,
+      'find out why with: npx flotilla archive status',
+    );
+  }
   throw new CliError(
     `The archive of ${countOf(damaged.length, 'partition')} is damaged.`,
     'put the objects back, or upload the local log again with: npx flotilla archive reset TOPIC/PARTITION',

@@ -1,4 +1,5 @@
 /** Reads everything that a restore would read, and verifies its checksums. */
+import type { CatalogRef } from '../../archive/metadata-and-offsets-backup-format.ts';
 import { bytesOf } from '../../archive/partition-manifest.ts';
 import {
   ArchiveDamage,
@@ -21,13 +22,23 @@ export interface CheckedPartition {
 type Findings = Omit<CheckedPartition, 'topic' | 'partition'>;
 
 const PARTITIONS_AT_ONCE = 4;
+/**
+ * The controller writes one catalog per upload interval. So these limits match those of the health
+ * check: three intervals, and at least a minute.
+ */
+const CATALOGS_BEHIND_MAX = 3;
+const LAG_MS_MIN = 60_000;
+const BEHIND = 'uploads are behind';
 
 export async function checkArchive(
   source: ArchiveSource,
   topicName: string | undefined,
 ): Promise<{ readonly catalogMs: number; readonly partitions: readonly CheckedPartition[] }> {
-  const [newest] = await source.catalogs();
-  const { image } = await source.readCatalog(newest!);
+  const catalogs = await source.catalogs();
+  const [newest] = catalogs;
+  const { image, ends } = await source.readCatalog(newest!);
+  const copied = new Set(ends.map(({ topicId }) => topicId));
+  const due = await readDueEnds(source, catalogs);
   const topics = image.topics
     .filter(({ name }) => isArchivedTopic(name))
     .filter(({ name }) => name === (topicName ?? name));
@@ -38,9 +49,35 @@ export async function checkArchive(
     partitions.map((_, partition) => ({ topic: name, topicId, partition })),
   );
   const partitions = await mapConcurrently(all, PARTITIONS_AT_ONCE, async ({ topic, ...id }) => {
-    return { topic, partition: id.partition, ...(await checkPartition(source.partition(id))) };
+    const found = {
+      topic,
+      partition: id.partition,
+      ...(await checkPartition(source.partition(id))),
+    };
+    const end = (copied.has(id.topicId) && due?.ends.get(id.topicId)?.[id.partition]) || 0;
+    if (found.problem !== undefined || found.endOffset! >= end) return found;
+    const time = new Date(due!.timeMs).toISOString();
+    return { ...found, problem: `${BEHIND}: the log had reached offset ${end} by ${time}` };
   });
   return { catalogMs: newest!.timeMs, partitions };
+}
+
+export function isBehind({ problem }: CheckedPartition): boolean {
+  return problem?.startsWith(BEHIND) === true;
+}
+
+/** Returns the high watermarks that a healthy archive had reached when the newest catalog was written. */
+async function readDueEnds(source: ArchiveSource, catalogs: readonly CatalogRef[]) {
+  for (const ref of catalogs.slice(CATALOGS_BEHIND_MAX)) {
+    if (catalogs[0]!.timeMs - ref.timeMs < LAG_MS_MIN) continue;
+    try {
+      const { ends } = await source.readCatalog(ref);
+      return { timeMs: ref.timeMs, ends: new Map(ends.map((one) => [one.topicId, one.offsets])) };
+    } catch (error) {
+      if (!(error instanceof ArchiveDamage)) throw error;
+    }
+  }
+  return undefined;
 }
 
 /**

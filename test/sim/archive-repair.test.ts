@@ -1,0 +1,124 @@
+// Goal: an empty or damaged archive is repaired or reported. Method: simulated brokers, whose bucket
+// loses objects. Unless a test is about the sweep, sweeps are as rare as in production.
+import { expect, test } from 'vitest';
+import { resetBucket } from '../../src/broker/admin-operation-registry.ts';
+import { ArchiveSource } from '../../src/cli/restore/archive-reader.ts';
+import { checkArchive } from '../../src/cli/restore/verify-archive-checksums.ts';
+import { StoreMisconfigured } from '../../src/platform/object-store.ts';
+import {
+  COMPACTED,
+  fetchAt,
+  SMALL_SEGMENTS,
+  tableOf,
+  TIERED,
+  withArchive,
+  type ArchiveWorld,
+} from '../support/archive-world.ts';
+
+const RARE_SWEEPS = { archiveLimits: { sweepIntervalMs: 1000 * 86_400_000 } };
+
+async function reasonsOf({ broker }: ArchiveWorld): Promise<string> {
+  return (await broker.clusterHealth()).reasons.join(' ');
+}
+
+async function archive(world: ArchiveWorld, configs: Record<string, string>): Promise<string[]> {
+  await world.create('orders', configs);
+  for (let n = 0; n < 80; n += 1) await world.write('orders', `${n}`, `${n}`.padEnd(100, '.'));
+  await world.caughtUp('orders');
+  const [prefix, stored] = [await world.prefix('orders'), await world.stored('orders')];
+  const keys: string[] = [];
+  for await (const { name } of stored.objectsOf((await world.head('orders')).entries)) {
+    keys.push(prefix + name);
+  }
+  return keys;
+}
+
+test('an idle topic is uploaded again after `archive reset --bucket`', () =>
+  withArchive(RARE_SWEEPS, async (world) => {
+    await archive(world, {});
+    world.bucket.objects.clear();
+    await world.sleep(3000);
+    await world.broker.ask(resetBucket, {});
+    await world.sleep(5000);
+    expect(await world.archived('orders')).toHaveLength(80);
+  }));
+
+test.each([
+  ['plain', SMALL_SEGMENTS],
+  ['compacted', COMPACTED],
+])('the sweep uploads the missing objects of a %s topic again', (_, configs) =>
+  withArchive({}, async (world) => {
+    const keys = await archive(world, configs);
+    for (const key of keys.filter((__, at) => at !== 1)) world.bucket.objects.delete(key);
+    await world.sleep(10_000);
+    expect(tableOf(await world.archived('orders'))).toEqual(tableOf(await world.read('orders')));
+    expect(await reasonsOf(world)).toBe('');
+  }),
+);
+
+test('local retention does not drop the last copy of a missing object', () =>
+  withArchive({ ...RARE_SWEEPS, brokers: 3 }, async (world) => {
+    const keys = await archive(world, { ...TIERED, 'local.retention.bytes': '-1' });
+    world.bucket.objects.delete(keys[2]!);
+    await world.broker.alterTopicConfig('orders', TIERED);
+    await world.until('segments are dropped', () => world.localStart('orders') > 60);
+    expect(await world.archived('orders')).toHaveLength(80);
+  }));
+
+test('health names the offsets of a missing object that has no local copy, until it is back', () =>
+  withArchive({}, async (world) => {
+    const [key] = await archive(world, TIERED);
+    await world.until('segments are dropped', () => world.localStart('orders') > 60);
+    const object = world.bucket.objects.get(key!)!;
+    world.bucket.objects.delete(key!);
+    await world.sleep(6000);
+    expect(await reasonsOf(world)).toMatch(/offsets 0 to \d+ of orders\/0: .* is missing/);
+    await world.fill('orders', 1);
+    await world.caughtUp('orders');
+    world.bucket.objects.set(key!, object);
+    await world.sleep(2000);
+    expect(await reasonsOf(world)).toBe('');
+  }));
+
+test('health reports downloads that the bucket refuses', () =>
+  withArchive(RARE_SWEEPS, async (world) => {
+    const [first] = await archive(world, TIERED);
+    await world.until('segments are dropped', () => world.localStart('orders') > 60);
+    world.bucket.faultOf = (_, key) => {
+      if (key === first) throw new StoreMisconfigured('status 403 (InvalidObjectState)');
+      return undefined;
+    };
+    await fetchAt(world.broker, 'orders', 0).catch(() => undefined);
+    await world.sleep(3000);
+    expect(await reasonsOf(world)).toMatch(/orders\/0: .*InvalidObjectState/);
+  }));
+
+test('health reports a bucket that also refuses the objects that are uploaded again', () =>
+  withArchive(RARE_SWEEPS, async (world) => {
+    await archive(world, { ...TIERED, 'local.retention.bytes': '-1' });
+    const prefix = await world.prefix('orders');
+    world.bucket.faultOf = (method, key) => {
+      if (method !== 'get' || !key.startsWith(prefix) || key.endsWith('/head')) return undefined;
+      throw new StoreMisconfigured('status 403 (AccessDenied)');
+    };
+    await world.broker.alterTopicConfig('orders', TIERED);
+    await world.sleep(15_000);
+    expect(await reasonsOf(world)).toMatch(/orders\/0: .*AccessDenied/);
+    expect(world.localStart('orders')).toBe(0);
+  }));
+
+test('`archive check` fails for a partition that is far behind the catalogs', () =>
+  withArchive({}, async (world) => {
+    const problem = async () =>
+      (await checkArchive(await ArchiveSource.find(world.bucket.store()), 'orders')).partitions[0]!
+        .problem;
+    await archive(world, {});
+    const prefix = await world.prefix('orders');
+    world.bucket.faultOf = (method, key) =>
+      key.startsWith(prefix) || method === 'delete' ? 'fail' : undefined;
+    await world.fill('orders', 5);
+    await world.sleep(5000);
+    expect(await problem()).toBeUndefined();
+    await world.sleep(60_000);
+    expect(await problem()).toMatch(/behind.* offset 85/);
+  }));
