@@ -94,7 +94,7 @@ export class HeadUpdate {
     // that they list are left for the periodic cleanup (delete-orphaned-objects.ts).
     for (const { name } of this.entries) this.obsolete.push(name);
     this.entries = [];
-    Object.assign(this.next, { start, end: start, term: 0 });
+    Object.assign(this.next, { start, end: start, term: 0, lastBatch: undefined });
   }
 
   /** Deletes the records before `offset`, which may be beyond the end of the archive. */

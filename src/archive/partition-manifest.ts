@@ -44,6 +44,8 @@ const OBJECT = z.object({
  */
 const PAGE = z.object({ ...RANGE, kind: z.literal('page') });
 
+const BATCH_CHECKSUM = z.object({ offset: count, crc: count });
+
 const HEAD = z
   .object({
     /** Increases each time this manifest is written. */
@@ -57,6 +59,8 @@ const HEAD = z
     end: count,
     /** The Raft term at `end`, or 0 if it is not known. */
     term: count,
+    /** One of the last batches before `end`. An older broker drops this when it writes the head. */
+    lastBatch: BATCH_CHECKSUM.optional(),
     /**
      * The time up to which the archive is complete. Every record that consumers could read by then
      * has been archived.
@@ -84,6 +88,7 @@ const HEAD = z
 const PAGE_CONTENT = z.array(OBJECT).refine((objects) => areOrdered(objects, Infinity));
 
 export type ObjectRef = Readonly<z.infer<typeof OBJECT>>;
+export type BatchChecksum = Readonly<z.infer<typeof BATCH_CHECKSUM>>;
 export type PageRef = Readonly<z.infer<typeof PAGE>>;
 export type HeadEntry = ObjectRef | PageRef;
 export type Head = Readonly<z.infer<typeof HEAD>>;

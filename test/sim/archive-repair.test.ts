@@ -5,6 +5,7 @@ import { resetBucket } from '../../src/broker/admin-operation-registry.ts';
 import { ArchiveSource } from '../../src/cli/restore/archive-reader.ts';
 import { checkArchive } from '../../src/cli/restore/verify-archive-checksums.ts';
 import { StoreMisconfigured } from '../../src/platform/object-store.ts';
+import { DATA_DIRECTORY, hostOf } from '../../src/sim/cluster.ts';
 import {
   COMPACTED,
   fetchAt,
@@ -14,6 +15,7 @@ import {
   withArchive,
   type ArchiveWorld,
 } from '../support/archive-world.ts';
+import { copyDirectory, removeDirectory } from '../support/directory-copy.ts';
 
 const RARE_SWEEPS = { archiveLimits: { sweepIntervalMs: 1000 * 86_400_000 } };
 
@@ -121,4 +123,34 @@ test('`archive check` fails for a partition that is far behind the catalogs', ()
     expect(await problem()).toBeUndefined();
     await world.sleep(60_000);
     expect(await problem()).toMatch(/behind.* offset 85/);
+  }));
+
+test('records that are written after the directories were put back are not replaced by archived ones', () =>
+  withArchive({}, async (world) => {
+    const { cluster, bucket } = world;
+    const disk = world.simulation.disk(hostOf(1));
+    const [data, copy] = [
+      { disk, path: DATA_DIRECTORY },
+      { disk, path: '/copy' },
+    ];
+    const write = async (count: number, value: string): Promise<void> => {
+      await cluster.startBroker(1);
+      await world.sleep(2000);
+      for (let n = 0; n < count; n += 1) await world.write('orders', null, value.padEnd(100));
+    };
+    await archive(world, TIERED);
+    await cluster.stopBroker(1);
+    await copyDirectory(data, copy);
+    await write(20, 'undone');
+    await world.caughtUp('orders');
+    await cluster.stopBroker(1);
+    await removeDirectory(data);
+    await copyDirectory(copy, data);
+    bucket.faultOf = () => 'fail';
+    await write(60, 'kept');
+    bucket.faultOf = () => undefined;
+    await world.sleep(5000);
+    const values = (await world.read('orders')).slice(80).map(([, , value]) => value!.trim());
+    expect(values).toEqual(Array.from({ length: 60 }, () => 'kept'));
+    expect(await reasonsOf(world)).toMatch(/records that its log does not have/);
   }));

@@ -51,7 +51,7 @@ export async function dropArchivedSegments(
   { clock, skippedSince }: ArchiveContext,
 ): Promise<void> {
   const { head } = await partitionHead.load();
-  if (!head.isTiered || !partitionHead.matchesLog(head)) return;
+  if (!head.isTiered || !(await partitionHead.matchesLog(head))) return;
   const { stored } = partitionHead;
   const { logStartOffset } = replica.log;
   const ends = Array.from(expiredSegments(replica, local, clock.now()), ({ to }) => to.nextOffset);

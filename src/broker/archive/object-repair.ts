@@ -69,7 +69,8 @@ async function replace(
   const { replica, head } = modules;
   const from = Math.max(entry.from, base.head.start);
   if (!settings.isCopied || from < replica.log.logStartOffset) return undefined;
-  if (!head.matchesLog(base.head) || base.head.end > replica.lastStableOffset) return undefined;
+  if (base.head.end > replica.lastStableOffset) return undefined;
+  if (!(await head.matchesLog(base.head))) return undefined;
   const update = head.update(base);
   if (settings.isCompacted && !base.head.isTiered) {
     // Compaction may have removed a tombstone from the range, whose key is in an older object.

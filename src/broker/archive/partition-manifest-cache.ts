@@ -4,7 +4,7 @@
  * uploads, reads and local retention.
  */
 import { HeadUpdate } from '../../archive/partition-manifest-update.ts';
-import type { Head, HeadEntry } from '../../archive/partition-manifest.ts';
+import type { BatchChecksum, Head, HeadEntry } from '../../archive/partition-manifest.ts';
 import {
   ArchiveDamage,
   StoredPartition,
@@ -13,6 +13,7 @@ import {
 import { position } from '../../model/log-position.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { ObjectStoreError } from '../../platform/object-store.ts';
+import { hasOtherBatch } from './batch-checksum.ts';
 import type { BucketCheck } from './bucket-ownership-check.ts';
 import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
 
@@ -54,6 +55,8 @@ export class PartitionHead {
    */
   private isInDoubt = false;
   private loadedInGeneration = 0;
+  /** The latest batch that was compared with the log. Committed batches do not change. */
+  private matchedBatch: BatchChecksum | undefined;
   private hasWrittenMarker = false;
 
   constructor(replica: Replica, bucket: BucketCheck, context: ArchiveContext) {
@@ -187,11 +190,18 @@ export class PartitionHead {
 
   /**
    * True if the archive is consistent with this replica's log. The archive must end at or below the
-   * high watermark, and its last term must match the log's term at that offset.
+   * high watermark, and its last term and last batch must match the log's.
    */
-  matchesLog({ end, term, hasDiverged }: Head): boolean {
-    if (hasDiverged || end > this.replica.highWatermark) return false;
-    return term === 0 || (this.replica.termAt(position(end, 0)) ?? term) === term;
+  async matchesLog({ end, term, lastBatch, hasDiverged }: Head): Promise<boolean> {
+    const { replica, matchedBatch } = this;
+    if (hasDiverged || end > replica.highWatermark) return false;
+    if (term !== 0 && (replica.termAt(position(end, 0)) ?? term) !== term) return false;
+    if (lastBatch === undefined) return true;
+    if (lastBatch.offset === matchedBatch?.offset && lastBatch.crc === matchedBatch.crc)
+      return true;
+    if (await hasOtherBatch(replica, lastBatch)) return false;
+    this.matchedBatch = lastBatch;
+    return true;
   }
 
   private async write(put: () => Promise<StoredHead | undefined>): Promise<StoredHead> {

@@ -62,12 +62,12 @@ async function requireSameHistory(
   base: StoredHead,
   { replica, head }: RoundModules,
 ): Promise<void> {
-  if (head.matchesLog(base.head)) return;
+  if (await head.matchesLog(base.head)) return;
   if (!base.head.hasDiverged) {
     // Confirm leadership before reporting a mismatch. If this broker has been deposed, the archive
     // may be ahead of its log only because the new leader has uploaded more records.
     await replica.confirmLeadership();
-    if (head.matchesLog(base.head)) return;
+    if (await head.matchesLog(base.head)) return;
     // Store in the archive that it no longer matches the local log. Otherwise the mismatch would go
     // unnoticed once the log has grown past the archive's end offset.
     const update = head.update(base);
@@ -280,11 +280,11 @@ export async function uploadRange(
 
 async function append(
   update: HeadUpdate,
-  { builder, end }: LogPart,
+  { builder, end, lastBatch }: LogPart,
   { replica, context }: RoundModules,
 ): Promise<void> {
   const term = replica.termAt(position(end, 0)) ?? 0;
   if (builder.bytes > 0) await update.upload(builder);
   context.uploaded(builder.bytes);
-  Object.assign(update.next, { end, term });
+  Object.assign(update.next, { end, term, lastBatch: lastBatch ?? update.next.lastBatch });
 }

@@ -1,5 +1,5 @@
 /** Reads a leader's log for the archive. */
-import { bytesOf } from '../../archive/partition-manifest.ts';
+import { bytesOf, type BatchChecksum } from '../../archive/partition-manifest.ts';
 import { ObjectBuilder } from '../../archive/object-format.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { offset } from '../../model/branded-id-and-offset-types.ts';
@@ -11,6 +11,7 @@ import { isInTransaction, isTransactionMarker } from '../../record/transaction-m
 import { LogDamage, type Log, type SegmentView } from '../../storage/log.ts';
 import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
 import type { ArchiveLimits } from './archiver-limits-and-dependencies.ts';
+import { checksumOf } from './batch-checksum.ts';
 
 export interface LogPart {
   readonly builder: ObjectBuilder;
@@ -18,6 +19,7 @@ export interface LogPart {
   readonly end: number;
   /** False if compaction has removed records from this part. */
   readonly isIntact: boolean;
+  readonly lastBatch: BatchChecksum | undefined;
 }
 
 /**
@@ -32,9 +34,10 @@ export async function readLogPart(
 ): Promise<LogPart> {
   const builder = new ObjectBuilder(blockBytes);
   let [end, isIntact] = [from, true];
+  let lastBatch: BatchChecksum | undefined;
   while (end < before && builder.bytes < objectBytes) {
     const { batches, aborted } = await readBatches(replica, { from: end, before }, blockBytes / 2);
-    if (batches.length === 0) return { builder, end: before, isIntact: false };
+    if (batches.length === 0) return { builder, end: before, isIntact: false, lastBatch };
     for (const batch of batches) {
       const [baseOffset, count] = [baseOffsetAt(batch), recordsCountAt(batch)];
       if (baseOffset > end || baseOffset + count < endOffsetOf(batch)) isIntact = false;
@@ -42,8 +45,9 @@ export async function readLogPart(
       if (count === 0 || isTransactionMarker(batch) || aborted.has(batch)) continue;
       builder.add(isInTransaction(batch) ? outsideTransaction(batch) : batch);
     }
+    lastBatch = checksumOf(batches.at(-1)!) ?? lastBatch;
   }
-  return { builder, end, isIntact };
+  return { builder, end, isIntact, lastBatch };
 }
 
 async function readBatches(
