@@ -658,6 +658,8 @@ describe('a tiered topic', () => {
       await expect(world.restore({ topic: 'orders', as: 'copy' })).rejects.toThrow(
         `${prefix}head is missing`,
       );
+      await world.broker.deleteTopic('copy');
+      await world.sleep(1000);
       expect(await reasonsOf(world)).toMatch(/stopped archiving orders\/0: .*head is missing/);
       await world.broker.ask(operations.resetArchive, ORDERS);
       await world.caughtUp('orders');

@@ -20,6 +20,7 @@ interface RestoreOptions extends BrokerOption, SourceOptions {
   readonly topic?: string;
   readonly as?: string;
   readonly catalog?: number;
+  readonly skipDamaged?: boolean;
   readonly config?: Readonly<Record<string, string>>;
 }
 
@@ -44,7 +45,8 @@ export function registerRestore(program: Command): void {
         '--config <key=value>',
         'override a config of the restored topics; repeatable',
         collectSetting,
-      ),
+      )
+      .option('--skip-damaged', 'leave out damaged records, and list their offsets'),
   ).action(run);
 }
 
@@ -77,7 +79,7 @@ async function run(options: RestoreOptions): Promise<void> {
         warn: (sentence) => printNotice(`Warning: ${sentence}`),
         progress: progressPrinter(),
       };
-      return restore(job, { topic, as, catalogMs, configs });
+      return restore(job, { topic, as, catalogMs, configs, skipsDamaged: options.skipDamaged });
     }),
   );
   await writeOutput(showSummary(summary));
@@ -95,9 +97,11 @@ function progressPrinter(): RestoreJob['progress'] {
 function showSummary(summary: RestoreSummary): string {
   const { catalogMs, topics, skippedTopics, bytes, groups, scheduledRecords } = summary;
   const skipped = `Skipped ${countOf(skippedTopics, 'topic')} that an earlier run had restored.\n`;
+  const lost = `Skipped ${countOf(summary.skippedRanges, 'damaged range')}; the warnings list the offsets.\n`;
   return (
     `Restored ${countOf(topics, 'topic')} (${showBytes(bytes)}), the offsets of ${countOf(groups, 'group')} ` +
     `and ${countOf(scheduledRecords, 'scheduled record')} from the catalog of ${new Date(catalogMs).toISOString()}.\n` +
-    (skippedTopics > 0 ? skipped : '')
+    (skippedTopics > 0 ? skipped : '') +
+    (summary.skippedRanges > 0 ? lost : '')
   );
 }

@@ -3,17 +3,18 @@
  * topic accepts producers only after its records, offsets and scheduled records are all in place.
  */
 import type { Catalog, CatalogRef } from '../../archive/metadata-and-offsets-backup-format.ts';
-import { bytesOf, type Head } from '../../archive/partition-manifest.ts';
+import { bytesOf, EMPTY_HEAD } from '../../archive/partition-manifest.ts';
 import { ArchiveDamage } from '../../archive/read-and-write-archived-partitions.ts';
 import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
 import { beginRestore, finishRestore } from '../../broker/admin-operation-registry.ts';
 import { isRestoring } from '../../metadata/archive-owner-and-restore-status.ts';
 import type { Topic } from '../../metadata/broker-and-topic-types.ts';
 import { targetOf } from '../../metadata/apply-reassignment-records.ts';
-import { isOwnTopic } from '../../model/topic-partition.ts';
+import { isOwnTopic, showTopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
 import { readTargetDefaults, topicConfigsOf, warnOfDefaults } from './topic-configs.ts';
-import type { ArchiveSource } from './archive-reader.ts';
+import { DamageReport } from './damage-report.ts';
+import { orDamage } from './partition-reader.ts';
 import { restoreAccess, restoreGroupConfigs } from './restore-users-acls-and-quotas.ts';
 import { findSafeCatalog, restoreGroups } from './restore-group-offsets.ts';
 import type { RestoredTopic, RestoreJob } from './restore-context.ts';
@@ -34,6 +35,8 @@ export interface RestoreRequest {
   readonly catalogMs?: number | undefined;
   /** Overrides the archived configs of the restored topics. */
   readonly configs?: Readonly<Record<string, string>> | undefined;
+  /** Leaves out the damaged ranges, instead of leaving their topics incomplete. */
+  readonly skipsDamaged?: boolean | undefined;
 }
 
 export interface RestoreSummary {
@@ -44,21 +47,23 @@ export interface RestoreSummary {
   readonly bytes: number;
   readonly groups: number;
   readonly scheduledRecords: number;
+  readonly skippedRanges: number;
 }
 
 const PARTITIONS_AT_ONCE = 8;
 const REQUESTS_AT_ONCE = 16;
 
 /**
- * Runs the restore, and retries it if an archived object is missing or damaged. An object can go
- * missing because a source cluster that is still running deletes objects after retention or
+ * Runs the restore, and retries it if an object is missing and has left its head. That happens
+ * because a source cluster that is still running deletes objects after retention or
  * compaction. Each retry rereads every partition's list of archived objects and resumes. The
  * restore fails if the same error occurs twice in a row.
  */
 export async function restore(job: RestoreJob, request: RestoreRequest): Promise<RestoreSummary> {
+  const damage = new DamageReport(request.skipsDamaged === true, job.warn);
   for (let previous = ''; ;) {
     try {
-      return await attempt(job, request);
+      return await attempt(job, request, damage);
     } catch (error) {
       if (!(error instanceof ArchiveDamage) || error.message === previous) throw error;
       previous = error.message;
@@ -66,11 +71,17 @@ export async function restore(job: RestoreJob, request: RestoreRequest): Promise
   }
 }
 
-async function attempt(job: RestoreJob, request: RestoreRequest): Promise<RestoreSummary> {
-  const { newest, catalogs, archived } = await selectTopics(job.source, request);
+async function attempt(
+  job: RestoreJob,
+  request: RestoreRequest,
+  damage: DamageReport,
+): Promise<RestoreSummary> {
+  const { newest, catalogs, archived } = await selectTopics(job, request);
   // Read the archive's object lists and validate every topic before creating any topic, so that a
   // problem is found before the cluster is changed.
-  const heads = await mapConcurrently(archived, 1, (topic) => readHeads(job.source, topic));
+  const heads = await mapConcurrently(archived, 1, (topic) =>
+    readHeads(job, topic, { newest, catalogs }),
+  );
   const { brokers } = await job.use((broker) => broker.describeCluster());
   const target = await readTargetDefaults(job, brokers);
   const defaults = { source: newest.defaults, target };
@@ -88,22 +99,30 @@ async function attempt(job: RestoreJob, request: RestoreRequest): Promise<Restor
   await mapConcurrently(archived, REQUESTS_AT_ONCE, (topic) => begin(topic, true));
   const states = await mapConcurrently(archived, 1, (topic) => begin(topic, false));
   const all = archived.map((topic, at) => {
-    return { archived: topic, name: request.as ?? topic.name, heads: heads[at]!, ...states[at]! };
+    return { archived: topic, name: request.as ?? topic.name, ...heads[at]!, ...states[at]! };
   });
   const topics = all.filter(({ isComplete }) => !isComplete);
   for (const topic of topics) warnOfDifferences(job, topic, newest, brokers.length);
   warnOfDefaults(job, topics, request.configs, defaults);
 
-  const bytes = await restoreAllRecords(job, topics);
+  const { bytes, intact } = await restoreAllRecords(job, topics, damage);
   if (request.topic === undefined) await restoreGroupConfigs(job, newest.image);
-  const safe = topics.length === 0 ? newest : await findSafeCatalog(job, all, { newest, catalogs });
-  const groups = await restoreGroups(job, topics, { newest, safe });
-  const scheduledRecords = await restoreScheduled(job, topics, newest.image);
-  for (const { name, topicId } of topics) {
+  const safe = intact.length === 0 ? newest : await findSafeCatalog(job, all, { newest, catalogs });
+  const groups = await restoreGroups(job, intact, { newest, safe });
+  const scheduledRecords = await restoreScheduled(job, intact, newest.image, damage);
+  const finished = new Set(scheduledRecords === undefined ? [] : intact);
+  for (const { name, topicId } of finished) {
     await job.use((broker) => broker.ask(finishRestore, { name, topicId }));
   }
   if (request.topic === undefined) await restoreAccess(job, newest.image);
-  const counts = { topics: topics.length, skippedTopics: all.length - topics.length };
+  if (scheduledRecords === undefined || finished.size < topics.length) {
+    throw damage.incomplete(topics.filter((one) => !finished.has(one)).map(({ name }) => name));
+  }
+  const counts = {
+    skippedRanges: damage.rangeCount,
+    topics: topics.length,
+    skippedTopics: all.length - topics.length,
+  };
   return { ...counts, catalogMs: catalogs[0]!.timeMs, bytes, groups, scheduledRecords };
 }
 
@@ -121,10 +140,21 @@ interface Selection {
  * Selects the topics to restore. If the requested topic has been deleted, it is taken from the
  * newest catalog (metadata snapshot in the archive) that still lists it.
  */
-async function selectTopics(source: ArchiveSource, request: RestoreRequest): Promise<Selection> {
+async function selectTopics(
+  { source, warn }: RestoreJob,
+  request: RestoreRequest,
+): Promise<Selection> {
   const catalogs = await source.catalogs(request.catalogMs);
   for (const [at, ref] of catalogs.entries()) {
-    const newest = await source.readCatalog(ref);
+    const newest = await orDamage(source.readCatalog(ref));
+    if (newest instanceof ArchiveDamage) {
+      const problem = `The catalog ${newest.message}.`;
+      if (request.skipsDamaged !== true || at === catalogs.length - 1) {
+        throw new CliError(problem, 'add --skip-damaged to use an earlier one, if there is any.');
+      }
+      warn(`${problem} Trying an earlier one.`);
+      continue;
+    }
     const topics = newest.image.topics.filter(({ name }) => !isOwnTopic(name));
     const archived = topics.filter(({ name }) => name === (request.topic ?? name));
     if (request.topic === undefined || archived.length > 0) {
@@ -141,12 +171,26 @@ async function selectTopics(source: ArchiveSource, request: RestoreRequest): Pro
  * Reads the head (the list of archived objects) of each partition. Returns an empty list for a
  * topic that is excluded from the backup.
  */
-async function readHeads(source: ArchiveSource, topic: Topic): Promise<readonly Head[]> {
-  const { topicId, configs, partitions } = topic;
-  if (/true/i.test(configs.get('remote.log.copy.disable') ?? '')) return [];
-  return mapConcurrently([...partitions.keys()], REQUESTS_AT_ONCE, async (partition) => {
-    return (await source.partition({ topicId, partition }).readHead()).head;
-  });
+async function readHeads(
+  { source }: RestoreJob,
+  { topicId, configs, partitions }: Topic,
+  { newest, catalogs }: Omit<Selection, 'archived'>,
+): Promise<Pick<RestoredTopic, 'heads' | 'headDamage'>> {
+  const headDamage = new Map<number, string>();
+  if (/true/i.test(configs.get('remote.log.copy.disable') ?? '')) return { heads: [], headDamage };
+  const heads = await mapConcurrently(
+    [...partitions.keys()],
+    REQUESTS_AT_ONCE,
+    async (partition) => {
+      const found = await orDamage(source.partition({ topicId, partition }).readHead());
+      if (!(found instanceof ArchiveDamage)) return found.head;
+      headDamage.set(partition, found.message);
+      // New records continue at the last known end, so that they do not reuse the lost offsets.
+      const end = newest.ends.find((one) => one.topicId === topicId)?.offsets[partition] ?? 0;
+      return { ...EMPTY_HEAD, end, completeAtMs: catalogs[0]!.timeMs };
+    },
+  );
+  return { heads, headDamage };
 }
 
 function warnOfDifferences(
@@ -169,21 +213,29 @@ function warnOfDifferences(
   }
 }
 
+/** `intact` has the topics that no damage has stopped. */
 async function restoreAllRecords(
   job: RestoreJob,
   topics: readonly RestoredTopic[],
-): Promise<number> {
+  damage: DamageReport,
+): Promise<{ readonly bytes: number; readonly intact: readonly RestoredTopic[] }> {
   const partitions = topics.flatMap((topic) =>
-    topic.heads.flatMap(({ end }, partition) => (end === 0 ? [] : { topic, partition })),
+    topic.heads.map(({ end }, partition) => ({ topic, partition, end })),
   );
   const totalBytes = bytesOf(
     topics.flatMap(({ heads }) => heads.flatMap(({ entries }) => entries)),
   );
   let doneBytes = 0;
-  await mapConcurrently(partitions, PARTITIONS_AT_ONCE, ({ topic, partition }) =>
-    restoreRecords(job, topic, partition, (bytes) =>
-      job.progress((doneBytes += bytes), totalBytes),
-    ),
-  );
-  return totalBytes;
+  const advanced = (bytes: number): void => job.progress((doneBytes += bytes), totalBytes);
+  const intact = new Set(topics);
+  await mapConcurrently(partitions, PARTITIONS_AT_ONCE, async ({ topic, partition, end }) => {
+    const name = showTopicPartition({ topic: topic.name, partition });
+    const isComplete = await damage.tolerate(name, async (onDamage) => {
+      const reason = topic.headDamage.get(partition);
+      if (reason !== undefined) onDamage({ from: 0, to: undefined, reason });
+      if (end > 0) await restoreRecords(job, topic, partition, { advanced, onDamage });
+    });
+    if (!isComplete) intact.delete(topic);
+  });
+  return { bytes: totalBytes, intact: [...intact] };
 }

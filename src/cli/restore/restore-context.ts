@@ -24,4 +24,6 @@ export interface RestoredTopic {
    * front, so the restore finishes even if the source cluster is still archiving.
    */
   readonly heads: readonly Head[];
+  /** Why a head is unusable, by partition. `heads` then has one without objects. */
+  readonly headDamage: ReadonlyMap<number, string>;
 }

@@ -16,9 +16,11 @@ import type {
   GroupOffsets,
 } from '../../archive/metadata-and-offsets-backup-format.ts';
 import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
+import { ArchiveDamage } from '../../archive/read-and-write-archived-partitions.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
+import { orDamage } from './partition-reader.ts';
 import type { RestoredTopic, RestoreJob } from './restore-context.ts';
 
 type Offset = TopicPartition & { readonly offset: number; readonly metadata: string };
@@ -55,12 +57,16 @@ export async function findSafeCatalog(
   const byId = new Map<string, RestoredTopic>(topics.map((one) => [one.archived.topicId, one]));
   let [catalog, behind] = [newest, ''];
   for (const [at, ref] of catalogs.entries()) {
-    if (at > 0) catalog = await source.readCatalog(ref);
+    const found = at === 0 ? newest : await orDamage(source.readCatalog(ref));
+    // An older catalog can replace a damaged one, because its offsets only repeat more records.
+    if (found instanceof ArchiveDamage) continue;
+    catalog = found;
     const partitions = catalog.ends.flatMap(({ topicId, offsets }) => {
       const topic = byId.get(topicId);
       if (topic === undefined || topic.heads.length === 0) return [];
       const partition = offsets.findIndex(
-        (end, one) => (end ?? Infinity) > (topic.heads[one]?.end ?? 0),
+        (end, one) =>
+          !topic.headDamage.has(one) && (end ?? Infinity) > (topic.heads[one]?.end ?? 0),
       );
       return partition === -1 ? [] : showTopicPartition({ topic: topic.name, partition });
     });

@@ -2,8 +2,6 @@
  * Restores the records of one partition from the archive. If the partition already has records, the
  * restore resumes at its log end offset.
  */
-import type { Head } from '../../archive/partition-manifest.ts';
-import type { StoredPartition } from '../../archive/read-and-write-archived-partitions.ts';
 import { deleteRecords, importRecords } from '../../broker/admin-operation-registry.ts';
 import type { BatchPart } from '../../broker/archive/partial-batches.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -14,6 +12,7 @@ import { joinBatches } from '../../record/join-and-split-batches.ts';
 import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
 import { CliError } from '../cli-error.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
+import { PartitionReader, type DamageHandler } from './partition-reader.ts';
 import type { RestoredTopic, RestoreJob } from './restore-context.ts';
 
 /** A request may have 1 MiB, including its other fields. Larger batches are sent in parts. */
@@ -27,10 +26,14 @@ export async function restoreRecords(
   { source, use, warn }: RestoreJob,
   { archived, name: topic, topicId, heads }: RestoredTopic,
   partition: number,
-  advanced: (bytes: number) => void,
+  {
+    advanced,
+    onDamage,
+  }: { readonly advanced: (bytes: number) => void; readonly onDamage: DamageHandler },
 ): Promise<void> {
   const head = heads[partition]!;
   const stored = source.partition({ topicId: archived.topicId, partition });
+  const reader = new PartitionReader(stored, head, onDamage);
   const name = showTopicPartition({ topic, partition });
   let logEnd = 0;
   /**
@@ -62,7 +65,7 @@ export async function restoreRecords(
     reportedTo = Math.max(reportedTo, to);
   };
   for (let isDone = false; !isDone;) {
-    isDone = await copyObjects(stored, head, { name, logEnd: () => logEnd, append, report });
+    isDone = await copyObjects(reader, { name, logEnd: () => logEnd, append, report });
     isDone &&= await append([], Math.max(logEnd, head.end));
   }
   if (head.start === 0) return;
@@ -100,17 +103,21 @@ interface Target {
  * Copies the archived objects into the partition's log. Returns false if a failover has removed
  * batches that were copied but not yet committed. The caller must then call this function again.
  */
-async function copyObjects(stored: StoredPartition, head: Head, target: Target): Promise<boolean> {
+async function copyObjects(reader: PartitionReader, target: Target): Promise<boolean> {
   const { name, logEnd, append, report } = target;
   let previousEnd = 0;
-  for await (const object of stored.objectsOf(head.entries)) {
-    const all = logEnd() < object.to ? await stored.readObject(object) : [];
+  for await (const object of reader.entries()) {
+    let all: readonly Uint8Array[] | undefined;
     while (logEnd() < object.to) {
+      all ??= await reader.batchesOf(object);
       if (logEnd() < previousEnd) return false;
-      const batches = fitting(
-        all.slice(all.findIndex((one) => endOffsetOf(one) > logEnd())),
-        REQUEST_BYTES,
-      );
+      const next = all.findIndex((one) => endOffsetOf(one) > logEnd());
+      if (next === -1) {
+        // The rest of the object is damaged, and becomes a gap in the offsets.
+        await append([], object.to);
+        continue;
+      }
+      const batches = fitting(all.slice(next), REQUEST_BYTES);
       if (baseOffsetAt(batches[0]!) < logEnd()) {
         throw new CliError(
           `${name} ends in the middle of an archived batch, so the archive has changed since the restore began.`,

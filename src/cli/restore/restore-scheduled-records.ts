@@ -1,6 +1,5 @@
 /** Replays the archive of the internal schedule topic, and schedules its pending records again. */
-import type { Head } from '../../archive/partition-manifest.ts';
-import type { StoredPartition } from '../../archive/read-and-write-archived-partitions.ts';
+import { ArchiveDamage } from '../../archive/read-and-write-archived-partitions.ts';
 import { scheduleRecords } from '../../broker/admin-operation-registry.ts';
 import {
   decodeStored,
@@ -15,6 +14,8 @@ import type { MetadataImage } from '../../metadata/image.ts';
 import { SCHEDULE_TOPIC } from '../../model/topic-partition.ts';
 import { iterateRecords } from '../../record/iterate-records.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
+import type { DamageReport } from './damage-report.ts';
+import { orDamage, PartitionReader } from './partition-reader.ts';
 import type { RestoredTopic, RestoreJob } from './restore-context.ts';
 
 interface Pending {
@@ -31,19 +32,29 @@ const REJECTED: ReadonlySet<string> = new Set(['MESSAGE_TOO_LARGE', 'INVALID_REC
 
 /**
  * Schedules the archived pending records again, and returns how many there were. They keep their
- * ids, so repeating the restore replaces them instead of creating duplicates.
+ * ids, so repeating the restore replaces them instead of creating duplicates. Returns undefined if
+ * damage has stopped it, which may concern any of the topics.
  */
 export async function restoreScheduled(
   job: RestoreJob,
   topics: readonly RestoredTopic[],
   image: MetadataImage,
-): Promise<number> {
+  damage: DamageReport,
+): Promise<number | undefined> {
+  if (topics.length === 0) return 0;
   const store = image.topic(SCHEDULE_TOPIC);
   const byId = new Map<string, RestoredTopic>(topics.map((one) => [one.archived.topicId, one]));
   let count = 0;
   for (const partition of store?.partitions.keys() ?? []) {
     const stored = job.source.partition({ topicId: store!.topicId, partition });
-    const pending = await pendingIn(stored, (await stored.readHead()).head, byId);
+    let pending: readonly Pending[] = [];
+    const isRead = await damage.tolerate(`${SCHEDULE_TOPIC}/${partition}`, async (onDamage) => {
+      const found = await orDamage(stored.readHead());
+      if (found instanceof ArchiveDamage)
+        onDamage({ from: 0, to: undefined, reason: found.message });
+      else pending = await pendingIn(new PartitionReader(stored, found.head, onDamage), byId);
+    });
+    if (!isRead) return undefined;
     await mapConcurrently(pending, REQUESTS_AT_ONCE, (one) => schedule(job, one));
     count += pending.length;
   }
@@ -58,8 +69,7 @@ export async function restoreScheduled(
  * See broker/scheduled-records/due-record-delivery.ts for how a delivery is recorded in the log.
  */
 async function pendingIn(
-  partition: StoredPartition,
-  { entries }: Head,
+  reader: PartitionReader,
   topics: ReadonlyMap<string, RestoredTopic>,
 ): Promise<Pending[]> {
   const decoder = new TextDecoder();
@@ -70,8 +80,8 @@ async function pendingIn(
    * tombstone removes the claim once the batch is in its target partition.
    */
   const claims = new Map<string, Map<string, Pending>>();
-  for await (const object of partition.objectsOf(entries)) {
-    for (const batch of await partition.readObject(object)) {
+  for await (const object of reader.entries()) {
+    for (const batch of await reader.batchesOf(object)) {
       let claimed: Map<string, Pending> | undefined;
       for (const { key, value, timestampMs } of iterateRecords(batch)) {
         if (key === null) continue;
