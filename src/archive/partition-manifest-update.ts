@@ -35,6 +35,8 @@ export interface HeadUpdateModules {
    * are moved into separate files, which are called pages.
    */
   readonly pageObjects: number;
+  /** Repeats a write after transient errors. */
+  readonly retry?: <T>(write: () => Promise<T>) => Promise<T>;
 }
 
 type Fields = { -readonly [Name in keyof Omit<Head, 'version' | 'entries'>]: Head[Name] };
@@ -50,6 +52,7 @@ export class HeadUpdate {
   private readonly base: StoredHead;
   private readonly version: number;
   private readonly modules: HeadUpdateModules;
+  private uploads = 0;
 
   constructor(base: StoredHead, modules: HeadUpdateModules) {
     const { version, entries, ...fields } = base.head;
@@ -69,7 +72,8 @@ export class HeadUpdate {
   /** Adds an object, whose offsets must not overlap those of an entry. */
   async upload(builder: ObjectBuilder): Promise<void> {
     const { ref, chunks } = builder.finish(newObjectName(this.version, this.modules.random));
-    await this.modules.stored.writeObject(ref.name, chunks);
+    await this.write(() => this.modules.stored.writeObject(ref.name, chunks));
+    this.uploads += 1;
     this.entries.splice(this.entries.findLastIndex(({ from }) => from < ref.from) + 1, 0, ref);
   }
 
@@ -131,7 +135,17 @@ export class HeadUpdate {
   async commit(): Promise<StoredHead | undefined> {
     await this.writePages();
     const head = { version: this.version, ...this.next, entries: this.entries };
-    return this.modules.stored.writeHead(head, this.base.etag);
+    return this.write(() => this.modules.stored.writeHead(head, this.base.etag));
+  }
+
+  /**
+   * Retries once the update has several objects, because a failure would discard all of them. A
+   * smaller update fails at once, so that an outage is reported early. Every write is safe to
+   * repeat: an object keeps its name and bytes, and a head that was already stored is a conflict.
+   */
+  private write<T>(put: () => Promise<T>): Promise<T> {
+    const { retry } = this.modules;
+    return retry !== undefined && this.uploads > 1 ? retry(put) : put();
   }
 
   /**
@@ -148,7 +162,7 @@ export class HeadUpdate {
     for (; this.entries.length - at >= 2 * pageObjects; at += 1) {
       const objects = this.entries.slice(at, at + pageObjects) as ObjectRef[];
       const page = pageRefOf(newObjectName(this.version, random), objects);
-      await stored.writeObject(page.name, [encodePage(objects)]);
+      await this.write(() => stored.writeObject(page.name, [encodePage(objects)]));
       this.entries.splice(at, pageObjects, page);
     }
   }

@@ -103,7 +103,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'retention',
     [
       'archive/partition-manifest-update.ts',
-      'return this.modules.stored.writeHead(head, this.base.etag);',
+      'return this.write(() => this.modules.stored.writeHead(head, this.base.etag));',
       'return this.modules.stored.writeHead(head, this.base.etag).catch(async (error) => { for (const { name } of this.entries) if (name.startsWith(`${this.version}-`)) await this.modules.stored.deleteObject(name); throw error; });',
     ],
     'deletes orphaned objects but loses no archived',

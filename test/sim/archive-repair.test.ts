@@ -154,3 +154,38 @@ test('records that are written after the directories were put back are not repla
     expect(values).toEqual(Array.from({ length: 60 }, () => 'kept'));
     expect(await reasonsOf(world)).toMatch(/records that its log does not have/);
   }));
+
+/** Leaves a compacted log of about 50 objects, which has to be uploaded as a whole. */
+async function compactDuringOutage(world: ArchiveWorld): Promise<string> {
+  await world.create('table', COMPACTED);
+  await world.sleep(1000);
+  world.bucket.faultOf = () => 'fail';
+  for (let n = 0; n < 210; n += 1) await world.write('table', `${n % 200}`, 'x'.repeat(400));
+  await world.until('it is compacted', async () => (await world.read('table')).length < 210);
+  return world.prefix('table');
+}
+
+test('the upload of a whole compacted topic finishes although every tenth PUT fails', () =>
+  withArchive({}, async (world) => {
+    const prefix = await compactDuringOutage(world);
+    let puts = 0;
+    world.bucket.faultOf = (method, key) =>
+      method === 'put' && key.startsWith(prefix) && ++puts % 10 === 0 ? 'lose-response' : undefined;
+    await world.sleep(10_000);
+    expect(tableOf(await world.archived('table')).size).toBe(200);
+  }));
+
+test('the objects of failed rounds are deleted while rounds keep failing', () =>
+  withArchive({}, async (world) => {
+    await archive(world, {});
+    const prefix = await world.prefix('orders');
+    const { length } = world.bucket.keys(prefix);
+    // Each object is stored, but its round fails.
+    world.bucket.faultOf = (method, key) =>
+      method === 'put' && key.startsWith(prefix) && !key.endsWith('/head')
+        ? 'lose-response'
+        : undefined;
+    await world.fill('orders', 1);
+    await world.sleep(20_000);
+    expect(world.bucket.keys(prefix).length - length).toBeLessThan(10);
+  }));

@@ -12,10 +12,12 @@ import {
 } from '../../archive/read-and-write-archived-partitions.ts';
 import { position } from '../../model/log-position.ts';
 import type { Replica } from '../../partition/replica.ts';
-import { ObjectStoreError } from '../../platform/object-store.ts';
+import { ObjectStoreError, StoreMisconfigured } from '../../platform/object-store.ts';
+import { sleep } from '../../platform/sleep-timeout-backoff.ts';
 import { hasOtherBatch } from './batch-checksum.ts';
 import type { BucketCheck } from './bucket-ownership-check.ts';
 import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
+import { retryDelayMs } from './periodic-task.ts';
 
 /**
  * The maximum number of obsolete objects that are deleted after one manifest update, so that one
@@ -24,6 +26,7 @@ import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
  */
 const DELETES_MAX = 100;
 const SUSPECTS_MAX = 1000;
+const WRITE_RETRIES_MAX = 6;
 
 export class HeadConflict extends ObjectStoreError {
   constructor() {
@@ -124,7 +127,13 @@ export class PartitionHead {
 
   update(base: StoredHead): HeadUpdate {
     const { random, limits } = this.context;
-    return new HeadUpdate(base, { stored: this.stored, random, pageObjects: limits.pageObjects });
+    const { pageObjects } = limits;
+    return new HeadUpdate(base, {
+      stored: this.stored,
+      random,
+      pageObjects,
+      retry: (put) => this.retry(put),
+    });
   }
 
   /**
@@ -202,6 +211,21 @@ export class PartitionHead {
     if (await hasOtherBatch(replica, lastBatch)) return false;
     this.matchedBatch = lastBatch;
     return true;
+  }
+
+  private async retry<T>(put: () => Promise<T>): Promise<T> {
+    const { replica, context } = this;
+    for (let failures = 0; ; failures += 1) {
+      try {
+        return await put();
+      } catch (error) {
+        const isTransient =
+          error instanceof ObjectStoreError && !(error instanceof StoreMisconfigured);
+        if (!isTransient || failures === WRITE_RETRIES_MAX || !replica.isServing) throw error;
+        context.failed('archive-upload-failed', error, replica.options.name);
+      }
+      await sleep(context.clock, retryDelayMs(failures, context));
+    }
   }
 
   private async write(put: () => Promise<StoredHead | undefined>): Promise<StoredHead> {

@@ -112,15 +112,11 @@ export class PartitionUploader {
    * and the previous call has finished. The promise never rejects.
    */
   async run(): Promise<void> {
-    const { replica, head, backlog, context } = this;
+    const { replica, head, context } = this;
     const { clock, config } = context;
     const startedMs = clock.monotonic();
     try {
-      if (this.isRoundDue(startedMs)) {
-        const isDone = await runRound(this.settings!, { replica, head, backlog, context });
-        this.roundAtMs = startedMs + (isDone ? config.remoteUploadIntervalMs : 0);
-        backlog.forgetBefore(head.current?.end ?? 0);
-      }
+      if (this.isRoundDue(startedMs)) await this.round(startedMs);
       if (startedMs >= this.sweepAtMs) await this.sweep();
       if (this.isRepairDue(startedMs)) await this.repair();
       this.failure = undefined;
@@ -145,6 +141,22 @@ export class PartitionUploader {
     this.failure = undefined;
     this.retryAtMs = this.roundAtMs = this.repairAtMs = -Infinity;
     this.observe();
+  }
+
+  private async round(startedMs: number): Promise<void> {
+    const { replica, head, backlog, context } = this;
+    try {
+      const isDone = await runRound(this.settings!, { replica, head, backlog, context });
+      this.roundAtMs = startedMs + (isDone ? context.config.remoteUploadIntervalMs : 0);
+      backlog.forgetBefore(head.current?.end ?? 0);
+    } catch (error) {
+      // Failed rounds are what leaves orphans, so they must not hold up the sweep. The round's error
+      // is the one to report.
+      const isSweepDue = startedMs >= this.sweepAtMs && replica.isServing;
+      if (isSweepDue && !(error instanceof ArchiveDamage))
+        await this.sweep().catch(() => undefined);
+      throw error;
+    }
   }
 
   private async repair(): Promise<void> {
