@@ -104,6 +104,17 @@ export function isRestoring(image: Entries, { name, topicId }: Topic): boolean {
   return restoreMarkOf(image, RESTORING, name)?.topicId === topicId;
 }
 
+/** The ID of the topic that `topic` is being restored from, if that is in the archive of `clusterId`. */
+export function restoreSourceOf(
+  image: Entries,
+  topic: Topic,
+  clusterId: string,
+): string | undefined {
+  if (!isRestoring(image, topic)) return undefined;
+  const [cluster, topicId] = restoreMarkOf(image, RESTORING, topic.name)!.source.split('/');
+  return cluster === clusterId ? topicId : undefined;
+}
+
 /**
  * Returns the metadata changes to make when a topic is deleted. They clear the topic's restore
  * status. If the cluster has an archive, they also add the topic to the list of deleted topics,

@@ -75,3 +75,38 @@ test('--skip-damaged gets past a damaged catalog and damaged scheduled records',
     expect(await world.read('orders')).toHaveLength(80);
   });
 });
+
+test('a deleted topic is kept beyond its grace period until its restore has finished', () =>
+  withArchive({}, async (world) => {
+    await world.create('orders');
+    await world.fill('orders', 80);
+    await world.caughtUp('orders');
+    const prefix = await world.prefix('orders');
+    await world.broker.deleteTopic('orders');
+    await world.sleep(5000);
+    let calls = 0;
+    const interrupted = world.restore({ topic: 'orders' }, (call) =>
+      ++calls > 7 ? Promise.reject(new Error('killed')) : world.use(call),
+    );
+    await expect(interrupted).rejects.toThrow('killed');
+    await world.sleep(45_000);
+    await world.restore({ topic: 'orders' });
+    expect(await world.read('orders')).toHaveLength(80);
+    await world.until('it is purged', () => world.bucket.keys(prefix).length === 0);
+  }));
+
+test('a restore of a recreated topic names the catalog of the earlier one', () =>
+  withArchive({}, async (world) => {
+    await world.create('orders');
+    await world.fill('orders', 5);
+    await world.caughtUp('orders');
+    await world.broker.deleteTopic('orders');
+    await world.sleep(2000);
+    await world.create('orders');
+    await world.sleep(2000);
+    await world.restore({ topic: 'orders', as: 'new' });
+    const [, time] =
+      /earlier topic named orders .* --catalog (\S+Z)/.exec(world.warnings.join()) ?? [];
+    await world.restore({ topic: 'orders', as: 'old', catalogMs: Date.parse(time!) });
+    expect(await world.read('old')).toHaveLength(5);
+  }));

@@ -8,16 +8,28 @@ import {
   DELETED_TOPICS,
   deletedTopicOf,
   jsonEntry,
+  restoreSourceOf,
+  RESTORING,
   type DeletedTopic,
 } from '../../metadata/archive-owner-and-restore-status.ts';
 import { listAll } from '../../platform/object-store.ts';
 import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
 
+/** The deleted topics that this cluster is restoring. Their objects and catalogs have to stay. */
+export function heldTopicIds({ image, clusterId }: ArchiveContext): string[] {
+  const current = image();
+  return [...current.entries(RESTORING).keys()].flatMap((name) => {
+    const topic = current.topic(name);
+    const source = topic && restoreSourceOf(current, topic, clusterId);
+    return source !== undefined && current.entries(DELETED_TOPICS).has(source) ? source : [];
+  });
+}
+
 export async function purgeDeletedTopics(context: ArchiveContext): Promise<void> {
   const { image, admin } = context;
   for (const topicId of Array.from(image().entries(DELETED_TOPICS).keys())) {
     const deleted = deletedTopicOf(image(), topicId);
-    if (deleted === undefined) continue;
+    if (deleted === undefined || heldTopicIds(context).includes(topicId)) continue;
     const next = await advance(topicId, deleted, context);
     if (next === deleted) continue;
     const id = { kind: DELETED_TOPICS, key: topicId };

@@ -17,6 +17,7 @@ import { MetadataImage } from '../../metadata/image.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { isOwnTopic } from '../../model/topic-partition.ts';
 import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
+import { heldTopicIds } from './deleted-topic-cleanup.ts';
 
 const REQUESTS_AT_ONCE = 16;
 
@@ -109,6 +110,8 @@ export async function deleteOldCatalogs(context: ArchiveContext): Promise<void> 
   const catalogs = await listCatalogs(store, clusterId);
   for (const [at, { timeMs: supersededMs }] of catalogs.slice(1).entries()) {
     if (clock.now() - supersededMs - skippedSince(supersededMs) <= limits.keepMs) return;
+    // An interrupted restore of a deleted topic resumes from a catalog that still lists the topic.
+    if (heldTopicIds(context).length > 0) return;
     await store.delete(catalogs[at]!.key);
   }
 }

@@ -7,7 +7,11 @@ import { bytesOf, EMPTY_HEAD } from '../../archive/partition-manifest.ts';
 import { ArchiveDamage } from '../../archive/read-and-write-archived-partitions.ts';
 import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
 import { beginRestore, finishRestore } from '../../broker/admin-operation-registry.ts';
-import { isRestoring } from '../../metadata/archive-owner-and-restore-status.ts';
+import {
+  DELETED_TOPICS,
+  isRestoring,
+  restoreSourceOf,
+} from '../../metadata/archive-owner-and-restore-status.ts';
 import type { Topic } from '../../metadata/broker-and-topic-types.ts';
 import { targetOf } from '../../metadata/apply-reassignment-records.ts';
 import { isOwnTopic, showTopicPartition } from '../../model/topic-partition.ts';
@@ -77,6 +81,7 @@ async function attempt(
   damage: DamageReport,
 ): Promise<RestoreSummary> {
   const { newest, catalogs, archived } = await selectTopics(job, request);
+  if (request.topic !== undefined) await warnOfEarlierTopics(job, { newest, catalogs, archived });
   // Read the archive's object lists and validate every topic before creating any topic, so that a
   // problem is found before the cluster is changed.
   const heads = await mapConcurrently(archived, 1, (topic) =>
@@ -138,13 +143,15 @@ interface Selection {
 
 /**
  * Selects the topics to restore. If the requested topic has been deleted, it is taken from the
- * newest catalog (metadata snapshot in the archive) that still lists it.
+ * newest catalog (metadata snapshot in the archive) that still lists it. An unfinished restore of
+ * that topic under the same name is passed over, so that it can be resumed.
  */
 async function selectTopics(
   { source, warn }: RestoreJob,
   request: RestoreRequest,
 ): Promise<Selection> {
   const catalogs = await source.catalogs(request.catalogMs);
+  let unfinished: { readonly selection: Selection; readonly sourceId: string } | undefined;
   for (const [at, ref] of catalogs.entries()) {
     const newest = await orDamage(source.readCatalog(ref));
     if (newest instanceof ArchiveDamage) {
@@ -157,14 +164,43 @@ async function selectTopics(
     }
     const topics = newest.image.topics.filter(({ name }) => !isOwnTopic(name));
     const archived = topics.filter(({ name }) => name === (request.topic ?? name));
-    if (request.topic === undefined || archived.length > 0) {
-      return { newest, catalogs: catalogs.slice(at), archived };
+    const selection = { newest, catalogs: catalogs.slice(at), archived };
+    if (request.topic === undefined) return selection;
+    const [topic] = archived;
+    if (topic === undefined) continue;
+    if (unfinished !== undefined) {
+      if (topic.topicId === unfinished.sourceId) return selection;
+      continue;
     }
+    const sourceId = restoreSourceOf(newest.image, topic, source.clusterId);
+    if (sourceId === undefined) return selection;
+    unfinished = { selection, sourceId };
   }
+  if (unfinished !== undefined) return unfinished.selection;
   throw new CliError(
     `The archive has no topic ${request.topic}.`,
     'check the name; a deleted topic is kept for a day.',
   );
+}
+
+/** Lists the deleted topics that had the name of the selected one, and can still be restored. */
+async function warnOfEarlierTopics(
+  { source, warn }: RestoreJob,
+  { newest, catalogs, archived }: Selection,
+): Promise<void> {
+  const { name } = archived[0]!;
+  const deleted = new Set(newest.image.entries(DELETED_TOPICS).keys());
+  for (const ref of catalogs.slice(1)) {
+    if (deleted.size === 0) return;
+    const catalog = await orDamage(source.readCatalog(ref));
+    if (catalog instanceof ArchiveDamage) continue;
+    for (const topic of catalog.image.topics) {
+      if (!deleted.delete(topic.topicId) || topic.name !== name) continue;
+      warn(
+        `An earlier topic named ${name} was deleted. To restore that one, add --catalog ${new Date(ref.timeMs).toISOString()}.`,
+      );
+    }
+  }
 }
 
 /**
