@@ -3,11 +3,12 @@
 // Method: runs the same test cases against the in-memory store and the directory store. The S3
 // client is tested against a mock HTTP server on localhost.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer, type RequestListener } from 'node:http';
+import { createServer, type RequestListener, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
+import { probeStore } from '../../src/archive/object-store-compatibility-check.ts';
 import { resolveBrokerConfig } from '../../src/config/broker-config.ts';
 import { DirectoryStore } from '../../src/nodejs/object-stores/directory-store.ts';
 import { credentialsFrom } from '../../src/nodejs/object-stores/s3-credentials.ts';
@@ -52,6 +53,50 @@ describe('the S3 client', () => {
   test('times out on a body that never ends', async () => {
     const store = await storeAt((_, response) => response.write('part'), 200);
     await expect(store.get('a')).rejects.toThrow(/timed out/);
+  });
+
+  test('does not time out on a download that makes progress', async () => {
+    // The download takes longer than the timeout, and each pause is a fiftieth of it.
+    const trickle = (response: ServerResponse, left: number): void => {
+      if (left === 0) response.end();
+      else response.write('x', () => setTimeout(() => trickle(response, left - 1), 40));
+    };
+    const store = await storeAt((_, response) => trickle(response, 60), 2000);
+    expect((await store.get('a'))?.bytes).toHaveLength(60);
+  });
+
+  test('uploads a large body whole, and reports a rejection that comes before its end', async () => {
+    const chunks = [new Uint8Array(10), new Uint8Array(9_000_000), new Uint8Array(300_000)];
+    const store = await storeAt((request, response) => {
+      if (request.url!.endsWith('denied')) return void response.writeHead(403).end();
+      let bytes = 0;
+      request.on('data', (chunk: Buffer) => (bytes += chunk.length));
+      request.on('end', () => response.writeHead(200, { etag: String(bytes) }).end());
+    });
+    await expect(store.put('denied', chunks)).rejects.toThrow(/403/);
+    expect(await store.put('a', chunks)).toBe('9300010');
+  });
+
+  test('passes the startup check on a server that throttles every other write', async () => {
+    let puts = 0;
+    const store = await storeAt(({ method, url, headers }, response) => {
+      const isConditional = 'if-match' in headers || 'if-none-match' in headers;
+      if (method === 'PUT' && ++puts % 2 === 0)
+        response.writeHead(429, { 'retry-after': '0' }).end();
+      else if (method === 'PUT') response.writeHead(isConditional ? 412 : 200, { etag: 'e' }).end();
+      else if (url!.includes('?'))
+        response.end('<IsTruncated>false</IsTruncated></ListBucketResult>');
+      else response.writeHead(404).end('<Error><Code>NoSuchKey</Code></Error>');
+    });
+    await probeStore(store, 'cluster', 1);
+    expect(puts).toBe(5);
+  });
+
+  test('gives up on a server that always responds with 429', async () => {
+    const store = await storeAt((_, response) =>
+      response.writeHead(429, { 'retry-after': '0' }).end(),
+    );
+    await expect(store.get('a')).rejects.toThrow(/status 429/);
   });
 
   test('does not mistake a missing bucket for a missing object, and keeps the access key out of the error', async () => {

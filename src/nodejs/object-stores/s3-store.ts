@@ -1,12 +1,14 @@
 /**
  * An object store on S3 or a compatible server. It uses Node's HTTP client, which sends large
- * bodies without copying them, and aws4fetch only for signatures. Callers do the retries.
+ * bodies without copying them, and aws4fetch only for signatures. Callers do the retries,
+ * except after status 429.
  */
 import { AwsV4Signer } from 'aws4fetch';
 import { createHash } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
 import http from 'node:http';
 import https from 'node:https';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '../../base/error-message.ts';
 import {
   ObjectStoreError,
@@ -27,20 +29,23 @@ export interface S3Options {
   readonly endpoint: string | undefined;
   readonly region: string;
   readonly credentials: () => Promise<S3Credentials>;
-  /**
-   * The timeout for the whole request, including sending the request body and receiving the
-   * response body.
-   */
+  /** A request fails if it sends and receives nothing for this long. */
   readonly timeoutMs?: number;
 }
 
 interface Response {
   readonly status: number;
   readonly etag: string | undefined;
+  readonly retryAfter: string | undefined;
   readonly body: Buffer;
 }
 
 const TIMEOUT_MS = 60_000;
+/** Ends even a request that makes progress. The purge of deleted topics relies on such a limit. */
+const REQUEST_MS_MAX = 30 * 60_000;
+const WRITE_STEP_BYTES = 256 * 1024;
+/** Some servers allow one write per second and key, and reject the others with status 429. */
+const THROTTLED = { retriesMax: 3, delayMs: 1100, delayMsMax: 5000 };
 const RESPONSE_BYTES_MAX = 256 * 1024 * 1024;
 const SIGNING_KEYS_MAX = 16;
 const HASH_STEP_BYTES = 1024 * 1024;
@@ -55,6 +60,7 @@ const HINTS: Readonly<Record<string, string>> = {
   AccessDenied: 'allow the keys to get, put, delete and list objects',
   InvalidAccessKeyId: 'check the access key id',
   SignatureDoesNotMatch: 'check the secret access key',
+  RequestTimeTooSkewed: 'correct the clock of this machine',
   NoSuchBucket: 'create the bucket, or correct the URL',
   NotImplemented: 'use a server that supports conditional writes',
   PermanentRedirect: 'set the region of the bucket',
@@ -68,7 +74,7 @@ export class S3Store implements ObjectStore {
   private readonly transport: typeof http | typeof https;
   private readonly agent: http.Agent;
   private readonly signingKeys = new Map<string, ArrayBuffer>();
-  private isClosed = false;
+  private readonly closing = new AbortController();
 
   constructor(options: S3Options) {
     this.options = options;
@@ -78,6 +84,8 @@ export class S3Store implements ObjectStore {
     // Close idle connections after 4 seconds. S3 closes them after a few seconds, and a request
     // fails if it reuses a connection that S3 has just closed.
     this.agent = new this.transport.Agent({ keepAlive: true, timeout: 4000 });
+    // Every throttled request listens to the signal.
+    setMaxListeners(0, this.closing.signal);
   }
 
   async get(key: string, range?: ByteRange): Promise<StoredObject | undefined> {
@@ -128,7 +136,7 @@ export class S3Store implements ObjectStore {
   }
 
   close(): void {
-    this.isClosed = true;
+    this.closing.abort();
     this.agent.destroy();
   }
 
@@ -142,6 +150,25 @@ export class S3Store implements ObjectStore {
     unsigned: Record<string, string> = {},
     chunks: readonly Uint8Array[] = [],
   ): Promise<Response> {
+    for (let retries = 0; ; retries += 1) {
+      const response = await this.sendOnce(method, path, unsigned, chunks);
+      if (response.status !== 429 || retries === THROTTLED.retriesMax) return response;
+      const { retryAfter = '' } = response;
+      const delayMs = /^\d+$/.test(retryAfter) ? 1000 * Number(retryAfter) : THROTTLED.delayMs;
+      // If the store is closed meanwhile, the next attempt reports it.
+      const { signal } = this.closing;
+      await delay(Math.min(delayMs, THROTTLED.delayMsMax), undefined, { signal }).catch(
+        () => undefined,
+      );
+    }
+  }
+
+  private async sendOnce(
+    method: string,
+    path: string,
+    unsigned: Record<string, string>,
+    chunks: readonly Uint8Array[],
+  ): Promise<Response> {
     const { region, credentials, timeoutMs = TIMEOUT_MS } = this.options;
     if (this.signingKeys.size > SIGNING_KEYS_MAX) this.signingKeys.clear();
     const { url, headers } = await new AwsV4Signer({
@@ -153,27 +180,38 @@ export class S3Store implements ObjectStore {
       region,
       cache: this.signingKeys,
     }).sign();
-    if (this.isClosed) throw new ObjectStoreError('the store is closed');
+    if (this.closing.signal.aborted) throw new ObjectStoreError('the store is closed');
     const { agent } = this;
     const request = this.transport.request(url, {
       method,
       agent,
       headers: Object.fromEntries(headers),
     });
-    let timer: NodeJS.Timeout | undefined;
+    let idle: NodeJS.Timeout | undefined;
+    let deadline: NodeJS.Timeout | undefined;
+    const progressed = (): void => void idle?.refresh();
     try {
       return await new Promise<Response>((resolve, reject) => {
-        timer = setTimeout(() => reject(new Error(`timed out after ${timeoutMs} ms`)), timeoutMs);
+        const failAfter = (ms: number, detail: string) =>
+          setTimeout(() => reject(new Error(`timed out after ${ms} ms${detail}`)), ms);
+        idle = failAfter(timeoutMs, ' without progress');
+        deadline = failAfter(REQUEST_MS_MAX, '');
         request.on('error', reject);
-        request.on('response', (response) => void readResponse(response).then(resolve, reject));
-        for (const chunk of chunks) request.write(chunk);
-        request.end();
+        request.on('response', (response) => {
+          progressed();
+          readResponse(response, progressed).then(resolve, reject);
+        });
+        writeBody(request, chunks, progressed).catch(reject);
       });
     } catch (error) {
       request.destroy();
       throw new ObjectStoreError(`a ${method} request to ${url.host} failed: ${messageOf(error)}`);
     } finally {
-      clearTimeout(timer);
+      clearTimeout(idle);
+      clearTimeout(deadline);
+      idle = undefined;
+      // A server can respond before it has read the body.
+      if (!request.writableEnded) request.destroy();
     }
   }
 }
@@ -200,16 +238,45 @@ function bucketUrlOf({ bucket, endpoint, region }: S3Options): string {
   return bucket.includes('.') ? `https://${host}/${bucket}` : `https://${bucket}.${host}`;
 }
 
-async function readResponse(response: http.IncomingMessage): Promise<Response> {
+/** Writes in steps, because Node reports nothing until everything that is queued has been sent. */
+async function writeBody(
+  request: http.ClientRequest,
+  chunks: readonly Uint8Array[],
+  progressed: () => void,
+): Promise<void> {
+  let stepBytes = 0;
+  for (const chunk of chunks) {
+    for (let at = 0; at < chunk.length; at += WRITE_STEP_BYTES) {
+      const part = chunk.subarray(at, at + WRITE_STEP_BYTES);
+      stepBytes += part.length;
+      if (stepBytes < WRITE_STEP_BYTES) {
+        request.write(part);
+        continue;
+      }
+      await new Promise((written) => request.write(part, written));
+      if (request.destroyed) return;
+      stepBytes = 0;
+      progressed();
+    }
+  }
+  request.end();
+}
+
+async function readResponse(
+  response: http.IncomingMessage,
+  progressed: () => void,
+): Promise<Response> {
   const chunks: Buffer[] = [];
   let length = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
+    progressed();
     length += chunk.length;
     if (length > RESPONSE_BYTES_MAX) throw new Error('the response is too large');
     chunks.push(chunk);
   }
   const body = Buffer.concat(chunks, length);
-  return { status: response.statusCode ?? 0, etag: response.headers.etag, body };
+  const { etag, 'retry-after': retryAfter } = response.headers;
+  return { status: response.statusCode ?? 0, etag, retryAfter, body };
 }
 
 function pageOf(response: Response): ListPage {
