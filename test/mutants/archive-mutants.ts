@@ -63,7 +63,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'retention',
     [
       'broker/archive/local-retention.ts',
-      'skippedSince, limit, local)',
+      'skippedSince, limit, KEEP_NOTHING)',
       'skippedSince, commitIndex, local)',
     ],
     'deletes no local records that have not been archived',

@@ -27,7 +27,7 @@ import {
   type ArchiveLimits,
 } from './archiver-limits-and-dependencies.ts';
 import { purgeDeletedTopics } from './deleted-topic-cleanup.ts';
-import { dropArchivedSegments, exceedsLocalRetention } from './local-retention.ts';
+import { dropArchivedSegments, exceedsRetention } from './local-retention.ts';
 import { registerArchiveMetrics } from './metrics.ts';
 import { HeadConflict, PartitionHead } from './partition-manifest-cache.ts';
 import { PartitionUploader } from './partition-uploader.ts';
@@ -260,7 +260,7 @@ export class Archiver implements ArchiveHost {
       const settings = context.settings.archive(replica.options.id.topicId);
       if (settings?.isTiered !== true || context.host.replica(replica.key) !== replica) return;
       const { localRetention } = settings;
-      if (!exceedsLocalRetention(replica, localRetention, context.clock.now())) return;
+      if (!exceedsRetention(replica, localRetention, context)) return;
       try {
         await dropArchivedSegments(
           replica,

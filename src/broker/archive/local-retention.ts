@@ -1,6 +1,7 @@
 /**
  * Deletes the local segments of a tiered partition once they are archived and past local retention.
  */
+import { bytesOf } from '../../archive/partition-manifest.ts';
 import { earlier, position } from '../../model/log-position.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Retention, SegmentView } from '../../storage/log.ts';
@@ -14,29 +15,33 @@ import type { PartitionHead } from './partition-manifest-cache.ts';
  * offset.
  */
 const LAST_ORDINAL = Number.MAX_SAFE_INTEGER;
+const KEEP_NOTHING = { retentionMs: -1, retentionBytes: 0 };
 
-/**
- * Returns true if the oldest local segment exceeds the local retention limits. If it does not, the
- * caller can avoid a request to the object store. This is only an estimate: the log decides later
- * which segments are actually deleted.
- */
-export function exceedsLocalRetention(replica: Replica, local: Retention, nowMs: number): boolean {
-  return !expiredSegments(replica, local, nowMs).next().done;
-}
-
-function* expiredSegments(
+/** Yields the oldest segments as long as they are past `retention`. */
+export function* expiredSegments(
   { log }: Replica,
   { retentionMs, retentionBytes }: Retention,
-  nowMs: number,
+  { clock, skippedSince }: Pick<ArchiveContext, 'clock' | 'skippedSince'>,
 ): Generator<SegmentView> {
-  let bytesLeft = log.sizeBytes;
-  for (const segment of segmentsOf(log)) {
+  const segments = segmentsOf(log);
+  let bytesLeft = bytesOf(segments);
+  for (const [at, segment] of segments.entries()) {
     bytesLeft -= segment.bytes;
-    const newestMs = segment.maxTimestampMs >= 0 ? segment.maxTimestampMs : segment.createdMs;
-    const isTooOld = retentionMs >= 0 && nowMs - newestMs > retentionMs;
+    // A record was written before the next segment was created, whatever its timestamp says.
+    // Otherwise one timestamp in the far future would keep all later segments on the disk.
+    const newestMs = Math.min(
+      segment.maxTimestampMs >= 0 ? segment.maxTimestampMs : segment.createdMs,
+      segments[at + 1]?.createdMs ?? Infinity,
+    );
+    const isTooOld =
+      retentionMs >= 0 && clock.now() - newestMs - skippedSince(newestMs) > retentionMs;
     if (!isTooOld && (retentionBytes < 0 || bytesLeft < retentionBytes)) return;
     yield segment;
   }
+}
+
+export function exceedsRetention(...query: Parameters<typeof expiredSegments>): boolean {
+  return expiredSegments(...query).next().done !== true;
 }
 
 /**
@@ -48,19 +53,20 @@ export async function dropArchivedSegments(
   replica: Replica,
   partitionHead: PartitionHead,
   local: Retention,
-  { clock, skippedSince }: ArchiveContext,
+  context: ArchiveContext,
 ): Promise<void> {
+  const { clock, skippedSince } = context;
   const { head } = await partitionHead.load();
   if (!head.isTiered || !(await partitionHead.matchesLog(head))) return;
   const { stored } = partitionHead;
   const { logStartOffset } = replica.log;
-  const ends = Array.from(expiredSegments(replica, local, clock.now()), ({ to }) => to.nextOffset);
+  const ends = Array.from(expiredSegments(replica, local, context), ({ to }) => to.nextOffset);
   const end = ends.findLast((one) => one <= head.end);
   if (end === undefined) return;
   const dropBefore = async (offset: number): Promise<void> => {
     const { commitIndex, producers } = replica;
     const limit = earlier(commitIndex, position(offset, LAST_ORDINAL));
-    await producers?.enforceRetention(clock.now(), commitIndex, skippedSince, limit, local);
+    await producers?.enforceRetention(clock.now(), commitIndex, skippedSince, limit, KEEP_NOTHING);
   };
   for await (const object of stored.objectsOf(head.entries, logStartOffset)) {
     if (object.from >= end) break;

@@ -15,7 +15,7 @@ import type { ArchiveSettings } from '../metadata/effective-topic-settings.ts';
 import type { BacklogAge } from './upload-backlog-age.ts';
 import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
 import { readLogPart, segmentsOf, type LogPart } from './read-log-for-upload.ts';
-import { exceedsLocalRetention } from './local-retention.ts';
+import { exceedsRetention } from './local-retention.ts';
 import type { PartitionHead } from './partition-manifest-cache.ts';
 import type { TopicCleanup } from './shared-cleanup.ts';
 
@@ -252,7 +252,7 @@ async function backfill(
   const { start, end, entries } = base.head;
   if (!isCopied || isTiered || base.head.isTiered || start <= logStartOffset) return true;
   // Retention is about to delete the oldest segment, as it already has on the earlier leader.
-  if (exceedsLocalRetention(replica, retention, context.clock.now())) return true;
+  if (exceedsRetention(replica, retention, context)) return true;
   const segment = segmentsOf(replica.log).findLast(({ from }) => from.nextOffset < start);
   const from = Math.max(logStartOffset, segment?.from.nextOffset ?? 0);
   const update = head.update(base);

@@ -1,0 +1,25 @@
+// Goal: local retention frees the disks of a tiered topic in time. Method: simulated brokers with a
+// bucket in memory.
+import { expect, test } from 'vitest';
+import { BatchBuilder } from '../../src/record/batch-builder.ts';
+import { TIERED, withArchive } from '../support/archive-world.ts';
+
+test('a timestamp in the far future does not hold up local.retention.ms', () =>
+  withArchive({}, async (world) => {
+    await world.create('orders', {
+      ...TIERED,
+      'local.retention.bytes': '-1',
+      'local.retention.ms': '20000',
+      'message.timestamp.after.max.ms': '9223372036854775807',
+    });
+    const builder = new BatchBuilder();
+    builder.append({ key: null, value: new Uint8Array(1), timestampMs: Date.UTC(2200, 0) });
+    const request = { topic: 'orders', partition: 0, acks: -1, timeoutMs: 2000 } as const;
+    await world.broker.produce({ ...request, records: builder.finish() });
+    await world.fill('orders', 40);
+    await world.sleep(15_000);
+    expect(world.localStart('orders')).toBe(0);
+    await world.sleep(20_000);
+    expect(world.localStart('orders')).toBeGreaterThan(30);
+    expect(await world.read('orders')).toHaveLength(41);
+  }));
