@@ -23,3 +23,20 @@ test('a timestamp in the far future does not hold up local.retention.ms', () =>
     expect(world.localStart('orders')).toBeGreaterThan(30);
     expect(await world.read('orders')).toHaveLength(41);
   }));
+
+test('a restore does not outrun local retention', () =>
+  withArchive({ settings: { 'log.retention.check.interval.ms': 300_000 } }, async (world) => {
+    await world.create('orders', TIERED);
+    // Records of this size bypass the journal, which local retention does not look at.
+    for (let n = 0; n < 30; n += 1) await world.write('orders', null, 'x'.repeat(40_000));
+    await world.caughtUp('orders');
+    let localRecordsMax = 0;
+    await world.restore({ topic: 'orders', as: 'copy' }, (call) => {
+      const log = world.cluster.replicas(1).find(({ options }) => options.name === 'copy/0')?.log;
+      const localRecords = log === undefined ? 0 : log.lastPosition.nextOffset - log.logStartOffset;
+      localRecordsMax = Math.max(localRecordsMax, localRecords);
+      return world.use(call);
+    });
+    expect(localRecordsMax).toBeLessThan(10);
+    expect(await world.read('copy')).toHaveLength(30);
+  }));

@@ -10,6 +10,7 @@ import { mapConcurrently, TaskPool } from '../../archive/concurrency-limiter.ts'
 import { messageOf } from '../../base/error-message.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
 import { showDuration } from '../../base/format-units.ts';
+import { isRestoring } from '../../metadata/archive-owner-and-restore-status.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { partitionKey } from '../../model/topic-partition.ts';
 import type { RemoteLog } from '../../partition/remote-log.ts';
@@ -73,6 +74,7 @@ export class Archiver implements ArchiveHost {
   private readonly caches: ReadCaches;
   private readonly verification: PeriodicTask;
   private readonly localRetention: PeriodicTask;
+  private readonly restoreRetention: PeriodicTask;
   private readonly followerRefresh: PeriodicTask;
   private readonly partitions = new WeakMap<Replica, Partition>();
   private readonly loggedAtMs = new Map<string, number>();
@@ -114,6 +116,7 @@ export class Archiver implements ArchiveHost {
     this.verification = new PeriodicTask('archive-unavailable', 0, context);
     const checkMs = Math.min(modules.config.logRetentionCheckIntervalMs, LOCAL_RETENTION_MS_MAX);
     this.localRetention = new PeriodicTask('local-retention-failed', checkMs, context);
+    this.restoreRetention = new PeriodicTask('local-retention-failed', POLL_MS, context);
     const intervalMs = modules.config.remoteUploadIntervalMs;
     this.followerRefresh = new PeriodicTask('archive-download-failed', intervalMs, context);
   }
@@ -225,6 +228,10 @@ export class Archiver implements ArchiveHost {
     this.due = this.uploaders.filter(({ isDue }) => isDue).sort((a, b) => a.lagMs - b.lagMs);
     this.startUploads();
     void this.localRetention.runIfDue(() => this.dropSegments(replicas));
+    // A restore writes as fast as it can, and would fill the disk between two regular checks.
+    void this.restoreRetention.runIfDue(() =>
+      this.dropSegments(replicas.filter((one) => this.isRestoring(one))),
+    );
     void this.followerRefresh.runIfDue(() => this.refreshFollowerHeads(replicas));
     void controller?.catalogs.runIfDue(async () => {
       await bucket.requireOwner();
@@ -252,6 +259,12 @@ export class Archiver implements ArchiveHost {
         this.startUploads();
       });
     }
+  }
+
+  private isRestoring({ options }: Replica): boolean {
+    const image = this.context.image();
+    const topic = image.topicById(options.id.topicId);
+    return topic !== undefined && isRestoring(image, topic);
   }
 
   private async dropSegments(replicas: readonly Replica[]): Promise<void> {

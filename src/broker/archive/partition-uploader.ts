@@ -4,6 +4,7 @@
  */
 import { ArchiveDamage } from '../../archive/read-and-write-archived-partitions.ts';
 import { sweep } from '../../archive/delete-orphaned-objects.ts';
+import { bytesOf } from '../../archive/partition-manifest.ts';
 import { messageOf } from '../../base/error-message.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { ArchiveSettings } from '../metadata/effective-topic-settings.ts';
@@ -11,6 +12,7 @@ import type { ArchiveLag } from './archive-lag.ts';
 import { BacklogAge } from './upload-backlog-age.ts';
 import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
 import { estimateBytes } from './read-log-for-upload.ts';
+import { expiredSegments } from './local-retention.ts';
 import { repairObjects } from './object-repair.ts';
 import type { PartitionHead } from './partition-manifest-cache.ts';
 import { retryDelayMs } from './periodic-task.ts';
@@ -93,12 +95,18 @@ export class PartitionUploader {
     return end !== undefined && this.bytesAfter(end) >= this.context.limits.objectBytes;
   }
 
-  /** True if the log of a tiered partition is growing faster than it can be archived. */
+  /**
+   * True if the log of a tiered partition is growing faster than it can be archived, or than local
+   * retention drops what is archived.
+   */
   get isBacklogged(): boolean {
-    const bytesMax = BACKLOG_OBJECTS_MAX * this.context.limits.objectBytes;
-    return (
-      this.settings?.isTiered === true && this.bytesAfter(this.head.current?.end ?? 0) > bytesMax
-    );
+    const { replica, context, settings } = this;
+    if (settings?.isTiered !== true) return false;
+    const end = this.head.current?.end ?? 0;
+    const expired = [...expiredSegments(replica, settings.localRetention, context)];
+    const droppableBytes = bytesOf(expired.filter(({ to }) => to.nextOffset <= end));
+    const bytesMax = BACKLOG_OBJECTS_MAX * context.limits.objectBytes;
+    return Math.max(this.bytesAfter(end), droppableBytes) > bytesMax;
   }
 
   private bytesAfter(end: number): number {
