@@ -6,6 +6,8 @@ import { listCatalogs } from '../../src/archive/metadata-and-offsets-backup-form
 import { encodeHead } from '../../src/archive/partition-manifest.ts';
 import { METADATA_PARTITION } from '../../src/broker/metadata/metadata-partition.ts';
 import * as operations from '../../src/broker/admin-operation-registry.ts';
+import { viewGroup } from '../../src/broker/diagnostics/groups/describe-group-with-lag.ts';
+import { resolveRange } from '../../src/cli/consume/resolve-offset-range.ts';
 import { ArchiveSource } from '../../src/cli/restore/archive-reader.ts';
 import { checkArchive } from '../../src/cli/restore/verify-archive-checksums.ts';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
@@ -568,6 +570,19 @@ describe('a tiered topic', () => {
           jobs += one.lastOffset - one.firstOffset + 1;
       }
       expect(jobs).toBe(200);
+    }));
+
+  test('has an end offset and a group lag after a restart during an outage', () =>
+    withArchive({}, async (world) => {
+      await tier(world);
+      await commit(world, 'billing', 58);
+      world.bucket.faultOf = () => 'fail';
+      world.cluster.kill(1, 'process');
+      await world.cluster.startBroker(1);
+      await world.sleep(5000);
+      const { broker } = world;
+      expect(await viewGroup(broker, 'billing')).toMatchObject({ partitions: [{ lag: 2 }] });
+      expect(await resolveRange(broker, ORDERS, { kind: 'end' })).toEqual({ start: 60, end: 60 });
     }));
 
   test('deletes no local records that have not been archived yet', () =>

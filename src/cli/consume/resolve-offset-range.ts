@@ -26,7 +26,8 @@ export async function resolveRange(
 ): Promise<ReadRange> {
   const list = async (at: ListOffsetsRequest['at'], readCommitted = !readUncommitted) =>
     (await broker.listOffsets({ ...partition, at, readCommitted })).offset;
-  const earliest = (await list({ kind: 'earliest' })) ?? 0;
+  // The earliest offset of a tiered topic is in the archive, which may be unreachable.
+  const earliest = startAt.kind === 'end' ? 0 : ((await list({ kind: 'earliest' })) ?? 0);
   // Query the high watermark first and the last stable offset second. The gap between them is
   // reported as held back by an open transaction. In the opposite order, records produced between
   // the two requests would be counted in that gap.

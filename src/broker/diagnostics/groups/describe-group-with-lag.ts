@@ -44,7 +44,7 @@ export interface PartitionView extends CommittedOffset {
   readonly committedAtMs: number | undefined;
   /**
    * The partition's log start offset. This field and the next three are undefined if the partition
-   * leader did not respond.
+   * leader did not respond. This one is also undefined if the leader cannot reach the archive.
    */
   readonly start: number | undefined;
   readonly end: number | undefined;
@@ -205,10 +205,13 @@ const UNKNOWN_ENDS: Ends = { start: undefined, end: undefined, fault: undefined 
 async function endsOf(broker: GroupViewApi, tp: TopicPartition): Promise<Ends> {
   try {
     const [start, end] = await Promise.all([
-      offsetAt(broker, tp, { kind: 'earliest' }),
+      // The earliest offset of a tiered topic is in the archive, which may be unreachable.
+      offsetAt(broker, tp, { kind: 'earliest' }).catch((error: unknown) => {
+        if (!(error instanceof BrokerError)) throw error;
+      }),
       offsetAt(broker, tp, { kind: 'latest' }),
     ]);
-    return { start: start.offset, end: end.offset, fault: undefined };
+    return { start: start?.offset, end: end.offset, fault: undefined };
   } catch (error) {
     if (error instanceof BrokerError) return { ...UNKNOWN_ENDS, fault: error.errorName };
     throw error;
