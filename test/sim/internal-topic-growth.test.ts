@@ -1,8 +1,12 @@
 // Goal: internal topics that were created in a small cluster gain replicas as brokers join.
 // Method: simulated clusters that start with one broker.
 import { expect, test } from 'vitest';
-import { movePartitions } from '../../src/broker/admin-operation-registry.ts';
+import { movePartitions, setBrokerState } from '../../src/broker/admin-operation-registry.ts';
+import { planToLeave } from '../../src/cli/reassignments/plan-reassignments.ts';
+import { placementsIn } from '../../src/cli/reassignments/start-reassignments.ts';
 import { STREAMS_CONFIG, STREAMS_LOG } from '../../src/metadata/durable-stream-topics.ts';
+import { wantedOf } from '../../src/metadata/plan-replica-balancing.ts';
+import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import {
   GROUPS_TOPIC,
   SCHEDULE_TOPIC,
@@ -108,4 +112,21 @@ test('an operator can lower an internal topic in order to remove a broker', () =
     await pause(world.simulation, 30_000);
     expect(await factorsOf(world, GROUPS_TOPIC)).toEqual([1]);
     expect(await reasonsAt(world, 2)).toEqual([]);
+  }));
+
+test('`broker replace` works in a cluster of two, although the new broker has made the topics grow', () =>
+  withOneBroker({}, async (world) => {
+    await join(world, 2, 3);
+    const broker = world.cluster.broker(1);
+    const { placements, eligibleBrokers } = await placementsIn(broker);
+    const moves = wantedOf(planToLeave(placements, nodeId(2), eligibleBrokers, nodeId(3)));
+    await broker.ask(setBrokerState, { nodeId: nodeId(2), state: 'draining' });
+    await broker.ask(movePartitions, { moves, reason: 'test' });
+    await pause(world.simulation, 15_000);
+    await broker.ask(setBrokerState, { nodeId: nodeId(2), state: 'removed' });
+    expect(await replicasOf(world, GROUPS_TOPIC)).toEqual([
+      [1, 3],
+      [1, 3],
+    ]);
+    expect(await committedOffset(broker, GROUP, 'orders')).toBe(7);
   }));

@@ -10,7 +10,7 @@ import {
 import { moveOf, type PlannedMove } from '../../metadata/plan-replica-balancing.ts';
 import { neighboursOf } from '../../metadata/rack-aware-placement.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
-import { showTopicPartition } from '../../model/topic-partition.ts';
+import { isOwnTopic, showTopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
 
 const SHOWN_MAX = 5;
@@ -21,6 +21,9 @@ const SHOWN_MAX = 5;
  * If a target broker (`to`) is given, it receives each partition that it does not already host. Any
  * other replica goes to a broker in the rack with the fewest replicas of that partition. Among
  * those brokers, the one with the fewest replicas overall is chosen.
+ *
+ * An internal topic may have grown onto `to` as soon as that broker joined. If no other broker has
+ * room, the topic gives up the leaving replica, because `to` has already taken its place.
  */
 export function planToLeave(
   placements: readonly ReplicaPlacement[],
@@ -34,6 +37,9 @@ export function planToLeave(
     if (!placement.replicas.includes(leaving)) return [];
     const staying = placement.replicas.filter((id) => id !== leaving);
     const next = to === undefined || staying.includes(to) ? loads.nextFor(staying, [leaving]) : to;
+    if (next === undefined && to !== undefined && isOwnTopic(placement.topic)) {
+      return [moveOf(placement, staying)];
+    }
     if (next === undefined) {
       unplaced.push(showTopicPartition(placement));
       return [];
