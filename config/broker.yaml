@@ -340,12 +340,12 @@
 ## Consumer groups
 
 # Number of partitions of __consumer_offsets, and so the number of coordinators that share the
-# consumer groups. The controller adds replicas as brokers join, but never removes any. The
-# default in Kafka is 50; 6 partitions spread evenly over 1, 2, 3 and 6 brokers and open quickly.
+# consumer groups. Applies only when the first group creates the topic. The default in Kafka is
+# 50; 6 partitions spread evenly over 1, 2, 3 and 6 brokers and open quickly.
 # offsets.topic.num.partitions: 6
 
-# Replication factor of __consumer_offsets, or the number of brokers if that is lower. Applies
-# only when the first group creates the topic.
+# Replication factor of __consumer_offsets, or the number of brokers if that is lower. The
+# controller adds replicas as brokers join, but never removes any.
 # offsets.topic.replication.factor: 3
 
 # The segment size of __consumer_offsets. Applies only when the first group creates the topic. The
@@ -512,12 +512,12 @@
 # streams.max: 500000
 
 # Number of partitions of __transaction_state, and so the number of coordinators that share the
-# transactional IDs. The controller adds replicas as brokers join, but never removes any. The
-# default in Kafka is 50.
+# transactional IDs. Applies only when the first producer creates the topic. The default in Kafka
+# is 50.
 # transaction.state.log.num.partitions: 6
 
-# Replication factor of __transaction_state, or the number of brokers if that is lower. Applies
-# only when the first producer creates the topic.
+# Replication factor of __transaction_state, or the number of brokers if that is lower. The
+# controller adds replicas as brokers join, but never removes any.
 # transaction.state.log.replication.factor: 3
 
 # __transaction_state starts a new segment file at this size. Applies only when the first producer

@@ -250,12 +250,12 @@ export const SETTINGS = {
   'offsets.topic.num.partitions': {
     schema: z.int().min(1).max(1000),
     default: 6,
-    doc: 'Number of partitions of `__consumer_offsets`, and so the number of coordinators that share the consumer groups. The controller adds replicas as brokers join, but never removes any. The default in Kafka is 50; 6 partitions spread evenly over 1, 2, 3 and 6 brokers and open quickly.',
+    doc: 'Number of partitions of `__consumer_offsets`, and so the number of coordinators that share the consumer groups. Applies only when the first group creates the topic. The default in Kafka is 50; 6 partitions spread evenly over 1, 2, 3 and 6 brokers and open quickly.',
   },
   'offsets.topic.replication.factor': {
     schema: z.int().min(1).max(0x7fff),
     default: 3,
-    doc: 'Replication factor of `__consumer_offsets`, or the number of brokers if that is lower. Applies only when the first group creates the topic.',
+    doc: 'Replication factor of `__consumer_offsets`, or the number of brokers if that is lower. The controller adds replicas as brokers join, but never removes any.',
   },
   'offsets.topic.segment.bytes': {
     schema: z.int().min(1024).max(INT32_MAX),
@@ -354,12 +354,12 @@ export const SETTINGS = {
   'transaction.state.log.num.partitions': {
     schema: z.int().min(1).max(1000),
     default: 6,
-    doc: 'Number of partitions of `__transaction_state`, and so the number of coordinators that share the transactional IDs. The controller adds replicas as brokers join, but never removes any. The default in Kafka is 50.',
+    doc: 'Number of partitions of `__transaction_state`, and so the number of coordinators that share the transactional IDs. Applies only when the first producer creates the topic. The default in Kafka is 50.',
   },
   'transaction.state.log.replication.factor': {
     schema: z.int().min(1).max(0x7fff),
     default: 3,
-    doc: 'Replication factor of `__transaction_state`, or the number of brokers if that is lower. Applies only when the first producer creates the topic.',
+    doc: 'Replication factor of `__transaction_state`, or the number of brokers if that is lower. The controller adds replicas as brokers join, but never removes any.',
   },
   'transaction.state.log.segment.bytes': {
     schema: z.int().min(1024).max(INT32_MAX),
