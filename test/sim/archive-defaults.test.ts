@@ -8,7 +8,9 @@ import {
 import { encodeHead } from '../../src/archive/partition-manifest.ts';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import {
+  COMPACTED,
   SMALL_SEGMENTS,
+  tableOf,
   TIERED,
   withArchive,
   type ArchiveWorld,
@@ -135,5 +137,31 @@ test('a restore warns of its own retention if the catalog has no defaults', asyn
   await withArchive({ bucket, seed: 2, settings: WEEK }, async (world) => {
     await world.restore();
     expect(world.warnings).toEqual([expect.stringContaining('--config retention.ms=-1')]);
+  });
+});
+
+test('a topic that is compacted by its own config is archived while half of the brokers are down', () =>
+  withArchive({}, async (world) => {
+    await world.create('table', COMPACTED);
+    await world.cluster.admit(2, world.cluster.broker(1));
+    world.bucket.faultOf = () => 'fail';
+    for (let n = 0; n < 40; n += 1) await world.write('table', `${n % 4}`, `${n}`.padEnd(100));
+    await world.until('it is compacted', async () => (await world.read('table')).length < 40);
+    world.bucket.faultOf = () => undefined;
+    await world.sleep(10_000);
+    expect(tableOf(await world.archived('table'))).toEqual(tableOf(await world.read('table')));
+  }));
+
+test('a backup of brokers that have no cleanup policy in common can be restored', async () => {
+  const bucket = new MemoryBucket();
+  const settingsOf = (id: number) => (id === 3 ? COMPACTING : {});
+  await withArchive({ bucket, brokers: 3, settingsOf }, async (world) => {
+    await archiveWithoutThird(world, SMALL_SEGMENTS);
+    await world.sleep(20_000);
+  });
+  await withArchive({ bucket, seed: 2, settings: WEEK }, async (world) => {
+    await world.restore();
+    await world.sleep(3000);
+    expect(await world.read('orders')).toHaveLength(60);
   });
 });

@@ -11,6 +11,12 @@ import { successesIn } from '../admin-operations/per-broker-query-result.ts';
 /** The values of topic configs, by name. */
 export type CleanupDefaults = Readonly<Record<string, string>>;
 
+export const KEEP_EVERYTHING: CleanupDefaults = {
+  'cleanup.policy': '',
+  'retention.ms': '-1',
+  'retention.bytes': '-1',
+};
+
 const limitOf = (text: string): number => (Number(text) < 0 ? Infinity : Number(text));
 const longer = (a: string, b: string): string => (limitOf(b) > limitOf(a) ? b : a);
 const commonPolicy = (a: string, b: string): string =>

@@ -14,6 +14,7 @@ import type { Replica } from '../../partition/replica.ts';
 import type { ArchiveSettings } from '../metadata/effective-topic-settings.ts';
 import type { BacklogAge } from './upload-backlog-age.ts';
 import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
+import { KEEP_EVERYTHING } from './cleanup-defaults.ts';
 import { readLogPart, segmentsOf, type LogPart } from './read-log-for-upload.ts';
 import { exceedsRetention } from './local-retention.ts';
 import type { PartitionHead } from './partition-manifest-cache.ts';
@@ -129,14 +130,15 @@ async function sharedCleanup({
   replica,
   context,
 }: RoundModules): Promise<TopicCleanup | undefined> {
-  const defaults = await context.cleanup.defaults();
-  return defaults && context.cleanup.of(replica.options.id.topicId, defaults);
+  // Without a majority, assume that the others keep everything. The topic's own configs still apply.
+  const defaults = (await context.cleanup.defaults()) ?? KEEP_EVERYTHING;
+  return context.cleanup.of(replica.options.id.topicId, defaults);
 }
 
 function defaultsDiffer(): BrokerError {
   return new BrokerError(
     'INVALID_CONFIG',
-    'this broker has deleted records that other brokers may keep; give all brokers the same log.retention.ms, log.retention.bytes and log.cleanup.policy',
+    'this broker has deleted records that other brokers may keep; start any brokers that are down, and give all brokers the same log.retention.ms, log.retention.bytes and log.cleanup.policy',
   );
 }
 
