@@ -104,9 +104,9 @@ test.each([0, 1])('a backup that starts after the log and has %i objects is comp
   }),
 );
 
-async function backUp(): Promise<MemoryBucket> {
+async function backUp(settings = {}): Promise<MemoryBucket> {
   const bucket = new MemoryBucket();
-  await withArchive({ bucket }, async (world) => {
+  await withArchive({ bucket, settings }, async (world) => {
     await world.create('orders', SMALL_SEGMENTS);
     await world.fill('orders', 30);
     await world.caughtUp('orders');
@@ -125,6 +125,15 @@ test('a restored topic keeps the retention and cleanup policy that it had by def
       configs.filter(({ source }) => source === 'topic').map((one) => `${one.name}=${one.value}`),
     ).toEqual(['cleanup.policy=delete', 'retention.ms=-1', 'segment.bytes=1024']);
     expect(world.warnings.join()).toContain('retention.ms=-1 on 1 topic');
+  });
+});
+
+test('a restore does not shorten the retention of a cluster that keeps everything', async () => {
+  const bucket = await backUp({ 'log.retention.bytes': 1_000_000 });
+  await withArchive({ bucket, seed: 2 }, async (world) => {
+    await world.restore();
+    const configs = await world.broker.describeTopicConfig('orders');
+    expect(configs.find(({ name }) => name === 'retention.bytes')?.value).toBe('-1');
   });
 });
 

@@ -1,6 +1,7 @@
 /** The configs of a restored topic. It keeps its retention and compaction, whatever the brokers' defaults. */
 import { countOf } from '../../base/format-units.ts';
 import {
+  mergeCleanupDefaults,
   readCleanupDefaults,
   type CleanupDefaults,
 } from '../../broker/archive/cleanup-defaults.ts';
@@ -18,6 +19,7 @@ interface Defaults {
   readonly target: readonly CleanupDefaults[];
 }
 
+const RETENTION = ['retention.ms', 'retention.bytes'];
 const COMPACTION_LAGS = ['min.compaction.lag.ms', 'max.compaction.lag.ms'];
 
 /** Returns none if the user may not read the brokers' settings. All of the source's then count as different. */
@@ -50,10 +52,15 @@ export function topicConfigsOf(
   return configs;
 }
 
-/** The source's defaults that applied to the topic, and that a target broker does not share. */
+/**
+ * The source's defaults that applied to the topic, and that a target broker does not share. A shorter
+ * retention is left out, because it could expire an old backup as soon as it is restored.
+ */
 function inheritedConfigs(own: Configs, { source = {}, target }: Defaults): Configs {
+  const wanted = (name: string, one: CleanupDefaults): string | undefined =>
+    (RETENTION.includes(name) ? mergeCleanupDefaults([one, source]) : source)[name];
   const differs = (name: string): boolean =>
-    target.length === 0 || target.some((one) => one[name] !== source[name]);
+    target.length === 0 || target.some((one) => one[name] !== wanted(name, one));
   // A topic's own lag can contradict the default of the other one, which topic creation rejects.
   const [least = 0, most = Infinity] = COMPACTION_LAGS.map((name) => own[name] ?? source[name]);
   const excluded = Number(least) > Number(most) ? COMPACTION_LAGS : [];
@@ -82,7 +89,7 @@ export function warnOfDefaults(
     );
   }
   if (defaults.source !== undefined) return;
-  for (const name of ['retention.ms', 'retention.bytes']) {
+  for (const name of RETENTION) {
     const limit = defaults.target.find((one) => Number(one[name]) >= 0)?.[name];
     const { length } = owns.filter((own) => own[name] === undefined);
     if (limit === undefined || length === 0) continue;
