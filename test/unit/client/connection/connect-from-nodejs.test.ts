@@ -213,6 +213,8 @@ describe('a connection', () => {
     }
     expect(asked).toEqual([
       [],
+      // One topic is unknown, so the gateway catches up with the metadata and asks again.
+      [['a', 'b']],
       [['a', 'b']],
       [demo0],
       [],
