@@ -48,7 +48,10 @@ export const BROKER_MUTANTS: Mutants = {
         replace: 'if (log.termAt(ack.end) === undefined) {',
       },
     ],
-    finders: [swarm(40), tests('unit/partition/produce-requests-awaiting-commit.test.ts')],
+    finders: [
+      { kind: 'swarm', firstSeed: 20_000, seedsMax: 200 },
+      tests('unit/partition/produce-requests-awaiting-commit.test.ts'),
+    ],
   },
   'headers-without-records': {
     what: 'readers get the empty batch headers that compaction leaves, on which kafkajs gets stuck',
@@ -270,7 +273,7 @@ export const BROKER_MUTANTS: Mutants = {
         replace: "return kind === 'response';",
       },
     ],
-    finders: [tests('sim/full-link.test.ts')],
+    finders: [tests('unit/host/peers/peer-link.test.ts')],
   },
   'answer-not-said-again': {
     what: 'a response that is dropped because the send queue to a peer is full leaves its request waiting until the timeout',
@@ -282,7 +285,7 @@ export const BROKER_MUTANTS: Mutants = {
         replace: "return kind === 'leadership';",
       },
     ],
-    finders: [tests('sim/full-link.test.ts')],
+    finders: [tests('unit/host/peers/peer-link.test.ts')],
   },
   'full-link-goes-on': {
     what: 'a peer connection with a full send queue drops messages that are never resent, instead of closing',

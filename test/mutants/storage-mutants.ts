@@ -178,7 +178,7 @@ export const STORAGE_MUTANTS: Mutants = {
         replace: 'return true;',
       },
     ],
-    finders: [crashes('damage'), swarmFrom(73)],
+    finders: [crashes('damage'), { kind: 'swarm', firstSeed: 93, seedsMax: 80 }],
   },
   'name-not-synced': {
     what: 'a new segment is synced, but its directory is not',

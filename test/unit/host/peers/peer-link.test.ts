@@ -149,6 +149,14 @@ describe('the send buffer limit of a link between brokers', () => {
       await until(pair.clock, () => pair.link.isOpen);
     });
   });
+
+  test('closes the connection instead of dropping a leadership announcement', async () => {
+    await play(async (pair) => {
+      await opened(pair);
+      while (pair.link.send({ kind: 'leadership', rows: [] }));
+      expect(pair.dialer.events).toEqual(['opened 2', 'closed 2: the peer is not reading']);
+    });
+  });
 });
 
 describe('when two brokers need a connection to each other', () => {
