@@ -5,6 +5,7 @@ import type { Random } from '../platform/random.ts';
 
 export const OWNER = 'owner';
 export const HEAD = 'head';
+export const HISTORY = 'history/';
 /**
  * Matches an object name in a partition's archive. The name has the form VERSION-RANDOM. Each
  * partition has a versioned manifest that lists its objects, and VERSION is the manifest version
@@ -15,6 +16,14 @@ export const HEAD = 'head';
 export const OBJECT_NAME = /^(\d{1,15})-[\w-]{22}$/;
 
 const CATALOG_NAME = /\/catalog\/(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d\.\d{3}Z)$/;
+const RETAINED_NAME = /^history\/(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d\.\d{3}Z)-(\d{1,15})$/;
+
+/** Identifies a copy of a head that was stored right before an update dropped something from it. */
+export interface RetainedRef {
+  readonly version: number;
+  /** The head was still current at this time. */
+  readonly timeMs: number;
+}
 
 export function ownerKey(clusterId: string): string {
   return `${clusterId}/${OWNER}`;
@@ -41,7 +50,7 @@ export function catalogPrefix(clusterId: string): string {
  * by time. They contain no colons, because Windows does not allow colons in file names.
  */
 export function catalogKey(clusterId: string, timeMs: number): string {
-  return catalogPrefix(clusterId) + new Date(timeMs).toISOString().replaceAll(':', '-');
+  return catalogPrefix(clusterId) + timeInKey(timeMs);
 }
 
 /**
@@ -73,4 +82,19 @@ export function newObjectName(version: number, random: Pick<Random, 'bytes'>): s
 export function versionOfObject(name: string): number | undefined {
   const [, version] = OBJECT_NAME.exec(name) ?? [];
   return version === undefined ? undefined : Number(version);
+}
+
+export function retainedName({ timeMs, version }: RetainedRef): string {
+  return `${HISTORY}${timeInKey(timeMs)}-${version}`;
+}
+
+/** Undefined for any name that `retainedName` did not generate. */
+export function parseRetainedName(name: string): RetainedRef | undefined {
+  const [, hour, minute, second, version] = RETAINED_NAME.exec(name) ?? [];
+  const timeMs = Date.parse(`${hour}:${minute}:${second}`);
+  return Number.isNaN(timeMs) ? undefined : { timeMs, version: Number(version) };
+}
+
+function timeInKey(timeMs: number): string {
+  return new Date(timeMs).toISOString().replaceAll(':', '-');
 }

@@ -16,7 +16,16 @@ import {
   type ObjectRef,
   type PageRef,
 } from './partition-manifest.ts';
-import { HEAD, partitionMarkerKey, partitionPrefix, versionOfObject } from './object-key-layout.ts';
+import {
+  HEAD,
+  HISTORY,
+  parseRetainedName,
+  partitionMarkerKey,
+  partitionPrefix,
+  retainedName,
+  versionOfObject,
+  type RetainedRef,
+} from './object-key-layout.ts';
 import { decodeBlock, decodeIndex, type Block } from './object-format.ts';
 
 const MARKER = new TextEncoder().encode('flotilla-archive-partition 1\n');
@@ -60,6 +69,47 @@ export class StoredPartition {
     if (found === undefined) throw this.damage(HEAD, 'is missing');
     const { bytes, etag } = found;
     return { head: this.decode(HEAD, () => decodeHead(bytes)), etag };
+  }
+
+  /**
+   * Returns the earliest head that has every record that the archive had at `timeMs`: the first one
+   * that was retained since then, or else the current one. It can also have later records.
+   */
+  async readHeadAt(timeMs: number): Promise<Head> {
+    // Read the current head first. An update that drops records after this read is then either in
+    // the listing, or does not affect the result.
+    const [current] = await Promise.allSettled([this.readHead()]);
+    const first = (await this.listRetained()).find((ref) => ref.timeMs >= timeMs);
+    if (first !== undefined) return this.readRetained(first);
+    if (current.status === 'rejected') throw current.reason;
+    return current.value.head;
+  }
+
+  /** Ordered by version, because the times come from the clocks of different brokers. */
+  async listRetained(): Promise<RetainedRef[]> {
+    const refs: RetainedRef[] = [];
+    for await (const key of listAll(this.store, this.prefix + HISTORY)) {
+      const ref = parseRetainedName(key.slice(this.prefix.length));
+      if (ref !== undefined) refs.push(ref);
+    }
+    return refs.toSorted((a, b) => a.version - b.version);
+  }
+
+  async readRetained(ref: RetainedRef): Promise<Head> {
+    const name = retainedName(ref);
+    const bytes = await this.get(name);
+    return this.decode(name, () => decodeHead(bytes));
+  }
+
+  /**
+   * Copies the head to the history. Returns false if it no longer has this ETag: an outdated head
+   * would hide the records that were archived after it.
+   */
+  async retainHead({ head, etag }: StoredHead, timeMs: number): Promise<boolean> {
+    const found = await this.store.get(this.prefix + HEAD);
+    if (found === undefined || found.etag !== etag) return false;
+    await this.writeObject(retainedName({ version: head.version, timeMs }), [found.bytes]);
+    return true;
   }
 
   /**
