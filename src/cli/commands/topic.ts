@@ -23,6 +23,7 @@ import { findTopic } from '../find-topic.ts';
 import { COMPACTION_COLUMNS, compactionRows, isCompacted } from '../format-compaction-progress.ts';
 import { LEADER_COLUMNS, leaderRows } from './leaders.ts';
 import { registerTopicMoves } from './topic-reassign.ts';
+import { registerTrim } from './topic-trim.ts';
 
 type Settings = Readonly<Record<string, string>>;
 
@@ -39,6 +40,7 @@ export function registerTopic(program: Command): void {
   registerList(topic);
   registerDescribe(topic);
   registerDelete(topic);
+  registerTrim(topic);
   registerAddPartitions(topic);
   registerConfig(topic);
   registerTopicMoves(topic);

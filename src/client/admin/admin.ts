@@ -54,7 +54,8 @@ export function createAdmin(context: ClientContext, config: AdminConfig): Admin 
       (await share()).resetShareGroupOffsets(cluster, requested),
     deleteShareGroupOffsets: async (requested) =>
       (await share()).deleteShareGroupOffsets(cluster, requested),
-    deleteTopicRecords: () => missing('delete records before an offset', 'set retention instead'),
+    deleteTopicRecords: async (request) =>
+      (await import('./delete-records.ts')).deleteTopicRecords(cluster, request),
     createAcls: () => missing('manage access control lists', 'use npx flotilla acl'),
     describeAcls: () => missing('manage access control lists', 'use npx flotilla acl'),
     deleteAcls: () => missing('manage access control lists', 'use npx flotilla acl'),

@@ -28,6 +28,7 @@ const APIS = {
   ListGroups: 16,
   CreateTopics: 19,
   DeleteTopics: 20,
+  DeleteRecords: 21,
   InitProducerId: 22,
   EndTxn: 26,
   TxnOffsetCommit: 28,

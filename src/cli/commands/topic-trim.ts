@@ -1,0 +1,148 @@
+/** `topic trim` deletes the oldest records of a topic, like Kafka's DeleteRecords. */
+import { InvalidArgumentError, type Command } from 'commander';
+import type { BrokerApi, ListOffsetsRequest } from '../../api/broker-api.ts';
+import { countOf } from '../../base/format-units.ts';
+import { shellOperand } from '../../base/shell-quoting.ts';
+import { deleteRecords, listLoads } from '../../broker/admin-operation-registry.ts';
+import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
+import { CliError } from '../cli-error.ts';
+import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
+import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
+import { isBrokerError } from '../connect/cluster-client.ts';
+import { findTopic } from '../find-topic.ts';
+import { parsePartition } from '../option-value-parsers.ts';
+import { changeCluster, readFromCluster } from '../output-format-and-request-retries.ts';
+import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import { renderTable, type Column } from '../output/table.ts';
+
+type Cutoff =
+  | { readonly kind: 'offset'; readonly offset: number }
+  | { readonly kind: 'timestamp'; readonly timestampMs: number };
+
+interface TrimOptions extends BrokerOption, ConfirmOptions {
+  readonly before: Cutoff;
+  readonly partition?: number;
+}
+
+interface Trim extends TopicPartition {
+  readonly startOffset: number;
+  readonly beforeOffset: number;
+  readonly endOffset: number;
+}
+
+const COLUMNS: readonly Column<Trim>[] = [
+  { head: 'PARTITION', cell: showTopicPartition },
+  { head: 'START', cell: (trim) => trim.startOffset },
+  { head: 'NEW-START', cell: (trim) => trim.beforeOffset },
+  { head: 'END', cell: (trim) => trim.endOffset },
+];
+const LOOKUPS_AT_ONCE = 32;
+
+export function registerTrim(topic: Command): void {
+  const command = topic
+    .command('trim')
+    .description('delete the records of a topic before an offset or a time')
+    .argument('<name>')
+    .requiredOption(
+      '--before <offset|time>',
+      'the first offset to keep, or a time such as 2026-01-31T12:00Z',
+      parseCutoff,
+    )
+    .option('--partition <n>', 'trim only this partition (default: all)', parsePartition);
+  addBrokerOption(addYesOption(command)).action(run);
+}
+
+function parseCutoff(text: string): Cutoff {
+  if (/^\d{1,15}$/.test(text)) return { kind: 'offset', offset: Number(text) };
+  const timestampMs = /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : Number.NaN;
+  if (timestampMs >= 0) return { kind: 'timestamp', timestampMs };
+  throw new InvalidArgumentError('It must be an offset, or a time such as 2026-01-31T12:00Z.');
+}
+
+async function run(name: string, options: TrimOptions): Promise<void> {
+  const { topicId, trims, undo } = await readFromCluster(options, (broker) =>
+    plan(broker, name, options),
+  );
+  if (trims.length === 0) return writeOutput(`Topic ${name} has no records before that point.\n`);
+  await writeOutput(renderTable(COLUMNS, trims));
+  printNotice(undo);
+  await confirm(`Delete ${recordsIn(trims)} of topic ${name}?`, options);
+  const partitions = trims.map(({ partition, beforeOffset }) => ({ partition, beforeOffset }));
+  const kept = await changeCluster(options, (broker) =>
+    broker.ask(deleteRecords, { topic: name, topicId, partitions }),
+  );
+  const failed = new Set(kept.map(({ partition }) => partition));
+  const done = trims.filter(({ partition }) => !failed.has(partition));
+  if (done.length > 0) await writeOutput(`Deleted ${recordsIn(done)} of topic ${name}.\n`);
+  if (kept.length === 0) return;
+  for (const { partition, reason } of kept) printNotice(`${name}/${partition}: ${reason}`);
+  throw new CliError(`The trim did not finish in ${countOf(kept.length, 'partition')}.`);
+}
+
+async function plan(broker: BrokerApi, name: string, { before, partition }: TrimOptions) {
+  const topic = await findTopic(broker, name, partition);
+  const entries = await broker.describeTopicConfig(name);
+  const configs = new Map(entries.map((entry) => [entry.name, entry.value]));
+  if (configs.get('cleanup.policy') === 'compact') {
+    throw new CliError(
+      `Topic ${name} cannot be trimmed, because its cleanup.policy is compact.`,
+      'delete keys with tombstones, or set cleanup.policy=compact,delete.',
+    );
+  }
+  const wanted = partition === undefined ? topic.partitions : [{ partition }];
+  const trims: Trim[] = [];
+  for (let first = 0; first < wanted.length; first += LOOKUPS_AT_ONCE) {
+    const lookups = wanted
+      .slice(first, first + LOOKUPS_AT_ONCE)
+      .map((one) => trimOf(broker, { topic: name, partition: one.partition }, before));
+    trims.push(...(await Promise.all(lookups)));
+  }
+  // Treating such an offset as the end would let a typo empty the topic.
+  const short = trims.find(({ beforeOffset, endOffset }) => beforeOffset > endOffset);
+  if (short !== undefined) {
+    throw new CliError(
+      `${showTopicPartition(short)} ends at offset ${short.endOffset}, before ${short.beforeOffset}. Nothing was deleted.`,
+      'give a lower offset or a time, or choose one partition with --partition.',
+    );
+  }
+  return {
+    topicId: topic.topicId!,
+    trims: trims.filter(({ startOffset, beforeOffset }) => beforeOffset > startOffset),
+    undo: await undoAdvice(broker, name, configs.get('remote.log.copy.disable') === 'true'),
+  };
+}
+
+async function trimOf(broker: BrokerApi, tp: TopicPartition, before: Cutoff): Promise<Trim> {
+  const lookUp = async (at: ListOffsetsRequest['at']) =>
+    (await broker.listOffsets({ ...tp, at })).offset;
+  const startOffset = (await lookUp({ kind: 'earliest' }))!;
+  // Look up the end before the time, so that records written in between are kept.
+  const endOffset = (await lookUp({ kind: 'latest' }))!;
+  const beforeOffset =
+    before.kind === 'offset'
+      ? before.offset
+      : Math.min((await lookUp(before)) ?? endOffset, endOffset);
+  return { ...tp, startOffset, beforeOffset, endOffset };
+}
+
+async function undoAdvice(broker: BrokerApi, name: string, isExcluded: boolean): Promise<string> {
+  if (isExcluded)
+    return 'This cannot be undone: remote.log.copy.disable keeps the topic out of the backup.';
+  // A user who may delete records need not be allowed to describe the cluster.
+  const loads = await broker.ask(listLoads, {}).catch((error: unknown) => {
+    if (isBrokerError(error) && !error.retriable) return undefined;
+    throw error;
+  });
+  if (loads === undefined)
+    return 'Only a backup can undo this; check it with: npx flotilla archive status';
+  const [url] = loads.flatMap((load) => ('own' in load && load.own.archive?.url) || []);
+  if (url === undefined) return 'This cannot be undone: the cluster has no backup.';
+  const topics = `--topic ${shellOperand(name)} --as ${shellOperand(`${name}-before`)}`;
+  return `The backup keeps the records that it has uploaded for remote.delete.delay.ms, a day by default. To get them back: npx flotilla restore --from ${shellOperand(url)} ${topics} --at ${new Date().toISOString()}`;
+}
+
+/** Transaction markers and compacted records also take up offsets, so this is an upper bound. */
+function recordsIn(trims: readonly Trim[]): string {
+  const offsets = trims.reduce((sum, trim) => sum + trim.beforeOffset - trim.startOffset, 0);
+  return `up to ${countOf(offsets, 'record')}`;
+}
