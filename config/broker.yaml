@@ -337,6 +337,11 @@
 # loses. A partition uploads sooner when 16 MiB are waiting. Each upload costs two PUT requests.
 # remote.upload.interval.ms: 300000
 
+# How long the archive keeps catalogs, deleted topics, and the records that retention,
+# DeleteRecords, compaction or a repair has dropped. restore --at can go back this far. If the
+# brokers disagree, the longest delay applies.
+# remote.delete.delay.ms: 86400000
+
 ## Consumer groups
 
 # Number of partitions of __consumer_offsets, and so the number of coordinators that share the

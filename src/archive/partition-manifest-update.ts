@@ -9,6 +9,9 @@
  * 2. An object can be added to the manifest only by the update that uploaded it.
  * 3. An object is deleted only after a manifest without it is known to be stored.
  *
+ * An update deletes nothing. Before it drops records, it copies the outgoing head to the history, and
+ * the sweep keeps that head's objects until the copy expires.
+ *
  * After a failed update, the caller must start a new update and upload its objects again (rule 2).
  * The old objects are not deleted right away, because the manifest might have been stored despite
  * the error. The periodic cleanup handles them (delete-orphaned-objects.ts).
@@ -35,21 +38,24 @@ export interface HeadUpdateModules {
    * are moved into separate files, which are called pages.
    */
   readonly pageObjects: number;
+  /** The time to record in the history. */
+  readonly now: () => Promise<number>;
   /** Repeats a write after transient errors. */
   readonly retry?: <T>(write: () => Promise<T>) => Promise<T>;
 }
+
+export type DropCause = 'retention' | 'delete-records' | 'compaction' | 'repair' | 'merge';
 
 type Fields = { -readonly [Name in keyof Omit<Head, 'version' | 'entries'>]: Head[Name] };
 
 export class HeadUpdate {
   readonly next: Fields;
-  /**
-   * The names of the objects that this update removes from the manifest, including pages (objects
-   * that list other objects). Delete them only after the new manifest has been stored.
-   */
-  readonly obsolete: string[] = [];
+  readonly base: StoredHead;
+  /** Why this update drops records or objects. Unless it is empty, the outgoing head is retained. */
+  readonly causes = new Set<DropCause>();
+  /** The time of the retained head, once `commit` has stored one. */
+  retainedAtMs: number | undefined;
   entries: HeadEntry[];
-  private readonly base: StoredHead;
   private readonly version: number;
   private readonly modules: HeadUpdateModules;
   private uploads = 0;
@@ -66,7 +72,11 @@ export class HeadUpdate {
   get isChanged(): boolean {
     const names = Object.keys(this.next) as (keyof Fields)[];
     const hasNewValue = names.some((name) => this.next[name] !== this.base.head[name]);
-    return hasNewValue || this.obsolete.length > 0;
+    const { entries } = this.base.head;
+    const hasSameEntries =
+      entries.length === this.entries.length &&
+      entries.every((one, at) => one === this.entries[at]);
+    return hasNewValue || !hasSameEntries;
   }
 
   /** Adds an object, whose offsets must not overlap those of an entry. */
@@ -77,7 +87,10 @@ export class HeadUpdate {
     this.entries.splice(this.entries.findLastIndex(({ from }) => from < ref.from) + 1, 0, ref);
   }
 
-  /** Removes one object or page, so that its range can be uploaded again. */
+  /**
+   * Removes one object or page, so that its range can be uploaded again. That alone does not retain
+   * the outgoing head, which is of no use if the entry is damaged.
+   */
   async remove({ name, from }: HeadEntry): Promise<void> {
     const at = this.entries.findIndex(({ to }) => to > from);
     const entry = this.entries[at]!;
@@ -88,32 +101,34 @@ export class HeadUpdate {
       'the head lists the entry',
     );
     this.entries.splice(at, 1, ...listed.filter((one) => one.name !== name));
-    this.obsolete.push(...new Set([entry.name, name]));
   }
 
   /** Removes all objects from the manifest, so that the log can be uploaded again from `start`. */
-  clear(start: number): void {
-    // Mark each entry of the manifest for deletion. An entry can be a page, which is a file that
-    // lists further objects. Pages are not read here, because they might be damaged. The objects
-    // that they list are left for the periodic cleanup (delete-orphaned-objects.ts).
-    for (const { name } of this.entries) this.obsolete.push(name);
+  clear(start: number, cause: DropCause): void {
+    this.causes.add(cause);
     this.entries = [];
     Object.assign(this.next, { start, end: start, term: 0, lastBatch: undefined });
   }
 
-  /** Deletes the records before `offset`, which may be beyond the end of the archive. */
-  async advanceStart(offset: number): Promise<void> {
+  /** Drops the records before `offset`, which may be beyond the end of the archive. */
+  async advanceStart(offset: number, cause: DropCause): Promise<void> {
     if (offset <= this.next.start) return;
-    if (offset > this.next.end) return this.clear(offset);
-    await this.dropWhile(({ to }) => to <= offset);
-    this.next.start = Math.max(this.next.start, offset);
+    if (offset > this.next.end) return this.clear(offset, cause);
+    this.causes.add(cause);
+    // A page that is dropped as a whole is not read, because it might be damaged.
+    this.entries = this.entries.filter(({ to }) => to > offset);
+    await this.dropWhile(({ to }) => to <= offset, cause);
+    this.next.start = offset;
   }
 
   /**
    * Drops the oldest objects as long as `isExpired` returns true. `bytesLeft` is the size that the
    * archive would have without that object.
    */
-  async dropWhile(isExpired: (object: ObjectRef, bytesLeft: number) => boolean): Promise<void> {
+  async dropWhile(
+    isExpired: (object: ObjectRef, bytesLeft: number) => boolean,
+    cause: DropCause,
+  ): Promise<void> {
     let bytes = bytesOf(this.entries);
     for (let [first] = this.entries; first !== undefined; [first] = this.entries) {
       if (first.kind === 'page') {
@@ -123,8 +138,8 @@ export class HeadUpdate {
         if (!isExpired(first, bytes)) return;
         this.entries.shift();
         this.next.start = Math.max(this.next.start, first.to);
+        this.causes.add(cause);
       }
-      this.obsolete.push(first.name);
     }
   }
 
@@ -134,6 +149,12 @@ export class HeadUpdate {
    */
   async commit(): Promise<StoredHead | undefined> {
     await this.writePages();
+    if (this.causes.size > 0 && this.base.head.entries.length > 0) {
+      const timeMs = await this.modules.now();
+      if (!(await this.write(() => this.modules.stored.retainHead(this.base, timeMs))))
+        return undefined;
+      this.retainedAtMs = timeMs;
+    }
     const head = { version: this.version, ...this.next, entries: this.entries };
     return this.write(() => this.modules.stored.writeHead(head, this.base.etag));
   }

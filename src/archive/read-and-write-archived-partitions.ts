@@ -133,13 +133,13 @@ export class StoredPartition {
 
   /**
    * Replaces the partition's manifest (the "head") with an empty one, even if the current manifest
-   * is missing or corrupt.
+   * is missing or corrupt. The outgoing one is retained as it is, so that its objects are kept.
    *
-   * The new manifest gets a higher version than any archived object of the partition. This lets the
-   * next cleanup delete all of those objects, because cleanup skips objects that are newer than the
+   * The new manifest gets a higher version than any archived object of the partition. This lets a
+   * later sweep delete all of those objects, because a sweep skips objects that are newer than the
    * manifest.
    */
-  async resetHead(versionMin: number): Promise<StoredHead | undefined> {
+  async resetHead(versionMin: number, timeMs: number): Promise<StoredHead | undefined> {
     const found = await this.store.get(this.prefix + HEAD);
     let version = versionMin;
     try {
@@ -148,6 +148,8 @@ export class StoredPartition {
       if (!(error instanceof MalformedBytes)) throw error;
     }
     for await (const object of this.listObjects()) version = Math.max(version, object.version);
+    version = Math.max(version, (await this.listRetained()).at(-1)?.version ?? 0);
+    await this.writeObject(retainedName({ version, timeMs }), [found?.bytes ?? new Uint8Array()]);
     return this.writeHead({ ...EMPTY_HEAD, version: version + 1 }, found?.etag);
   }
 

@@ -47,4 +47,10 @@ export const ARCHIVE_SETTINGS = {
     unit: 'ms',
     doc: 'How long new records and metadata wait before they are uploaded, which is about what a restore loses. A partition uploads sooner when 16 MiB are waiting. Each upload costs two PUT requests.',
   },
+  'remote.delete.delay.ms': {
+    schema: z.int().min(0),
+    default: 86_400_000,
+    unit: 'ms',
+    doc: 'How long the archive keeps catalogs, deleted topics, and the records that retention, `DeleteRecords`, compaction or a repair has dropped. `restore --at` can go back this far. If the brokers disagree, the longest delay applies.',
+  },
 } as const satisfies Record<string, Setting>;

@@ -109,12 +109,12 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'deletes orphaned objects but loses no archived',
   ),
   'objects-deleted-before-head': mutant(
-    'obsolete objects are deleted before the manifest that no longer references them is stored',
+    'dropped objects are deleted before the manifest that no longer references them is stored',
     'retention',
     [
       'broker/archive/partition-manifest-cache.ts',
       'const written = await this.write(() => update.commit());',
-      'for (const name of update.obsolete) await this.stored.deleteObject(name); const written = await this.write(() => update.commit());',
+      'for (const one of update.base.head.entries) if (one.to <= update.next.start) await this.stored.deleteObject(one.name); const written = await this.write(() => update.commit());',
     ],
     'injected with seed 32',
     'sim/archive-faults.test.ts',
@@ -161,7 +161,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'retention',
     [
       'broker/archive/deleted-topic-cleanup.ts',
-      'ageOf(sinceMs) < limits.keepMs',
+      '!(await deleteDelay.hasPassedSince(sinceMs))',
       'ageOf(sinceMs) < 0',
     ],
     'can restore a deleted topic until the',
@@ -173,7 +173,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
       'broker/archive/deleted-topic-cleanup.ts',
       'const { image, admin } = context;',
       `const { image, admin, store, clusterId } = context;
-      for await (const key of listAll(store, clusterId + '/')) {
+      for (let keys = await store.list(clusterId + '/'); keys.length > 0; keys = await store.list(clusterId + '/', keys.at(-1))) for (const key of keys) {
         const id = key.split('/')[1];
         const isKnown = image().topicById(id) ?? deletedTopicOf(image(), id);
         if (id.length === 22 && !isKnown) await store.delete(key);

@@ -27,9 +27,10 @@ const LIMITS = {
   blockBytes: 600,
   pageObjects: 2,
   sweepIntervalMs: 4000,
-  keepMs: 30_000,
+  dropIntervalMsMax: 1000,
   cleanupIntervalMs: 3000,
 };
+export const DELETE_DELAY_MS = 30_000;
 export const SMALL_SEGMENTS = { 'segment.bytes': '1024' };
 export const TIERED = {
   ...SMALL_SEGMENTS,
@@ -46,6 +47,7 @@ export const COMPACTED = {
 const SETTINGS = {
   'remote.storage.url': 's3://bucket',
   'remote.upload.interval.ms': 500,
+  'remote.delete.delay.ms': DELETE_DELAY_MS,
   'log.retention.ms': -1,
   'log.retention.check.interval.ms': 500,
   'log.cleaner.backoff.ms': 300,
@@ -191,14 +193,13 @@ export class ArchiveWorld implements World {
     return (await (await this.stored(topic)).readHead()).head;
   }
 
-  async archived(topic: string): Promise<Row[]> {
-    const stored = await this.stored(topic);
-    const { start, entries } = (await stored.readHead()).head;
-    const rows: Row[] = [];
-    for await (const object of stored.objectsOf(entries)) {
-      rows.push(...rowsOf(await stored.readObject(object), start));
-    }
-    return rows;
+  /** The wall-clock time of a broker whose clock is right. */
+  get nowMs(): number {
+    return this.simulation.clock('cli').now();
+  }
+
+  async archived(topic: string, atMs = Infinity): Promise<Row[]> {
+    return archivedRows(await this.stored(topic), atMs);
   }
 
   /**
@@ -256,6 +257,15 @@ export function fetchAt(broker: BrokerApi, topic: string, offset: number) {
     bytesMax: 1 << 20,
     waitMsMax: 0,
   });
+}
+
+export async function archivedRows(stored: StoredPartition, atMs = Infinity): Promise<Row[]> {
+  const { start, entries } = await stored.readHeadAt(atMs);
+  const rows: Row[] = [];
+  for await (const object of stored.objectsOf(entries)) {
+    rows.push(...rowsOf(await stored.readObject(object), start));
+  }
+  return rows;
 }
 
 function rowsOf(batches: readonly Uint8Array[], from: number): Row[] {

@@ -1,5 +1,6 @@
 import type { ObjectStore } from '../../platform/object-store.ts';
 import type { ArchiveHostModules } from './archiver-interface.ts';
+import type { DeleteDelay } from './delete-delay.ts';
 import type { SharedCleanup } from './shared-cleanup.ts';
 
 const MIB = 1024 * 1024;
@@ -15,11 +16,8 @@ export const ARCHIVE_LIMITS = {
   blockCacheBytes: 56 * MIB,
   indexCacheBytes: 8 * MIB,
   sweepIntervalMs: 24 * HOUR_MS,
-  /**
-   * How long the archive keeps catalogs (snapshots of the metadata and group offsets) and the data
-   * of deleted topics.
-   */
-  keepMs: 24 * HOUR_MS,
+  /** The longest wait between two updates that apply retention (drop-schedule.ts). */
+  dropIntervalMsMax: HOUR_MS,
   /**
    * How often the archive is checked for expired catalogs (metadata snapshots) and deleted topics.
    *
@@ -36,6 +34,7 @@ export interface ArchiveContext extends ArchiveHostModules {
   readonly store: ObjectStore;
   readonly limits: ArchiveLimits;
   readonly cleanup: SharedCleanup;
+  readonly deleteDelay: DeleteDelay;
   /** Counts a failure, and logs it unless a failure of the same kind was logged recently. */
   readonly failed: (event: string, error: unknown, partition?: string) => void;
   readonly uploaded: (bytes: number) => void;

@@ -27,6 +27,7 @@ import {
   type ArchiveContext,
   type ArchiveLimits,
 } from './archiver-limits-and-dependencies.ts';
+import { DeleteDelay } from './delete-delay.ts';
 import { purgeDeletedTopics } from './deleted-topic-cleanup.ts';
 import { dropArchivedSegments, exceedsRetention } from './local-retention.ts';
 import { registerArchiveMetrics } from './metrics.ts';
@@ -101,7 +102,8 @@ export class Archiver implements ArchiveHost {
     };
     const uploaded = (bytes: number): void => counters.uploadedBytes.add(bytes);
     const cleanup = new SharedCleanup(modules);
-    const context = { ...modules, store, limits, cleanup, failed, uploaded };
+    const deleteDelay = new DeleteDelay(modules);
+    const context = { ...modules, store, limits, cleanup, deleteDelay, failed, uploaded };
     this.context = context;
     this.bucket = new BucketCheck(context);
     const downloads = {

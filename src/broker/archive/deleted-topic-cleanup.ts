@@ -1,9 +1,10 @@
 /**
- * Removes a deleted topic's objects from the archive. The controller does this a day after the
- * deletion, and only for topics that the metadata lists as deleted. It never deletes objects just
- * because their topic id is unknown.
+ * Removes a deleted topic's objects from the archive. The controller does this after
+ * `remote.delete.delay.ms`, and only for topics that the metadata lists as deleted. It never deletes
+ * objects just because their topic id is unknown.
  */
-import { HEAD, partitionMarkerKey, topicPrefix } from '../../archive/object-key-layout.ts';
+import { partitionMarkerKey, topicPrefix } from '../../archive/object-key-layout.ts';
+import { purgeTopic } from '../../archive/purge.ts';
 import {
   DELETED_TOPICS,
   deletedTopicOf,
@@ -12,16 +13,14 @@ import {
   RESTORING,
   type DeletedTopic,
 } from '../../metadata/archive-owner-and-restore-status.ts';
-import { listAll } from '../../platform/object-store.ts';
 import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
 
-/** The deleted topics that this cluster is restoring. Their objects and catalogs have to stay. */
+/** The topics that this cluster is restoring from. Their objects, history and catalogs have to stay. */
 export function heldTopicIds({ image, clusterId }: ArchiveContext): string[] {
   const current = image();
   return [...current.entries(RESTORING).keys()].flatMap((name) => {
     const topic = current.topic(name);
-    const source = topic && restoreSourceOf(current, topic, clusterId);
-    return source !== undefined && current.entries(DELETED_TOPICS).has(source) ? source : [];
+    return (topic && restoreSourceOf(current, topic, clusterId)) ?? [];
   });
 }
 
@@ -47,12 +46,12 @@ export async function purgeDeletedTopics(context: ArchiveContext): Promise<void>
 async function advance(
   topicId: string,
   deleted: DeletedTopic,
-  { store, clusterId, clock, limits, skippedSince }: ArchiveContext,
+  { store, clusterId, clock, limits, skippedSince, deleteDelay, logger }: ArchiveContext,
 ): Promise<DeletedTopic | undefined> {
   const { partitionCount, sinceMs, emptyAtMs } = deleted;
   const ageOf = (dateMs: number): number => clock.now() - dateMs - skippedSince(dateMs);
-  if (sinceMs === undefined) return { partitionCount, sinceMs: Math.floor(clock.now()) };
-  if (ageOf(sinceMs) < limits.keepMs) return deleted;
+  if (sinceMs === undefined) return { partitionCount, sinceMs: await deleteDelay.now() };
+  if (!(await deleteDelay.hasPassedSince(sinceMs))) return deleted;
   const prefix = topicPrefix(clusterId, topicId);
   if ((await store.list(prefix)).length === 0) {
     // A delayed upload may still create an object, so the cleanup is finished only after the
@@ -67,10 +66,7 @@ async function advance(
     }
     return undefined;
   }
-  for (let partition = 0; partition < partitionCount; partition += 1) {
-    await store.delete(`${prefix}${partition}/${HEAD}`);
-  }
-  // Delete the objects one at a time, to stay far below the bucket's rate limits.
-  for await (const key of listAll(store, prefix)) await store.delete(key);
+  const objects = await purgeTopic(store, clusterId, { topicId, partitionCount });
+  logger.info('archive-objects-deleted', { topicId, objects });
   return { partitionCount, sinceMs };
 }

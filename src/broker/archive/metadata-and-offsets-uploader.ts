@@ -102,14 +102,14 @@ async function endsOf(image: MetadataImage, context: ArchiveContext): Promise<Ca
 }
 
 /**
- * Deletes old catalogs (archived snapshots of metadata and group offsets). A catalog is kept for a
- * day after it was superseded, so the newest one is never deleted.
+ * Deletes old catalogs (archived snapshots of metadata and group offsets). A catalog is kept for
+ * `remote.delete.delay.ms` after it was superseded, so the newest one is never deleted.
  */
 export async function deleteOldCatalogs(context: ArchiveContext): Promise<void> {
-  const { store, clusterId, clock, limits, skippedSince } = context;
+  const { store, clusterId, deleteDelay } = context;
   const catalogs = await listCatalogs(store, clusterId);
   for (const [at, { timeMs: supersededMs }] of catalogs.slice(1).entries()) {
-    if (clock.now() - supersededMs - skippedSince(supersededMs) <= limits.keepMs) return;
+    if (!(await deleteDelay.hasPassedSince(supersededMs))) return;
     // An interrupted restore of a deleted topic resumes from a catalog that still lists the topic.
     if (heldTopicIds(context).length > 0) return;
     await store.delete(catalogs[at]!.key);

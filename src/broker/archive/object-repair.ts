@@ -88,5 +88,6 @@ async function replace(
     head.mayHaveOrphans = true;
     return undefined;
   }
+  head.mayHaveOrphans = true;
   return head.commit(update);
 }

@@ -4,7 +4,12 @@
  * uploads, reads and local retention.
  */
 import { HeadUpdate } from '../../archive/partition-manifest-update.ts';
-import type { BatchChecksum, Head, HeadEntry } from '../../archive/partition-manifest.ts';
+import {
+  bytesOf,
+  type BatchChecksum,
+  type Head,
+  type HeadEntry,
+} from '../../archive/partition-manifest.ts';
 import {
   ArchiveDamage,
   StoredPartition,
@@ -19,12 +24,6 @@ import type { BucketCheck } from './bucket-ownership-check.ts';
 import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
 import { retryDelayMs } from './periodic-task.ts';
 
-/**
- * The maximum number of obsolete objects that are deleted after one manifest update, so that one
- * partition does not hold up the others. The rest are left to the background cleanup of orphaned
- * objects.
- */
-const DELETES_MAX = 100;
 const SUSPECTS_MAX = 1000;
 const WRITE_RETRIES_MAX = 6;
 
@@ -41,6 +40,8 @@ export class PartitionHead {
    * background cleanup of such objects (the sweep) clears this flag.
    */
   mayHaveOrphans = false;
+  /** Set when a head was retained, until the sweep that will delete it has been scheduled. */
+  hasNewHistory = false;
   /** The entries that were missing or unreadable, by name. The leader checks and repairs them. */
   readonly suspects = new Map<string, HeadEntry>();
   private readonly replica: Replica;
@@ -126,12 +127,13 @@ export class PartitionHead {
   }
 
   update(base: StoredHead): HeadUpdate {
-    const { random, limits } = this.context;
+    const { random, limits, deleteDelay } = this.context;
     const { pageObjects } = limits;
     return new HeadUpdate(base, {
       stored: this.stored,
       random,
       pageObjects,
+      now: () => deleteDelay.now(),
       retry: (put) => this.retry(put),
     });
   }
@@ -148,21 +150,22 @@ export class PartitionHead {
 
   async commit(update: HeadUpdate): Promise<StoredHead> {
     const written = await this.write(() => update.commit());
-    if (update.obsolete.length > DELETES_MAX) this.mayHaveOrphans = true;
-    try {
-      for (const name of update.obsolete.slice(0, DELETES_MAX))
-        await this.stored.deleteObject(name);
-    } catch (error) {
-      this.mayHaveOrphans = true;
-      this.context.failed('archive-cleanup-failed', error, this.replica.options.name);
-    }
+    const { causes, retainedAtMs, base } = update;
+    if (retainedAtMs === undefined) return written;
+    this.hasNewHistory = true;
+    const dropCauses = [...causes].filter((cause) => cause !== 'merge');
+    if (dropCauses.length > 0)
+      this.logDrop(dropCauses.join(), base.head, written.head, retainedAtMs);
     return written;
   }
 
   async reset(): Promise<void> {
     await this.bucket.requireOwner();
-    await this.write(() => this.stored.resetHead(this.known?.head.version ?? 0));
-    this.mayHaveOrphans = true;
+    const before = this.known?.head;
+    const timeMs = await this.context.deleteDelay.now();
+    const { head } = await this.write(() => this.stored.resetHead(before?.version ?? 0, timeMs));
+    this.hasNewHistory = true;
+    this.logDrop('reset', before, head, timeMs);
   }
 
   /**
@@ -211,6 +214,18 @@ export class PartitionHead {
     if (await hasOtherBatch(replica, lastBatch)) return false;
     this.matchedBatch = lastBatch;
     return true;
+  }
+
+  private logDrop(cause: string, before: Head | undefined, after: Head, timeMs: number): void {
+    const show = ({ start, end, entries }: Head) =>
+      `offsets [${start}, ${end}), ${bytesOf(entries)} bytes`;
+    this.context.logger.info('archive-records-dropped', {
+      partition: this.replica.options.name,
+      cause,
+      before: before && show(before),
+      after: show(after),
+      restoreAt: new Date(timeMs).toISOString(),
+    });
   }
 
   private async retry<T>(put: () => Promise<T>): Promise<T> {

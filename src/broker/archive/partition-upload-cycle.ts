@@ -17,6 +17,7 @@ import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
 import { KEEP_EVERYTHING } from './cleanup-defaults.ts';
 import { readLogPart, segmentsOf, type LogPart } from './read-log-for-upload.ts';
 import { exceedsRetention } from './local-retention.ts';
+import type { DropSchedule } from './drop-schedule.ts';
 import type { PartitionHead } from './partition-manifest-cache.ts';
 import type { TopicCleanup } from './shared-cleanup.ts';
 
@@ -24,6 +25,7 @@ export interface RoundModules {
   readonly replica: Replica;
   readonly head: PartitionHead;
   readonly backlog: BacklogAge;
+  readonly drops: DropSchedule;
   readonly context: ArchiveContext;
 }
 
@@ -32,7 +34,7 @@ export interface RoundModules {
  * fits into one round.
  */
 export async function runRound(settings: ArchiveSettings, modules: RoundModules): Promise<boolean> {
-  const { replica, head } = modules;
+  const { replica, head, drops } = modules;
   let base = await head.forUpdate();
   await requireSameHistory(base, modules);
   if (base.etag === undefined) {
@@ -44,7 +46,12 @@ export async function runRound(settings: ArchiveSettings, modules: RoundModules)
   }
   await head.ensureMarker();
   const update = head.update(base);
-  await head.unlessOutdated(base.head, () => applyRetention(base.head, update, modules));
+  // An archive that ends before the log cannot wait: retention may be all that closes the gap.
+  const isDropDue = drops.isDue(settings.retention) || base.head.end < replica.log.logStartOffset;
+  await head.unlessOutdated(base.head, async () => {
+    await update.advanceStart(replica.producers?.deletedBefore ?? 0, 'delete-records');
+    if (isDropDue) await applyRetention(base.head, update, modules);
+  });
   update.next.isTiered ||= settings.isTiered;
   // Never upload a tiered topic as a compacted one, because such an upload replaces records that
   // are already archived. A tiered topic's settings can still say that it is compacted, for example
@@ -52,6 +59,8 @@ export async function runRound(settings: ArchiveSettings, modules: RoundModules)
   const isCompacted = settings.isCompacted && !update.next.isTiered;
   const isDone = !settings.isCopied || (await upload(update, isCompacted, modules));
   if (update.isChanged) base = await head.commit(update);
+  if (update.causes.has('retention') || update.causes.has('merge'))
+    drops.dropped(settings.retention);
   return isDone && (await backfill(base, settings, modules));
 }
 
@@ -86,7 +95,6 @@ async function applyRetention(
   modules: RoundModules,
 ): Promise<void> {
   const { replica, context } = modules;
-  await update.advanceStart(replica.producers?.deletedBefore ?? 0);
   // `isTiered` comes from the archive itself, because this broker's metadata might be outdated.
   if (base.isTiered) await dropExpired(update, Infinity, modules);
   else await followLogs(update, modules);
@@ -97,9 +105,9 @@ async function applyRetention(
   // that starts too late, but with tiering it would drop those records from its disk.
   const isEmpty = update.entries.length === 0;
   const isTiered = base.isTiered || context.settings.archive(replica.options.id.topicId)?.isTiered;
-  if (isEmpty && isTiered !== true) return update.clear(logStartOffset);
+  if (isEmpty && isTiered !== true) return update.clear(logStartOffset, 'retention');
   if ((await sharedCleanup(modules))?.isOwnRetention !== true) throw defaultsDiffer();
-  if (isEmpty || !base.isTiered) return update.clear(logStartOffset);
+  if (isEmpty || !base.isTiered) return update.clear(logStartOffset, 'retention');
   throw new ArchiveDamage(
     `its archive ends at offset ${update.next.end}, but its log starts at ${logStartOffset}`,
   );
@@ -122,7 +130,7 @@ async function followLogs(update: HeadUpdate, modules: RoundModules): Promise<vo
   const { replicas } = await context.broker.describePartition({ topic, partition });
   const starts = replicas.flatMap((one) => (one.isReachable ? one.logStartOffset : []));
   if (starts.length > replicas.length / 2) {
-    await update.advanceStart(Math.min(logStartOffset, ...starts));
+    await update.advanceStart(Math.min(logStartOffset, ...starts), 'retention');
   }
 }
 
@@ -177,7 +185,7 @@ async function dropExpired(
     () => false,
   );
   retention = cleanup.of(topicId, defaults)?.retention;
-  if (isConfirmed) await update.dropWhile(isExpired);
+  if (isConfirmed) await update.dropWhile(isExpired, 'retention');
 }
 
 async function upload(
@@ -226,7 +234,7 @@ export async function replaceAll(
   modules: RoundModules,
 ): Promise<void> {
   const { replica, context } = modules;
-  update.clear(Math.max(update.next.start, replica.log.logStartOffset));
+  update.clear(Math.max(update.next.start, replica.log.logStartOffset), 'compaction');
   // Pause compaction during the upload. Otherwise compaction could remove a tombstone that has not
   // been uploaded yet, and the archive would keep the deleted value.
   replica.compaction.isPaused = true;

@@ -3,7 +3,7 @@
  * objects (a sweep). It also tracks how far the archive is behind the log.
  */
 import { ArchiveDamage } from '../../archive/read-and-write-archived-partitions.ts';
-import { sweep } from '../../archive/delete-orphaned-objects.ts';
+import { planSweep, type Sweep } from '../../archive/delete-orphaned-objects.ts';
 import { bytesOf } from '../../archive/partition-manifest.ts';
 import { messageOf } from '../../base/error-message.ts';
 import type { Replica } from '../../partition/replica.ts';
@@ -11,14 +11,18 @@ import type { ArchiveSettings } from '../metadata/effective-topic-settings.ts';
 import type { ArchiveLag } from './archive-lag.ts';
 import { BacklogAge } from './upload-backlog-age.ts';
 import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
+import { heldTopicIds } from './deleted-topic-cleanup.ts';
+import { DropSchedule } from './drop-schedule.ts';
 import { estimateBytes } from './read-log-for-upload.ts';
 import { expiredSegments } from './local-retention.ts';
 import { repairObjects } from './object-repair.ts';
 import type { PartitionHead } from './partition-manifest-cache.ts';
 import { retryDelayMs } from './periodic-task.ts';
-import { runRound } from './partition-upload-cycle.ts';
+import { runRound, type RoundModules } from './partition-upload-cycle.ts';
 
+/** Limits how long one partition holds up the uploads of the others. */
 const SWEEP_DELETES_MAX = 200;
+const SWEEPS_PER_DELAY = 4;
 const BACKLOG_OBJECTS_MAX = 8;
 const RECHECK_MS_MAX = 60_000;
 
@@ -40,6 +44,9 @@ export class PartitionUploader {
    * becomes the leader, because a follower's high watermark can be out of date.
    */
   private readonly backlog = new BacklogAge();
+  private readonly modules: RoundModules;
+  /** A sweep that still has garbage to delete. */
+  private unfinishedSweep: Sweep | undefined;
   private failures = 0;
   // The due times of the next retry, the next upload and the next cleanup of orphaned objects, on
   // the monotonic clock.
@@ -54,6 +61,8 @@ export class PartitionUploader {
     this.head = head;
     this.lag = lag;
     this.context = context;
+    const drops = new DropSchedule(context);
+    this.modules = { replica, head, backlog: this.backlog, drops, context };
     // Schedule an early cleanup, because the previous leader may have left orphaned objects behind.
     // The random delay spreads out the requests to the object store.
     const delayMsMax = Math.ceil(context.limits.sweepIntervalMs / 24);
@@ -139,9 +148,17 @@ export class PartitionUploader {
       head.mayHaveOrphans = true;
       if (replica.isServing) context.failed('archive-upload-failed', error, replica.options.name);
     }
-    if (!head.mayHaveOrphans) return;
-    head.mayHaveOrphans = false;
-    this.sweepAtMs = Math.min(this.sweepAtMs, clock.monotonic() + config.remoteUploadIntervalMs);
+    if (!head.mayHaveOrphans && !head.hasNewHistory) return;
+    const delayMs = head.mayHaveOrphans ? config.remoteUploadIntervalMs : this.historySweepMs;
+    head.mayHaveOrphans = head.hasNewHistory = false;
+    this.sweepAtMs = Math.min(this.sweepAtMs, clock.monotonic() + delayMs);
+  }
+
+  /** The time between sweeps while there are retained heads. */
+  private get historySweepMs(): number {
+    const { config, limits } = this.context;
+    const shareMs = config.remoteDeleteDelayMs / SWEEPS_PER_DELAY;
+    return Math.min(Math.max(shareMs, config.remoteUploadIntervalMs), limits.sweepIntervalMs);
   }
 
   async reset(): Promise<void> {
@@ -154,7 +171,7 @@ export class PartitionUploader {
   private async round(startedMs: number): Promise<void> {
     const { replica, head, backlog, context } = this;
     try {
-      const isDone = await runRound(this.settings!, { replica, head, backlog, context });
+      const isDone = await runRound(this.settings!, this.modules);
       this.roundAtMs = startedMs + (isDone ? context.config.remoteUploadIntervalMs : 0);
       backlog.forgetBefore(head.current?.end ?? 0);
     } catch (error) {
@@ -168,9 +185,9 @@ export class PartitionUploader {
   }
 
   private async repair(): Promise<void> {
-    const { replica, head, backlog, context, settings } = this;
+    const { context, settings } = this;
     if (settings === undefined) return;
-    const result = await repairObjects(settings, { replica, head, backlog, context });
+    const result = await repairObjects(settings, this.modules);
     if (result.kind === 'unfinished') return;
     this.unreadable = result.kind === 'unreadable' ? result.problem : undefined;
     const delayMs = Math.min(context.config.remoteUploadIntervalMs, RECHECK_MS_MAX);
@@ -178,20 +195,45 @@ export class PartitionUploader {
   }
 
   private async sweep(): Promise<void> {
-    const { head, context } = this;
+    const { replica, head, context } = this;
+    const { clock, config, limits, logger } = context;
+    const sweep = (this.unfinishedSweep ??= await this.startSweep());
+    const { garbage } = sweep;
+    let objects = 0;
+    try {
+      for (; garbage.length > 0 && objects < SWEEP_DELETES_MAX; objects += 1) {
+        await head.stored.deleteObject(garbage[0]!);
+        garbage.shift();
+      }
+    } finally {
+      const partition = replica.options.name;
+      if (objects > 0) logger.info('archive-objects-deleted', { partition, objects });
+    }
+    if (garbage.length > 0) return;
+    this.unfinishedSweep = undefined;
+    if (sweep.isIncomplete || sweep.hasNewerObjects) return;
+    const regularMs = sweep.hasHistory ? this.historySweepMs : limits.sweepIntervalMs;
+    // Look again soon if objects are missing, because the number of suspects is limited.
+    const delayMs = sweep.missing.length > 0 ? config.remoteUploadIntervalMs : regularMs;
+    this.sweepAtMs = clock.monotonic() + delayMs;
+  }
+
+  private async startSweep(): Promise<Sweep> {
+    const { replica, head, context } = this;
     const base = await head.load();
-    const { isIncomplete, hasNewerObjects, missing } = await head.unlessOutdated(base.head, () =>
-      sweep(head.stored, base.head, SWEEP_DELETES_MAX),
+    const isHeld = heldTopicIds(context).includes(replica.options.id.topicId);
+    const sweep = await head.unlessOutdated(base.head, () =>
+      planSweep(
+        head.stored,
+        base.head,
+        async ({ timeMs }) => !isHeld && (await context.deleteDelay.hasPassedSince(timeMs)),
+      ),
     );
-    for (const object of missing) head.suspect(object);
+    for (const object of sweep.missing) head.suspect(object);
     // Objects that are newer than the manifest cannot be deleted yet, because a manifest update
     // that refers to them might still be in flight. Write a new version of the manifest, so that
     // any such update fails. The next sweep can then delete those objects safely.
-    if (hasNewerObjects) await head.commit(head.update(base));
-    if (isIncomplete || hasNewerObjects) return;
-    // Look again soon if objects are missing, because the number of suspects is limited.
-    const { clock, config, limits } = context;
-    const delayMs = missing.length > 0 ? config.remoteUploadIntervalMs : limits.sweepIntervalMs;
-    this.sweepAtMs = clock.monotonic() + delayMs;
+    if (sweep.hasNewerObjects) await head.commit(head.update(base));
+    return sweep;
   }
 }

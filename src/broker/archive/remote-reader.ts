@@ -131,7 +131,7 @@ export class RemoteReader implements RemoteLog {
         // the old start offset would then expose the deleted records again.
         if (base.head.start >= before) return;
         const update = head.update(base);
-        await head.unlessOutdated(base.head, () => update.advanceStart(before));
+        await head.unlessOutdated(base.head, () => update.advanceStart(before, 'delete-records'));
         await head.commit(update);
         return;
       } catch (error) {

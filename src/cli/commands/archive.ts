@@ -1,12 +1,13 @@
 /**
- * The commands `archive status`, `archive check` and `archive reset`, which monitor, verify and
- * reset the cluster's backup (the archive).
+ * The `archive` commands, which monitor, verify, repair and purge the cluster's backup.
  */
 import type { Command } from 'commander';
 import { countOf, showBytes, showDuration } from '../../base/format-units.ts';
 import { listLoads, resetArchive, resetBucket } from '../../broker/admin-operation-registry.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
+import type { ObjectStore } from '../../platform/object-store.ts';
 import { parseTopicPartition } from '../option-value-parsers.ts';
+import { purgeArchive } from '../archive-purge.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
 import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
@@ -74,6 +75,16 @@ export function registerArchive(program: Command): void {
         ),
     ),
   ).action(reset);
+  addYesOption(
+    addSourceOptions(
+      archive
+        .command('purge')
+        .description(
+          'erase the deleted records of a topic now, instead of after remote.delete.delay.ms',
+        )
+        .argument('<topic>'),
+    ),
+  ).action(purge);
 }
 
 function shown(value: number | undefined, show: (value: number) => string): string | undefined {
@@ -147,4 +158,16 @@ async function reset(
   );
   await changeCluster(options, (broker) => broker.ask(resetArchive, tp));
   await writeOutput(`Discarded the archive of ${name}. Its leader is uploading the log again.\n`);
+}
+
+async function purge(topic: string, options: SourceOptions & ConfirmOptions): Promise<void> {
+  await confirm(
+    `Erase the deleted records of ${topic}, and all deleted topics of that name? They cannot be restored afterward.`,
+    options,
+  );
+  const erase = async (store: ObjectStore): Promise<void> => {
+    const source = await ArchiveSource.find(store, options.clusterId);
+    for await (const line of purgeArchive(store, source, topic)) await writeOutput(`${line}\n`);
+  };
+  await withStore(options, erase, { mayDelete: true });
 }

@@ -12,6 +12,7 @@ export const NEEDED_METRICS: readonly string[] = [
   'flotilla_disk_',
   'flotilla_fsync_duration_seconds',
   LIMIT_USAGE_METRIC,
+  'flotilla_archive_healthy',
   'process_max_fds',
   'process_open_fds',
 ];
@@ -26,6 +27,15 @@ const OPEN_SHARE_MAX = 0.8;
  * require the full number, because a broker rarely reaches `connections.max`.
  */
 const CLIENTS_SHARE_MIN = 0.5;
+
+/** By the state of the archive, which follows `retention.ms` too. */
+const DISK_ADVICE = {
+  none: 'free up space, or delete old records: npx flotilla topic config TOPIC --set retention.ms=86400000',
+  possible:
+    'free up space, or lower retention.ms, which also deletes records from the backup; a tiered topic keeps its history with: npx flotilla topic config TOPIC --set local.retention.ms=86400000',
+  failing:
+    'free up space, and repair the archive, without which tiered topics cannot drop segments: npx flotilla archive status',
+};
 
 export interface QueriedBroker {
   readonly self: SelfDescription;
@@ -83,12 +93,15 @@ function diskSpace(broker: number, metrics: MetricsText): Check[] {
   const free = metrics.value('flotilla_disk_available_bytes');
   const size = metrics.value('flotilla_disk_size_bytes');
   if (free === undefined || size === undefined) return [];
-  return [diskSpaceCheck({ free, size }, broker)];
+  const isHealthy = metrics.value('flotilla_archive_healthy');
+  const archive = isHealthy === undefined ? 'none' : isHealthy ? 'possible' : 'failing';
+  return [diskSpaceCheck({ free, size }, broker, archive)];
 }
 
 export function diskSpaceCheck(
   { free, size }: { readonly free: number; readonly size: number },
   broker?: number,
+  archive: keyof typeof DISK_ADVICE = 'possible',
 ): Check {
   const where = broker === undefined ? { name: 'disk-space' } : { name: 'disk-space', broker };
   const left = `${showBytes(free)} of ${showBytes(size)} are free`;
@@ -97,7 +110,7 @@ export function diskSpaceCheck(
   return problem(
     where,
     `The disk of ${whose} is almost full: ${left}. A full disk stops its partitions.`,
-    'free up space, or delete old records: npx flotilla topic config TOPIC --set retention.ms=86400000',
+    DISK_ADVICE[archive],
   );
 }
 

@@ -20,6 +20,8 @@ type Alert = readonly [
 ];
 
 const HEALTH = 'npx flotilla cluster health';
+const FREE_SPACE =
+  'Tiered topics free space only if the archive works; then lower their local.retention.ms. Lowering retention.ms also deletes records from the backup.';
 
 /**
  * Returns the alert rules. A rule on a per-broker metric fires separately for each broker. A rule
@@ -73,8 +75,8 @@ function alertsOf(job: string): readonly Alert[] {
       'critical',
       '5m',
       `flotilla_disk_available_bytes{${own}} / flotilla_disk_size_bytes{${own}} < 0.05`,
-      'The disk of broker {{ $labels.instance }} has less than 5 % left. When it is full, its partitions stop.',
-      'npx flotilla topic config TOPIC --set retention.ms=86400000',
+      `The disk of broker {{ $labels.instance }} has less than 5 % left. When it is full, its partitions stop. ${FREE_SPACE}`,
+      HEALTH,
     ],
     [
       'FlotillaUnderReplicated',
@@ -97,8 +99,8 @@ function alertsOf(job: string): readonly Alert[] {
       'warning',
       '30m',
       `predict_linear(flotilla_disk_available_bytes{${own}}[6h], 86400) < 0`,
-      'At this rate, the disk of broker {{ $labels.instance }} will be full within a day.',
-      'npx flotilla topic config TOPIC --set retention.ms=86400000',
+      `At this rate, the disk of broker {{ $labels.instance }} will be full within a day. ${FREE_SPACE}`,
+      HEALTH,
     ],
     [
       'FlotillaLeadersChangeOften',

@@ -39,10 +39,11 @@ function parseRegion(text: string): string {
   throw new InvalidArgumentError('It must be a region such as eu-west-1.');
 }
 
-/** Provides read-only access to the store for the duration of one command. */
+/** Provides access to the store for the duration of one command. By default it is read-only. */
 export async function withStore<T>(
   { from: url, ...location }: SourceOptions,
   use: (store: ObjectStore) => Promise<T>,
+  { mayDelete = false } = {},
 ): Promise<T> {
   // Validate the endpoint here and not in Commander's option parser. Commander would print the
   // invalid URL, which might contain a password.
@@ -54,12 +55,12 @@ export async function withStore<T>(
   let store: ObjectStore | undefined;
   try {
     store = openObjectStore({ ...location, url }, process.env);
-    return await use(readOnly(store));
+    return await use(mayDelete ? store : readOnly(store));
   } catch (error) {
     const kinds = [ObjectStoreError, ArchiveDamage, NewerFormat, MetadataTooNew];
     if (!kinds.some((kind) => error instanceof kind)) throw error;
     throw new CliError(
-      `The archive cannot be read: ${(error as Error).message.replace(/\.$/, '')}.`,
+      `The archive cannot be ${mayDelete ? 'purged' : 'read'}: ${(error as Error).message.replace(/\.$/, '')}.`,
     );
   } finally {
     store?.close();

@@ -3,10 +3,10 @@
 // of them commits.
 import { expect, test } from 'vitest';
 import { HeadUpdate } from '../../../src/archive/partition-manifest-update.ts';
-import { EMPTY_HEAD } from '../../../src/archive/partition-manifest.ts';
+import { EMPTY_HEAD, type Head } from '../../../src/archive/partition-manifest.ts';
 import { ObjectBuilder } from '../../../src/archive/object-format.ts';
 import { StoredPartition } from '../../../src/archive/read-and-write-archived-partitions.ts';
-import { sweep } from '../../../src/archive/delete-orphaned-objects.ts';
+import { planSweep } from '../../../src/archive/delete-orphaned-objects.ts';
 import { uuid } from '../../../src/model/branded-id-and-offset-types.ts';
 import { SimRandom } from '../../../src/sim/sim-random.ts';
 import { MemoryBucket } from '../../support/memory-bucket.ts';
@@ -16,7 +16,16 @@ test('archive cleanup keeps the objects of a manifest update that is in progress
   const bucket = new MemoryBucket();
   const topicId = uuid('AAAAAAAAAAAAAAAAAAAABA');
   const stored = new StoredPartition(bucket.store(), 'cluster', { topicId, partition: 0 });
-  const modules = { stored, random: new SimRandom(1, 'names'), pageObjects: 2 };
+  const modules = {
+    stored,
+    random: new SimRandom(1, 'names'),
+    pageObjects: 2,
+    now: () => Promise.resolve(0),
+  };
+  const sweep = async (head: Head): Promise<void> => {
+    const { garbage } = await planSweep(stored, head, () => Promise.resolve(true));
+    for (const name of garbage) await stored.deleteObject(name);
+  };
   const base = (await stored.writeHead({ ...EMPTY_HEAD, version: 1 }, undefined))!;
   const [winner, loser] = [new HeadUpdate(base, modules), new HeadUpdate(base, modules)];
   for (const update of [winner, loser]) {
@@ -25,10 +34,10 @@ test('archive cleanup keeps the objects of a manifest update that is in progress
     await update.upload(builder);
     update.next.end = 1;
   }
-  await sweep(stored, base.head, 10);
+  await sweep(base.head);
   const { head } = (await winner.commit())!;
   expect(await loser.commit()).toBeUndefined();
-  await sweep(stored, head, 10);
+  await sweep(head);
   const names = bucket.keys().map((key) => key.split('/').at(-1));
   expect(names).toEqual([head.entries[0]!.name, 'head']);
 });

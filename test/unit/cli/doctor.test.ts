@@ -181,3 +181,22 @@ test('doctor recommends running several brokers if the "threads" setting is grea
     { isOk: false, broker: 1, next: expect.stringContaining('broker start --brokers 4') },
   ]);
 });
+
+test.each([
+  ['', 'TOPIC --set retention.ms'],
+  ['flotilla_archive_healthy 1', 'TOPIC --set local.retention.ms'],
+  ['flotilla_archive_healthy 0', 'archive status'],
+])('the advice for a full disk with the metric "%s" is "%s"', (archive, advice) => {
+  const metrics = `flotilla_disk_available_bytes 1\nflotilla_disk_size_bytes 100\n${archive}\n`;
+  const self = {
+    nodeId: nodeId(1),
+    version: '',
+    runtime: '',
+    timeMs: 0,
+    notReady: [],
+    settings: [],
+    addresses: [],
+    metrics,
+  };
+  expect(JSON.stringify(brokerChecks({ self, askedMs: 0, answeredMs: 0 }))).toContain(advice);
+});
