@@ -330,8 +330,16 @@
 
 # A file with the keys for S3, in the format of ~/.aws/credentials. The broker uses its default
 # profile, and notices changes within 10 seconds. If it is not set, the broker uses
-# AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN.
+# AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, and without those its IAM role,
+# which needs the package @aws-sdk/credential-provider-node.
 # remote.storage.credentials.location:
+
+# The x-amz-server-side-encryption header of uploads, for a bucket policy that requires it. If it
+# is not set, the bucket's default applies.
+# remote.storage.encryption:
+
+# The key for remote.storage.encryption=aws:kms.
+# remote.storage.kms.key.id:
 
 # How long new records and metadata wait before they are uploaded, which is about what a restore
 # loses. A partition uploads sooner when 16 MiB are waiting. Each upload costs two PUT requests.

@@ -308,6 +308,8 @@ async function loadArchive(
     endpoint: config.remoteStorageEndpoint,
     region: config.remoteStorageRegion,
     credentialsFile: config.remoteStorageCredentialsLocation,
+    encryption: config.remoteStorageEncryption,
+    kmsKeyId: config.remoteStorageKmsKeyId,
   };
   const probed = openObjectStore(location, process.env);
   await checkNewArchiveLocation(probed, config, meta, nodeModules).finally(() => probed.close());

@@ -13,7 +13,13 @@ COPY config/tooling config/tooling
 # No package needs its install script, because native code comes prebuilt.
 RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY src src
-RUN npm run build && npm prune --omit=dev --ignore-scripts --no-audit --no-fund
+RUN npm run build
+# The image keeps the optional peer for IAM roles, at its locked version.
+RUN aws=@aws-sdk/credential-provider-node \
+  && npm pkg set "dependencies.$aws=*" \
+  && npm pkg delete "devDependencies.$aws" "peerDependencies.$aws" "peerDependenciesMeta.$aws" \
+  && npm prune --omit=dev --ignore-scripts --no-audit --no-fund \
+  && test -d "node_modules/$aws"
 
 FROM node:24-bookworm-slim
 WORKDIR /app

@@ -6,10 +6,10 @@ import { build } from 'esbuild';
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { licensesOf } from './licenses.mjs';
-import { CODECS, INSTALLED } from './manifest.mjs';
+import { AWS_CREDENTIALS, CODECS, INSTALLED } from './manifest.mjs';
 
 /** `ws` consists of many files, so it is bundled here even though it is installed for the library. */
-const EXTERNAL = [...INSTALLED, ...CODECS].filter((name) => name !== 'ws');
+const EXTERNAL = [...INSTALLED, ...CODECS, AWS_CREDENTIALS].filter((name) => name !== 'ws');
 
 /**
  * The CLI's entry point, and the scripts that it runs as child processes

@@ -7,7 +7,7 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { licensesOf } from './licenses.mjs';
-import { CODECS, INSTALLED, isIn } from './manifest.mjs';
+import { AWS_CREDENTIALS, CODECS, INSTALLED, isIn } from './manifest.mjs';
 
 /** The name of each entry point, and its module without the file extension. */
 export const NODE_ENTRIES = {
@@ -19,7 +19,7 @@ export const NODE_ENTRIES = {
   testing: 'testing/index',
 };
 /** `jose` is only published as an ES module, so CommonJS needs a bundled copy. */
-const EXTERNAL = INSTALLED.filter((name) => name !== 'jose');
+const EXTERNAL = [...INSTALLED, AWS_CREDENTIALS].filter((name) => name !== 'jose');
 /** The chunk with the client's own code. It stays readable, because applications step through it. */
 const CLIENT_CHUNK = 'shared-client';
 const SHARED_PACKAGES = ['prom-client', 're2js', 'yaml', 'zod'];

@@ -3,7 +3,7 @@ import { copySync, outputFileSync, outputJsonSync } from 'fs-extra/esm';
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { declarationsFrom } from './copy-types.mjs';
-import { manifest } from './manifest.mjs';
+import { AWS_CREDENTIALS, manifest } from './manifest.mjs';
 
 const README = `# flotilla-client
 
@@ -53,9 +53,13 @@ function manifestOfClient() {
     exports: rename(exports),
     dependencies: { ws: dependencies.ws },
     optionalDependencies: { '@node-rs/crc32': dependencies['@node-rs/crc32'] },
-    peerDependencies: manifest.peerDependencies,
-    peerDependenciesMeta: manifest.peerDependenciesMeta,
+    peerDependencies: withoutAws(manifest.peerDependencies),
+    peerDependenciesMeta: withoutAws(manifest.peerDependenciesMeta),
   };
+}
+
+function withoutAws(peers) {
+  return Object.fromEntries(Object.entries(peers).filter(([name]) => name !== AWS_CREDENTIALS));
 }
 
 /** `flotilla/client/light` becomes `flotilla-client/light`. The test cluster is left out. */

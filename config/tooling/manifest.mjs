@@ -15,6 +15,9 @@ export const INSTALLED = Object.keys({
 /** Native compression libraries, which the application installs if it wants them. */
 export const CODECS = ['snappy', 'lz4-napi', '@toondepauw/node-zstd'];
 
+/** The optional peer for IAM roles, which only brokers and commands load. */
+export const AWS_CREDENTIALS = '@aws-sdk/credential-provider-node';
+
 /** True if `specifier` names one of `packages`, or a file in one. */
 export function isIn(packages, specifier) {
   return packages.some((name) => specifier === name || specifier.startsWith(`${name}/`));

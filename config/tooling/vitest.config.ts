@@ -7,6 +7,9 @@ import { generateProtocol } from './protocol/generate.mjs';
 
 generateProtocol();
 
+// Without S3 keys, AWS's credential provider would query the instance metadata address.
+process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
+
 // If the command line names a file, a test title or a project, search all suites for it. Otherwise,
 // run only the quick suite.
 const { filter, options } = parseCLI(['vitest', ...process.argv.slice(2)]);

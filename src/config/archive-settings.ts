@@ -39,7 +39,20 @@ export const ARCHIVE_SETTINGS = {
   'remote.storage.credentials.location': {
     schema: z.string().min(1),
     default: undefined,
-    doc: 'A file with the keys for S3, in the format of `~/.aws/credentials`. The broker uses its default profile, and notices changes within 10 seconds. If it is not set, the broker uses `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and `AWS_SESSION_TOKEN`.',
+    doc: 'A file with the keys for S3, in the format of `~/.aws/credentials`. The broker uses its default profile, and notices changes within 10 seconds. If it is not set, the broker uses `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and `AWS_SESSION_TOKEN`, and without those its IAM role, which needs the package `@aws-sdk/credential-provider-node`.',
+  },
+  'remote.storage.encryption': {
+    schema: z.enum(['AES256', 'aws:kms', 'aws:kms:dsse']),
+    default: undefined,
+    doc: "The `x-amz-server-side-encryption` header of uploads, for a bucket policy that requires it. If it is not set, the bucket's default applies.",
+  },
+  'remote.storage.kms.key.id': {
+    schema: z
+      .string()
+      .regex(/^[\w:/-]{1,2048}$/)
+      .describe('the ID, ARN or alias of a KMS key'),
+    default: undefined,
+    doc: 'The key for `remote.storage.encryption=aws:kms`.',
   },
   'remote.upload.interval.ms': {
     schema: z.int().min(100).max(3_600_000),

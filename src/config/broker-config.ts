@@ -116,6 +116,7 @@ function rejectUnknownNames(layers: readonly ConfigLayer[]): void {
 function checkRelatedSettings(config: BrokerConfig): void {
   refuseUnknownPeers(config);
   checkListeners(config);
+  checkKmsKey(config);
   requireOrder(config, 'raft.tick.ms', 'raft.heartbeat.ms');
   checkHeartbeatInterval(config);
   requireOrder(config, 'raft.election.timeout.min.ms', 'raft.election.timeout.max.ms');
@@ -154,6 +155,13 @@ export function batchFrameSetting(config: BrokerConfig): SettingName {
  * lost heartbeat could then trigger an election. Both values are first rounded to ticks, as the
  * Raft core counts them.
  */
+function checkKmsKey({ remoteStorageKmsKeyId, remoteStorageEncryption, origins }: BrokerConfig) {
+  if (remoteStorageKmsKeyId === undefined || remoteStorageEncryption?.startsWith('aws:kms')) return;
+  throw new ConfigError(
+    `remote.storage.kms.key.id (${origins['remote.storage.kms.key.id']}) requires remote.storage.encryption=aws:kms.`,
+  );
+}
+
 function checkHeartbeatInterval(config: BrokerConfig): void {
   const { raftTickMs, raftHeartbeatMs, raftElectionTimeoutMinMs, origins } = config;
   const ticksOf = (ms: number): number => Math.max(1, Math.round(ms / raftTickMs));

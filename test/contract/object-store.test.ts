@@ -12,7 +12,7 @@ import { probeStore } from '../../src/archive/object-store-compatibility-check.t
 import { resolveBrokerConfig } from '../../src/config/broker-config.ts';
 import { DirectoryStore } from '../../src/nodejs/object-stores/directory-store.ts';
 import { credentialsFrom } from '../../src/nodejs/object-stores/s3-credentials.ts';
-import { S3Store } from '../../src/nodejs/object-stores/s3-store.ts';
+import { S3Store, type S3Options } from '../../src/nodejs/object-stores/s3-store.ts';
 import { MemoryBucket } from '../support/memory-bucket.ts';
 import { OBJECT_STORE_CASES } from './object-store.cases.ts';
 
@@ -30,7 +30,11 @@ describe.each([
 });
 
 describe('the S3 client', () => {
-  async function storeAt(listener: RequestListener, timeoutMs = 30_000): Promise<S3Store> {
+  async function storeAt(
+    listener: RequestListener,
+    timeoutMs = 30_000,
+    more: Partial<S3Options> = {},
+  ): Promise<S3Store> {
     const server = createServer(listener);
     await new Promise<void>((listening) => server.listen(0, '127.0.0.1', listening));
     const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -42,6 +46,7 @@ describe('the S3 client', () => {
       region: 'r',
       credentials,
       timeoutMs,
+      ...more,
     });
     onTestFinished(() => {
       store.close();
@@ -90,6 +95,41 @@ describe('the S3 client', () => {
     });
     await probeStore(store, 'cluster', 1);
     expect(puts).toBe(5);
+  });
+
+  test('meets a bucket policy that requires encryption headers, and otherwise names the setting', async () => {
+    const policy: RequestListener = ({ headers }, response) => {
+      const name = 'x-amz-server-side-encryption';
+      const isAllowed =
+        headers[name] === 'aws:kms' &&
+        headers[`${name}-aws-kms-key-id`] === 'alias/k' &&
+        headers.authorization!.includes(name);
+      if (isAllowed) response.writeHead(200, { etag: 'e' }).end();
+      else response.writeHead(403).end('<Error><Code>AccessDenied</Code></Error>');
+    };
+    await expect((await storeAt(policy)).put('a', [])).rejects.toThrow(/remote.storage.encryption/);
+    const store = await storeAt(policy, undefined, { encryption: 'aws:kms', kmsKeyId: 'alias/k' });
+    expect(await store.put('a', [])).toBe('e');
+    const settings = { 'remote.storage.kms.key.id': 'alias/k' };
+    expect(() => resolveBrokerConfig([{ origin: 'test', settings }])).toThrow(
+      /requires remote.storage.encryption/,
+    );
+  });
+
+  test("signs with the server's time after RequestTimeTooSkewed, and retries only once", async () => {
+    let [requests, acceptedYear] = [0, '2001'];
+    const store = await storeAt(({ headers }, response) => {
+      requests += 1;
+      response.setHeader('date', 'Fri, 01 Jun 2001 00:00:00 GMT');
+      if (String(headers['x-amz-date']).startsWith(acceptedYear)) response.end('x');
+      else response.writeHead(403).end('<Error><Code>RequestTimeTooSkewed</Code></Error>');
+    });
+    await store.get('a');
+    await store.get('a');
+    expect(requests).toBe(3);
+    acceptedYear = '1999';
+    await expect(store.get('a')).rejects.toThrow(/correct the clock/);
+    expect(requests).toBe(5);
   });
 
   test('gives up on a server that always responds with 429', async () => {

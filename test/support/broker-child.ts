@@ -43,7 +43,10 @@ export class BrokerChild {
     const broker = [command, ...given, '--config', configPath];
     const [program, ...args] = [...wrapper, process.execPath, ...broker];
     const stdio = ['pipe', log, log] as ('pipe' | number)[];
-    this.child = spawn(program!, args, { stdio, env: { ...process.env, ...env } });
+    this.child = spawn(program!, args, {
+      stdio,
+      env: { ...process.env, AWS_EC2_METADATA_DISABLED: 'true', ...env },
+    });
     closeSync(log);
     alive.add(this.child);
     // The pipe breaks when the child dies, which is not an error here.

@@ -28,7 +28,12 @@ export async function flotilla(
   const startedAt = performance.now();
   const child = spawn(process.execPath, [command, ...args], {
     stdio: ['pipe', 'pipe', 'pipe'],
-    env: { ...process.env, FLOTILLA_BROKERS: '', ...options.env },
+    env: {
+      ...process.env,
+      FLOTILLA_BROKERS: '',
+      AWS_EC2_METADATA_DISABLED: 'true',
+      ...options.env,
+    },
     timeout: options.msMax ?? WAIT_MS_MAX,
     killSignal: 'SIGKILL',
     ...(options.cwd === undefined ? {} : { cwd: options.cwd }),

@@ -41,6 +41,7 @@ export function registerBroker(program: Command): void {
   registerFormat(broker);
   registerFromBackup(broker);
   registerRelocate(broker);
+  registerCheckConfig(broker);
   registerStart(broker);
   registerStop(broker);
   registerJoin(broker);
@@ -113,6 +114,17 @@ function registerRelocate(broker: Command): void {
       await writeOutput(
         `Broker ${nodeId} will look for the others at these addresses. Run this for all other brokers too, then start them.\n`,
       );
+    });
+}
+
+function registerCheckConfig(broker: Command): void {
+  broker
+    .command('check-config')
+    .description('validate the settings of a broker without starting it')
+    .option('--config <file>', 'configuration file; FLOTILLA_CONFIG_ variables override it')
+    .action(async (options: Pick<StartOptions, 'config'>) => {
+      await readBrokerConfig(options);
+      await writeOutput('The settings are valid.\n');
     });
 }
 

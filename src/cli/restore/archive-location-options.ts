@@ -29,7 +29,7 @@ export function addSourceOptions(command: Command): Command {
     .option('--region <region>', 'the region of the bucket (env AWS_REGION)', parseRegion)
     .option(
       '--credentials-file <path>',
-      'a file like ~/.aws/credentials (default: env AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY)',
+      'a file like ~/.aws/credentials (default: env AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the IAM role)',
     )
     .option('--cluster-id <id>', 'which archive to use, if the URL holds several');
 }

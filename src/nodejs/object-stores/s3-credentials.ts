@@ -16,6 +16,12 @@ export interface S3Credentials {
 /** The file is read again this often, so that another process can rotate temporary keys. */
 const RELOAD_MS = 10_000;
 
+/** True if a file or a variable names static keys. They take precedence over an IAM role. */
+export function hasStaticKeys(file: string | undefined, environment: Environment): boolean {
+  const names = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'];
+  return file !== undefined || names.some((name) => environment[name]?.trim());
+}
+
 export function credentialsFrom(
   file: string | undefined,
   environment: Environment,

@@ -1,7 +1,7 @@
 /**
  * An object store on S3 or a compatible server. It uses Node's HTTP client, which sends large
  * bodies without copying them, and aws4fetch only for signatures. Callers do the retries,
- * except after status 429.
+ * except after status 429 or a clock correction.
  */
 import { AwsV4Signer } from 'aws4fetch';
 import { createHash } from 'node:crypto';
@@ -29,6 +29,9 @@ export interface S3Options {
   readonly endpoint: string | undefined;
   readonly region: string;
   readonly credentials: () => Promise<S3Credentials>;
+  /** The server-side encryption that each PUT asks for, such as `aws:kms`. */
+  readonly encryption?: string | undefined;
+  readonly kmsKeyId?: string | undefined;
   /** A request fails if it sends and receives nothing for this long. */
   readonly timeoutMs?: number;
 }
@@ -37,6 +40,7 @@ interface Response {
   readonly status: number;
   readonly etag: string | undefined;
   readonly retryAfter: string | undefined;
+  readonly date: string | undefined;
   readonly body: Buffer;
 }
 
@@ -67,6 +71,8 @@ const HINTS: Readonly<Record<string, string>> = {
   AuthorizationHeaderMalformed: 'set the region of the bucket',
 };
 
+const ENCRYPTION_HINT = ', and set remote.storage.encryption if the bucket policy requires it';
+
 export class S3Store implements ObjectStore {
   readonly url: string;
   private readonly options: S3Options;
@@ -75,6 +81,8 @@ export class S3Store implements ObjectStore {
   private readonly agent: http.Agent;
   private readonly signingKeys = new Map<string, ArrayBuffer>();
   private readonly closing = new AbortController();
+  /** How far the server's clock is ahead. It is measured when the server rejects a request's time. */
+  private clockSkewMs = 0;
 
   constructor(options: S3Options) {
     this.options = options;
@@ -108,6 +116,9 @@ export class S3Store implements ObjectStore {
       'content-md5': await md5Of(chunks),
       'content-length': String(chunks.reduce((sum, { length }) => sum + length, 0)),
     };
+    const { encryption, kmsKeyId } = this.options;
+    if (encryption !== undefined) headers['x-amz-server-side-encryption'] = encryption;
+    if (kmsKeyId !== undefined) headers['x-amz-server-side-encryption-aws-kms-key-id'] = kmsKeyId;
     if (condition === 'if-absent') headers['if-none-match'] = '*';
     else if (condition !== undefined) headers['if-match'] = condition.ifMatch;
     const response = await this.send('PUT', this.pathOf(key), headers, chunks);
@@ -151,7 +162,9 @@ export class S3Store implements ObjectStore {
     chunks: readonly Uint8Array[] = [],
   ): Promise<Response> {
     for (let retries = 0; ; retries += 1) {
-      const response = await this.sendOnce(method, path, unsigned, chunks);
+      let response = await this.sendOnce(method, path, unsigned, chunks);
+      if (this.correctClock(response))
+        response = await this.sendOnce(method, path, unsigned, chunks);
       if (response.status !== 429 || retries === THROTTLED.retriesMax) return response;
       const { retryAfter = '' } = response;
       const delayMs = /^\d+$/.test(retryAfter) ? 1000 * Number(retryAfter) : THROTTLED.delayMs;
@@ -161,6 +174,15 @@ export class S3Store implements ObjectStore {
         () => undefined,
       );
     }
+  }
+
+  /** Returns true if the server rejected the time of the request, and has sent its own. */
+  private correctClock({ status, body, date = '' }: Response): boolean {
+    const code = status < 400 ? undefined : errorCodeOf(body.toString('utf8', 0, 4096));
+    const serverMs = code === 'RequestTimeTooSkewed' ? Date.parse(date) : Number.NaN;
+    if (Number.isNaN(serverMs)) return false;
+    this.clockSkewMs = serverMs - Date.now();
+    return true;
   }
 
   private async sendOnce(
@@ -178,6 +200,7 @@ export class S3Store implements ObjectStore {
       headers: unsigned,
       service: 's3',
       region,
+      datetime: new Date(Date.now() + this.clockSkewMs).toISOString().replaceAll(/[:-]|\.\d+/g, ''),
       cache: this.signingKeys,
     }).sign();
     if (this.closing.signal.aborted) throw new ObjectStoreError('the store is closed');
@@ -275,8 +298,8 @@ async function readResponse(
     chunks.push(chunk);
   }
   const body = Buffer.concat(chunks, length);
-  const { etag, 'retry-after': retryAfter } = response.headers;
-  return { status: response.statusCode ?? 0, etag, retryAfter, body };
+  const { etag, date, 'retry-after': retryAfter } = response.headers;
+  return { status: response.statusCode ?? 0, etag, retryAfter, date, body };
 }
 
 function pageOf(response: Response): ListPage {
@@ -300,7 +323,8 @@ function rejection(method: string, { status, body }: Response): ObjectStoreError
   const code = errorCodeOf(body.toString('utf8', 0, 4096));
   const detail = code === undefined ? '' : ` (${code})`;
   const hint = code !== undefined && Object.hasOwn(HINTS, code) ? `; ${HINTS[code]}` : '';
-  const message = `a ${method} request failed with status ${status}${detail}${hint}`;
+  const isDeniedWrite = method === 'PUT' && code === 'AccessDenied';
+  const message = `a ${method} request failed with status ${status}${detail}${hint}${isDeniedWrite ? ENCRYPTION_HINT : ''}`;
   const isPermanent = MISCONFIGURED_STATUSES.has(status) && code !== 'RequestTimeout';
   return isPermanent ? new StoreMisconfigured(message) : new ObjectStoreError(message);
 }
