@@ -13,6 +13,23 @@ import type { Topic } from './broker-and-topic-types.ts';
 export const STREAMS_CONFIG = 'flotilla.streams';
 export const STREAMS_LOG = 'log';
 
+/** A partition of the streams topic has offsets from here on only after a restore. */
+export const RESTORED_OFFSET_MIN = 1e13;
+const OFFSETS_PER_MS = 100;
+/** The gap if the clock is behind that of an earlier restore. */
+const FALLBACK_GAP = 1e9;
+
+/**
+ * The offset at which a restored partition of the streams topic continues. Clients may hold
+ * positions from the lost end of the log, so those offsets must never be used again. The result
+ * follows the clock, so that two restores of the same archive do not share offsets either. It fits
+ * into the 15 digits of a position until the year 2286.
+ */
+export function offsetAfterRestore(archivedEnd: number, nowMs: number): number {
+  const byClock = Math.max(Math.floor(nowMs) * OFFSETS_PER_MS, RESTORED_OFFSET_MIN);
+  return byClock > archivedEnd ? byClock : archivedEnd + FALLBACK_GAP;
+}
+
 /** True for the streams topic and its checkpoint topic. */
 export function isManagedByStreams(topic: Topic | undefined): boolean {
   return topic?.configs.has(STREAMS_CONFIG) === true;

@@ -41,7 +41,8 @@ export function checkChange(change: StreamChange): StreamChange {
 
 /**
  * Converts the stream offset that a client sent (`position`) to the log offset at which the read
- * begins. `-1` means the start of the stream, and `now` means its end.
+ * begins. `-1` means the start of the stream, and `now` means its end. The result may lie beyond
+ * the end.
  */
 export function resolvePosition(row: StreamRow, position = '-1'): number {
   if (position === '-1') return row.createOffset;
@@ -52,7 +53,6 @@ export function resolvePosition(row: StreamRow, position = '-1'): number {
     const message = 'The offset belongs to an earlier stream with this name.';
     throw new StreamError({ reason: 'gone' }, message);
   }
-  if (offset > row.endOffset) throw invalid('The offset is beyond the end of the stream.');
   return offset;
 }
 

@@ -210,7 +210,7 @@ export type StreamFailure =
   /** A malformed name, position, content type, expiry, producer or JSON body, or an empty append. */
   | { readonly reason: 'invalid' }
   | { readonly reason: 'not-found' }
-  /** The position belongs to an earlier stream of this name, or retention has deleted its data. */
+  /** The position belongs to an earlier stream of this name, or retention or a restore lost its data. */
   | { readonly reason: 'gone' }
   /**
    * The stream cannot be created, because one with the same name already exists and has a different

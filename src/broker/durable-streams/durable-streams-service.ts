@@ -11,7 +11,6 @@ import {
   checkName,
   invalid,
   notFound,
-  resolvePosition,
   storedData,
 } from './client-input-validation.ts';
 import { NO_DATA } from './stream-record-format.ts';
@@ -86,7 +85,7 @@ export class Streams implements api.StreamService {
   read({ name, from, bytesMax }: api.ReadStreamRequest): Promise<api.StreamPage> {
     return this.inPartition(name, false, async (reads) => {
       const row = await reads.find(name, true);
-      return reads.readPage(name, row, resolvePosition(row, from), pageBytes(bytesMax));
+      return reads.readPage(name, row, await reads.resolve(row, from), pageBytes(bytesMax));
     });
   }
 
@@ -96,7 +95,7 @@ export class Streams implements api.StreamService {
       const options = {
         name,
         row,
-        from: resolvePosition(row, from),
+        from: await reads.resolve(row, from),
         bytesMax: pageBytes(bytesMax),
       };
       return new LiveReader(reads, options);

@@ -2,10 +2,12 @@
  * Serves reads of the streams in one partition, using the log and this broker's in-memory table of
  * stream states.
  */
+import { RESTORED_OFFSET_MIN } from '../../metadata/durable-stream-topics.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';
+import { baseOffsetAt, recordsCountAt } from '../../record/batch-header.ts';
 import { SpanReader, type FoundData } from './find-stream-records-in-log.ts';
-import { joinData, notFound } from './client-input-validation.ts';
+import { invalid, joinData, notFound, resolvePosition } from './client-input-validation.ts';
 import type { StreamPartition } from './apply-records-to-state-table.ts';
 import { NO_DATA } from './stream-record-format.ts';
 import { positionAt, type StreamRow } from './stream-state-transitions.ts';
@@ -76,6 +78,27 @@ export class PartitionReads {
     if (isDeleted) throw notFound();
   }
 
+  /** Converts a client's position to the log offset at which its read begins. */
+  async resolve(row: StreamRow, position: string | undefined): Promise<number> {
+    const offset = resolvePosition(row, position);
+    if (offset === row.createOffset || offset === row.endOffset) return offset;
+    if (await this.isLost(offset - 1)) {
+      const message = 'The data before this offset was lost when the cluster was restored.';
+      throw new StreamError({ reason: 'gone' }, message);
+    }
+    if (offset > row.endOffset) throw invalid('The offset is beyond the end of the stream.');
+    return offset;
+  }
+
+  /** True if the offset lies in a gap. Only a restore leaves gaps in the streams topic. */
+  private async isLost(offset: number): Promise<boolean> {
+    const { nextOffset } = this.partition.table;
+    if (nextOffset < RESTORED_OFFSET_MIN || offset >= nextOffset) return false;
+    const [batch] = (await this.partition.fetch(offset, 1).catch(rethrowAsGone)).batches;
+    if (batch === undefined) throw new BrokerError('NOT_LEADER_OR_FOLLOWER');
+    return recordsCountAt(batch) === 0 || baseOffsetAt(batch) > offset;
+  }
+
   async readPage(
     name: string,
     row: StreamRow,
@@ -90,13 +113,14 @@ export class PartitionReads {
       this.spans = new SpanReader(async (at, bytes) => (await partition.fetch(at, bytes)).batches);
       this.spansResets = partition.table.resets;
     }
-    try {
-      return pageOf(row, from, await this.spans.read(encoder.encode(name), row, from, bytesMax));
-    } catch (error) {
-      if (!(error instanceof BrokerError) || error.errorName !== 'OFFSET_OUT_OF_RANGE') throw error;
-      throw new StreamError({ reason: 'gone' }, 'Retention has deleted the data at this offset.');
-    }
+    const found = this.spans.read(encoder.encode(name), row, from, bytesMax);
+    return pageOf(row, from, await found.catch(rethrowAsGone));
   }
+}
+
+function rethrowAsGone(error: unknown): never {
+  if (!(error instanceof BrokerError) || error.errorName !== 'OFFSET_OUT_OF_RANGE') throw error;
+  throw new StreamError({ reason: 'gone' }, 'Retention has deleted the data at this offset.');
 }
 
 export function pageOf(row: StreamRow, from: number, found: FoundData): StreamPage {
