@@ -8,6 +8,7 @@ import { MetadataImage } from '../metadata/image.ts';
 import { listAll, type ObjectStore } from '../platform/object-store.ts';
 import { decodeDocument, encodeDocument } from './metadata-file-format.ts';
 import { catalogPrefix, timeOfCatalog } from './object-key-layout.ts';
+import { ENDS, TRANSACTION_CUT } from './transaction-cut.ts';
 
 const count = z.int().min(0);
 
@@ -29,12 +30,19 @@ const CONTENT = z.object({
    * archive contains all records up to these high watermarks, the group offsets cannot point past
    * the restored records. A restore prefers such a snapshot.
    */
-  ends: z.array(z.object({ topicId: z.string(), offsets: z.array(count.nullable()) })),
+  ends: ENDS,
+  /**
+   * The cut at which the group offsets were read. Null if none could be recorded, and absent if an
+   * older version wrote the catalog.
+   */
+  transactions: TRANSACTION_CUT.nullable().optional(),
   /**
    * The brokers' defaults for the topic configs of retention and compaction. Absent if an older
    * version wrote the catalog, or if too few brokers responded.
    */
   defaults: z.record(z.string(), z.string()).optional(),
+  /** How long the archive keeps what it drops. Absent if an older version wrote the catalog. */
+  deleteDelayMs: count.optional(),
 });
 
 const STORED = CONTENT.extend({ metadata: z.string() });

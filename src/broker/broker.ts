@@ -131,12 +131,12 @@ const OWN_CHANGE_MS_MAX = 1000;
 export class Broker implements LocalBroker {
   readonly own: LocalReplicas;
   readonly streamService: StreamService;
+  readonly answering: OperationContext;
   private readonly options: BrokerOptions;
   private readonly modules: BrokerModules;
   private readonly proxies: LeaderProxies;
   private readonly places: PartitionPlacements;
   private readonly parts: PartialBatches;
-  private readonly answering: OperationContext;
 
   constructor(options: BrokerOptions, modules: BrokerModules) {
     this.options = options;

@@ -358,6 +358,7 @@ export class BrokerNode {
       image: () => this.metadata.image,
       metadataCaughtUp: () => broker.own.metadataCaughtUp(),
       skippedSince: this.skippedTime.since,
+      queryEach: broker.answering.queryEach,
     });
     host.remoteLogOf = (replica) => {
       const { topicId } = replica.options.id;

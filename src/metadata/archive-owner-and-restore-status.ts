@@ -67,6 +67,8 @@ export interface RestoreMark {
   readonly topicId: Uuid;
   /** Identifies the archived topic from which the records are restored. */
   readonly source: string;
+  /** The time of the catalog whose transaction cut the restore uses. */
+  readonly cutMs?: number | undefined;
 }
 
 export function jsonEntry(id: EntryId, value: Ownership | DeletedTopic | RestoreMark): Entry {

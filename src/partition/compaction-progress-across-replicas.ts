@@ -40,6 +40,8 @@ export class CompactionProgress {
    * archive.
    */
   isPaused = false;
+  /** Compaction leaves the records from this offset on alone (broker/archive/compaction-hold.ts). */
+  heldFrom = Infinity;
 
   /** Called when the log has been reset. */
   startOver(): void {

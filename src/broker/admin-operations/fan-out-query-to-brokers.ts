@@ -8,6 +8,7 @@ import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';
 import { RemoteBroker } from '../forwarded-request-codec.ts';
 import { UNREADABLE, type BrokerResult } from './per-broker-query-result.ts';
 import * as operations from '../admin-operation-registry.ts';
+import { cutQuery } from '../archive/cut-query.ts';
 import { appendOnce } from '../scheduled-records/append-due-records-once.ts';
 import { schedulerCall } from '../scheduled-records/forward-to-scheduler.ts';
 import { streamWrite } from '../durable-streams/write-forwarding.ts';
@@ -23,6 +24,7 @@ const QUERIES: readonly BrokerQuery[] = [
   streamWrite,
   appendOnce,
   schedulerCall,
+  cutQuery,
   ...Object.values<Operation>(operations).flatMap(({ question }) => question ?? []),
 ];
 const RESPONSE_MS_MAX = 1000;

@@ -26,6 +26,7 @@ import type { SchedulerHost } from '../scheduled-records/scheduled-record-reques
 import type { RecentTraffic } from '../diagnostics/traffic/per-second-traffic-counters.ts';
 import type { BrokerResult } from './per-broker-query-result.ts';
 import type { PartialForm, PeerResponse, PeerRequest } from './request-response-protobuf-codecs.ts';
+import type { TransactionRouter } from '../transactions/transaction-router.ts';
 import type { ArchiveHost } from '../archive/archiver-interface.ts';
 import type { ImportRequest } from '../archive/append-restored-batches.ts';
 import type { TopicSettings } from '../metadata/effective-topic-settings.ts';
@@ -46,6 +47,7 @@ export interface OperationContext {
   readonly traffic: Pick<RecentTraffic, 'latest'>;
   readonly program: ProgramView | undefined;
   readonly scheduling: SchedulerHost;
+  readonly transactions: Pick<TransactionRouter, 'runtime'>;
   readonly settings: Pick<TopicSettings, 'archive'>;
   /** Undefined unless `remote.storage.url` is set. */
   readonly archive: () => ArchiveHost | undefined;

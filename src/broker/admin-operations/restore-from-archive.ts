@@ -38,11 +38,15 @@ interface BeginRestoreRequest {
   readonly replicationFactor: number;
   readonly configs: Readonly<Record<string, string>>;
   readonly validateOnly: boolean;
+  /** The time of the catalog whose transaction cut the restore uses. */
+  readonly cutMs?: number;
 }
 
 interface RestoreState {
   readonly topicId: Uuid;
   readonly isComplete: boolean;
+  /** That of the first attempt. A resumed restore must leave out the same transactions. */
+  readonly cutMs?: number;
 }
 
 const SOURCE_LENGTH_MAX = 255;
@@ -63,17 +67,19 @@ export const beginRestore = operation({
         replicationFactor: wire.replicationFactor ?? 0,
         configs: wire.configs ?? {},
         validateOnly: wire.validateOnly ?? false,
+        ...cutOf(wire),
       };
     },
     (request) => request,
   ),
   answer: responseIn(
     'restoreState',
-    ({ topicId, isComplete }): RestoreState => ({
+    ({ topicId, isComplete, cutMs }): RestoreState => ({
       topicId: idFromWire(topicId),
       isComplete: isComplete ?? false,
+      ...cutOf({ cutMs }),
     }),
-    ({ topicId, isComplete }) => ({ topicId: idToWire(topicId), isComplete }),
+    (state) => ({ ...state, topicId: idToWire(state.topicId) }),
   ),
   changesIn: ({ name, validateOnly }, { isComplete }) =>
     validateOnly || isComplete ? [] : [audited('begin-restore', name)],
@@ -85,7 +91,7 @@ async function begin(
   request: BeginRestoreRequest,
 ): Promise<RestoreState> {
   const { image, caughtUp, changeMetadata } = broker;
-  const { source, ...requested } = request;
+  const { source, cutMs, ...requested } = request;
   const { name, configs } = requested;
   // If the archived topic stored durable streams, create the restored topic with an internal
   // request. Only an internal request may set `STREAMS_CONFIG`, the config that identifies such a
@@ -109,7 +115,7 @@ async function begin(
       if (!isComplete && partitionCount > existing.partitions.length) {
         await changeMetadata({ kind: 'add-partitions', name, partitionCount, validateOnly });
       }
-      return { topicId: mark.topicId, isComplete };
+      return { topicId: mark.topicId, isComplete, ...cutOf(mark) };
     }
     throw new BrokerError(
       'TOPIC_ALREADY_EXISTS',
@@ -118,7 +124,7 @@ async function begin(
   }
   // Mark the topic as being restored before creating it, so that it never exists without the mark.
   const topicId = started?.source === source ? started.topicId : newTopicId(broker);
-  const change = { set: [markEntry(RESTORING, name, { topicId, source })], removed: [] };
+  const change = { set: [markEntry(RESTORING, name, { topicId, source, cutMs })], removed: [] };
   const before = entriesBefore((kind) => image().entries(kind), change);
   await changeMetadata({ ...topic, kind: 'create-topic', topicId, validateOnly: true });
   if (request.validateOnly) return { topicId, isComplete: false };
@@ -161,6 +167,10 @@ export const finishRestore = operation({
       return { set: [markEntry(RESTORED, name, mark)], removed: [{ kind: RESTORING, key: name }] };
     }),
 });
+
+function cutOf({ cutMs }: { readonly cutMs?: number | null | undefined }): { cutMs?: number } {
+  return cutMs ? { cutMs } : {};
+}
 
 function newTopicId({ randomBytes }: OperationContext): Uuid {
   return uuid(uuidToText(randomBytes(16)));

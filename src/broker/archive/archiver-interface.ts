@@ -14,6 +14,7 @@ import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Meter } from '../../platform/metrics.ts';
 import type { Random } from '../../platform/random.ts';
+import type { OperationContext } from '../admin-operations/operation-context.ts';
 import type { MetadataAdmin } from '../metadata/controller-client.ts';
 import type { TopicSettings } from '../metadata/effective-topic-settings.ts';
 import type { ArchiveStatus } from '../../api/archive-status.ts';
@@ -44,6 +45,7 @@ export interface ArchiveHostModules {
   readonly host: Host;
   readonly broker: BrokerApi & ShareApi;
   readonly admin: Pick<MetadataAdmin, 'changeEntries' | 'changeEntriesFrom'>;
+  readonly queryEach: OperationContext['queryEach'];
   readonly settings: Pick<TopicSettings, 'archive'>;
   readonly image: () => MetadataImage;
   /**

@@ -21,6 +21,7 @@ import { METADATA_PARTITION } from '../metadata/metadata-partition.ts';
 import type { ArchiveHost, ArchiveHostModules } from './archiver-interface.ts';
 import { ArchiveLag } from './archive-lag.ts';
 import { BucketCheck } from './bucket-ownership-check.ts';
+import { CompactionHold } from './compaction-hold.ts';
 import { deleteOldCatalogs, writeCatalog } from './metadata-and-offsets-uploader.ts';
 import {
   ARCHIVE_LIMITS,
@@ -42,6 +43,7 @@ interface Partition {
   readonly head: PartitionHead;
   readonly reader: RemoteReader;
   readonly lag: ArchiveLag;
+  readonly hold: CompactionHold;
   /** Uploads the partition to the archive. Set only while the local replica is the leader. */
   uploader?: PartitionUploader | undefined;
 }
@@ -222,6 +224,7 @@ export class Archiver implements ArchiveHost {
     this.uploaders = replicas.flatMap((replica) => this.uploaderOf(replica) ?? []);
     for (const uploader of this.uploaders) uploader.observe();
     for (const replica of replicas) this.partitionOf(replica).lag.observe();
+    for (const replica of replicas) this.partitionOf(replica).hold.observe();
     const controller = this.updateController();
     if (!bucket.isVerified) {
       void this.verification.runIfDue(() => bucket.verify(controller !== undefined));
@@ -236,8 +239,7 @@ export class Archiver implements ArchiveHost {
     );
     void this.followerRefresh.runIfDue(() => this.refreshFollowerHeads(replicas));
     void controller?.catalogs.runIfDue(async () => {
-      await bucket.requireOwner();
-      const timeMs = await writeCatalog(context, controller.newest?.timeMs);
+      const timeMs = await writeCatalog(context, bucket, controller.newest?.timeMs);
       controller.newest = { timeMs, writtenAtMs: context.clock.monotonic() };
     });
     void controller?.cleanup.runIfDue(async () => {
@@ -345,6 +347,7 @@ export class Archiver implements ArchiveHost {
         head,
         reader: new RemoteReader(replica, head, this.caches, this.context.clock),
         lag: new ArchiveLag(replica, head, this.context),
+        hold: new CompactionHold(replica, this.context),
       };
       this.partitions.set(replica, partition);
     }

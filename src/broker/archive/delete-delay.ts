@@ -52,6 +52,11 @@ export class DeleteDelay {
     return nowMs - droppedMs - skippedSince(droppedMs) >= agreed.delayMs;
   }
 
+  /** The longest of the brokers' delays. Falls back to this broker's. */
+  async delayMs(): Promise<number> {
+    return (await this.agreement())?.delayMs ?? this.modules.config.remoteDeleteDelayMs;
+  }
+
   private agreement(): Promise<Agreement | undefined> {
     const atMs = this.modules.clock.monotonic();
     if (this.latest === undefined || atMs - this.latest.atMs > CACHE_MS) {

@@ -6,17 +6,19 @@
 import {
   encodeCatalog,
   listCatalogs,
-  type Catalog,
   type GroupOffsets,
 } from '../../archive/metadata-and-offsets-backup-format.ts';
 import { catalogKey } from '../../archive/object-key-layout.ts';
 import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
+import type { Ends, TransactionCut } from '../../archive/transaction-cut.ts';
 import type { GroupListing } from '../../api/group/requests.ts';
 import type { Topic } from '../../metadata/broker-and-topic-types.ts';
 import { MetadataImage } from '../../metadata/image.ts';
 import { BrokerError } from '../../model/errors.ts';
-import { isOwnTopic } from '../../model/topic-partition.ts';
+import { isOwnTopic, TRANSACTIONS_TOPIC } from '../../model/topic-partition.ts';
 import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
+import type { BucketCheck } from './bucket-ownership-check.ts';
+import { CutRecorder } from './cut-recorder.ts';
 import { heldTopicIds } from './deleted-topic-cleanup.ts';
 
 const REQUESTS_AT_ONCE = 16;
@@ -27,17 +29,16 @@ const REQUESTS_AT_ONCE = 16;
  */
 export async function writeCatalog(
   context: ArchiveContext,
+  bucket: Pick<BucketCheck, 'requireOwner'>,
   previousMs: number | undefined,
 ): Promise<number> {
-  const { store, clusterId, clock, broker } = context;
+  const { store, clusterId, clock } = context;
+  await bucket.requireOwner();
   const newestMs = previousMs ?? (await listCatalogs(store, clusterId)).at(-1)?.timeMs ?? 0;
   await context.metadataCaughtUp();
   const defaults = await context.cleanup.defaults();
-  const topicIds = new Map(context.image().topics.map(({ name, topicId }) => [name, topicId]));
-  const { groups: listed } = await broker.group({ kind: 'list' });
-  const groups = await mapConcurrently(listed, REQUESTS_AT_ONCE, (group) =>
-    offsetsOf(group, topicIds, context),
-  );
+  const deleteDelayMs = await context.deleteDelay.delayMs();
+  const { groups, recorder } = await readGroupsAtCut(context);
   // Take the metadata snapshot after reading the group offsets. Suppose that the snapshot came
   // first, and a topic was deleted right after it. The deletion also removes the topic's committed
   // offsets, so the catalog would contain the topic but not its offsets.
@@ -47,11 +48,53 @@ export async function writeCatalog(
   // Read the log end offsets last. A consumer may produce output records and then commit its input
   // offset. If the catalog has that commit, its log end offsets must also cover those output
   // records.
-  const ends = await endsOf(image, context);
+  const topics = image.topics.filter(
+    ({ topicId }) => context.settings.archive(topicId)?.isCopied === true,
+  );
+  const ends = await endsOf(topics, context);
+  const transactions =
+    recorder?.cutOf(topics.filter(({ name }) => !isOwnTopic(name))) ??
+    (await cutWithoutTransactions(ends, context));
+  // Check again, because collecting the catalog can take seconds.
+  await bucket.requireOwner();
   await store.put(catalogKey(clusterId, timeMs), [
-    encodeCatalog({ image, groups, ends, defaults }),
+    encodeCatalog({ image, groups, ends, transactions, defaults, deleteDelayMs }),
   ]);
   return timeMs;
+}
+
+/** `recorder` is undefined if the cluster has no transactions, or if no cut could be recorded. */
+async function readGroupsAtCut(
+  context: ArchiveContext,
+): Promise<{ readonly groups: GroupOffsets[]; readonly recorder?: CutRecorder }> {
+  const topic = context.image().topic(TRANSACTIONS_TOPIC);
+  if (topic === undefined) return { groups: await readGroups(context) };
+  const recorder = new CutRecorder(context, topic);
+  const groups = await recorder.record((isWanted) => readGroups(context, isWanted));
+  if (groups !== undefined) return { groups, recorder };
+  context.logger.warn('archive-cut-failed', {
+    reason: 'a transaction coordinator is unavailable or too old, or cannot write its markers',
+  });
+  return { groups: await readGroups(context) };
+}
+
+/** If no transaction has begun even now, all of them lie beyond `ends`. */
+async function cutWithoutTransactions(
+  ends: Ends,
+  context: ArchiveContext,
+): Promise<TransactionCut | null> {
+  await context.metadataCaughtUp();
+  return context.image().topic(TRANSACTIONS_TOPIC) === undefined ? { ends, open: [] } : null;
+}
+
+async function readGroups(
+  context: ArchiveContext,
+  isWanted: (groupId: string) => boolean = () => true,
+): Promise<GroupOffsets[]> {
+  const topicIds = new Map(context.image().topics.map(({ name, topicId }) => [name, topicId]));
+  const { groups } = await context.broker.group({ kind: 'list' });
+  const wanted = groups.filter(({ groupId }) => isWanted(groupId));
+  return mapConcurrently(wanted, REQUESTS_AT_ONCE, (group) => offsetsOf(group, topicIds, context));
 }
 
 async function offsetsOf(
@@ -82,13 +125,11 @@ async function offsetsOf(
   return { groupId, isShareGroup: false, offsets };
 }
 
-async function endsOf(image: MetadataImage, context: ArchiveContext): Promise<Catalog['ends']> {
-  const { broker, settings } = context;
-  const isIncluded = ({ name, topicId }: Topic): boolean =>
-    !isOwnTopic(name) && settings.archive(topicId)?.isCopied === true;
-  const ends = image.topics
-    .filter(isIncluded)
-    .map((topic) => ({ topic, offsets: topic.partitions.map((): number | null => null) }));
+async function endsOf(topics: readonly Topic[], { broker }: ArchiveContext): Promise<Ends> {
+  const ends = topics.map((topic) => ({
+    topic,
+    offsets: topic.partitions.map((): number | null => null),
+  }));
   const partitions = ends.flatMap((end) => end.offsets.map((_, partition) => ({ end, partition })));
   await mapConcurrently(partitions, REQUESTS_AT_ONCE, async ({ end, partition }) => {
     try {

@@ -1,12 +1,13 @@
 /** Reads a leader's log for the archive. */
 import { bytesOf, type BatchChecksum } from '../../archive/partition-manifest.ts';
 import { ObjectBuilder } from '../../archive/object-format.ts';
+import { archivedTransactionBatch } from '../../archive/transaction-cut.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { offset } from '../../model/branded-id-and-offset-types.ts';
 import { position } from '../../model/log-position.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { abortedAmong } from '../../partition/transactions/find-aborted-batches.ts';
-import { baseOffsetAt, outsideTransaction, recordsCountAt } from '../../record/batch-header.ts';
+import { baseOffsetAt, recordsCountAt } from '../../record/batch-header.ts';
 import { isInTransaction, isTransactionMarker } from '../../record/transaction-marker.ts';
 import { LogDamage, type Log, type SegmentView } from '../../storage/log.ts';
 import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
@@ -43,7 +44,7 @@ export async function readLogPart(
       if (baseOffset > end || baseOffset + count < endOffsetOf(batch)) isIntact = false;
       end = endOffsetOf(batch);
       if (count === 0 || isTransactionMarker(batch) || aborted.has(batch)) continue;
-      builder.add(isInTransaction(batch) ? outsideTransaction(batch) : batch);
+      builder.add(isInTransaction(batch) ? archivedTransactionBatch(batch) : batch);
     }
     lastBatch = checksumOf(batches.at(-1)!) ?? lastBatch;
   }

@@ -144,6 +144,7 @@ export class Compaction {
       nowMs: clock.now() - skippedTime.since(0),
       committed,
       firstOpenOffset: replica.producers?.firstUndecidedOffset,
+      heldFrom: replica.compaction.heldFrom,
       cleanEverywhere: replica.compaction.cleanEverywhere.offset,
       idleMs: nowMs - known.sinceMs,
     });

@@ -32,6 +32,7 @@ import {
   type TransactionState,
 } from '../../transaction/transactional-id-state.ts';
 import { asCoordinatorError, tooManyWaiting } from '../coordinator/errors.ts';
+import { CommitPause, PAUSE_MS_MAX } from './commit-pause.ts';
 import { MarkerDelivery, type MarkerDeliveryModules } from './transaction-marker-retry-loop.ts';
 import { TransactionLog } from './transaction-state-log-writer.ts';
 
@@ -112,6 +113,7 @@ export class ActiveTransactionCoordinator {
   /** When each ongoing transaction times out. */
   private readonly deadlines = new Map<string, number>();
   private readonly completions = new Map<string, Completion>();
+  private readonly commitPause: CommitPause;
   private sweep: { readonly dueMs: number; readonly timer: Timer } | undefined;
   private expiryCheckMs: number;
   private waiting = 0;
@@ -133,6 +135,7 @@ export class ActiveTransactionCoordinator {
     this.image = image;
     this.options = options;
     this.modules = modules;
+    this.commitPause = new CommitPause(clock);
     this.dates = steadyWallClock(clock);
     this.log = new TransactionLog({
       clock,
@@ -160,18 +163,23 @@ export class ActiveTransactionCoordinator {
    *
    * If the state does not change, nothing is written, so a deposed coordinator could respond from
    * stale state. In that case, the coordinator first confirms that it is still the leader. A caller
-   * that can detect a stale response itself can set `skipConfirmation`.
+   * that can detect a stale response itself can set `skipConfirmation`. A decision that may
+   * commit a transaction must set `isCommit`, so that it waits while commits are paused.
    */
   async decide<Answer>(
     transactionalId: string,
     decision: Decision<Answer>,
-    { skipConfirmation = false } = {},
+    { skipConfirmation = false, isCommit = false } = {},
   ): Promise<Answer> {
     if (this.waiting >= WAITING_MAX) throw tooManyWaiting(this.waiting);
     const deadlineMs = this.modules.clock.monotonic() + this.options.waitMsMax;
     this.waiting += 1;
     try {
       for (let freshProducerId: number | undefined; ;) {
+        if (isCommit && this.commitPause.isPaused) {
+          await this.commitPause.untilResumed();
+          continue;
+        }
         const step = this.step(transactionalId, decision, freshProducerId);
         if (step instanceof BrokerError || step.kind === 'answer') {
           await this.log.waitForCommit(transactionalId, deadlineMs);
@@ -203,6 +211,36 @@ export class ActiveTransactionCoordinator {
       until: () => completion.isComplete || this.isClosed,
       timeoutMs: deadlineMs - this.modules.clock.monotonic(),
     });
+  }
+
+  /** Starts to note the partitions in which transactions commit, including those in progress. */
+  trackCommits(id: string): void {
+    this.commitPause.track(id);
+    for (const transactionalId of this.committingIds())
+      this.commitPause.committing(this.states.get(transactionalId)!.partitions);
+  }
+
+  /**
+   * Holds back new commits, and waits for the markers of the earlier ones. Returns the keys of the
+   * partitions noted since `trackCommits`, or undefined if it fails.
+   */
+  async pauseCommits(id: string): Promise<readonly string[] | undefined> {
+    const partitions = this.commitPause.pause(id);
+    if (partitions === undefined) return undefined;
+    const deadlineMs = this.modules.clock.monotonic() + PAUSE_MS_MAX;
+    const waits = this.committingIds().map((one) => this.waitForMarkers(one, deadlineMs));
+    return (await Promise.all(waits)).every(Boolean) && !this.isClosed ? partitions : undefined;
+  }
+
+  /** Returns true if the pause has lasted until now. */
+  resumeCommits(id: string): boolean {
+    return this.commitPause.resume(id);
+  }
+
+  private committingIds(): string[] {
+    return [...this.completions.keys()].filter(
+      (id) => this.states.get(id)!.phase === 'PrepareCommit',
+    );
   }
 
   describe(transactionalId: string): TransactionDescription | undefined {
@@ -246,6 +284,7 @@ export class ActiveTransactionCoordinator {
   close(): void {
     this.isClosed = true;
     this.sweep?.timer.cancel();
+    this.commitPause.end();
     this.log.close();
     for (const { delivery, done } of this.completions.values()) {
       delivery?.stop();
@@ -300,6 +339,7 @@ export class ActiveTransactionCoordinator {
 
   /** Tracks the work that this state requires: markers to deliver, or a timeout to enforce. */
   private track(transactionalId: string, state: TransactionState): void {
+    if (state.phase === 'PrepareCommit') this.commitPause.committing(state.partitions);
     if (isEnding(state)) {
       this.completions.set(transactionalId, {
         isComplete: false,

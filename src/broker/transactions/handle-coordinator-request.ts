@@ -90,7 +90,9 @@ export async function handleRequest(
       return { kind: 'admit', transactionNumber };
     }
     case 'end': {
-      const next = await activeCoordinator.decide(id, (state, at) => end(state, request, at));
+      const next = await activeCoordinator.decide(id, (state, at) => end(state, request, at), {
+        isCommit: request.outcome === 'commit',
+      });
       await waitForMarkers();
       return { kind: 'end', ...next };
     }

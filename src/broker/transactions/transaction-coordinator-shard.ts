@@ -17,6 +17,7 @@ import {
 const NO_BYTES = new Uint8Array();
 
 export class TransactionShard implements CoordinatorShard {
+  readonly id: PartitionId;
   readonly leadership: CoordinatorLeadership<ActiveTransactionCoordinator>;
   private image = new TransactionImage();
 
@@ -25,6 +26,7 @@ export class TransactionShard implements CoordinatorShard {
     options: ActiveTransactionCoordinatorOptions,
     modules: ActiveTransactionCoordinatorModules & { readonly host: Host },
   ) {
+    this.id = id;
     this.leadership = new CoordinatorLeadership({
       clock: modules.clock,
       replica: () => modules.host.replica(partitionKey(id)),

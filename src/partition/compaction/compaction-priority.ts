@@ -22,6 +22,8 @@ export interface CompactionInput {
    * not known yet.
    */
   readonly firstOpenOffset?: number | undefined;
+  /** The first offset that the archive needs uncompacted. */
+  readonly heldFrom?: number;
   readonly cleanEverywhere: Offset;
   /** The time since the last write. */
   readonly idleMs: number;
@@ -50,11 +52,18 @@ export function needOf(
   settings: CompactionSettings,
   input: CompactionInput,
 ): CompactionNeed {
-  const { nowMs, committed, cleanEverywhere, firstOpenOffset = Infinity } = input;
+  const {
+    nowMs,
+    committed,
+    cleanEverywhere,
+    firstOpenOffset = Infinity,
+    heldFrom = Infinity,
+  } = input;
   const { passedTo, lastPassMs, lastDeletion, horizonMs } = compacted;
   const isOldEnough = ({ to, maxTimestampMs }: SegmentView): boolean =>
     isAtOrBefore(to, committed) &&
     to.nextOffset <= firstOpenOffset &&
+    to.nextOffset <= heldFrom &&
     (settings.minCompactionLagMs === 0 || maxTimestampMs <= nowMs - settings.minCompactionLagMs);
   const mayClose = open !== undefined && isOldEnough(open) && isLeft(open, settings, input);
   const all = mayClose ? [...closed, open] : closed;

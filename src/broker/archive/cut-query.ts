@@ -1,0 +1,100 @@
+/** Each broker's part in recording a transaction cut. cut-recorder.ts explains the steps. */
+import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
+import { BrokerError } from '../../model/errors.ts';
+import { isOwnTopic } from '../../model/topic-partition.ts';
+import type { BrokerQuery, OperationContext } from '../admin-operations/operation-context.ts';
+import { readJson, textIn } from '../admin-operations/request-response-protobuf-codecs.ts';
+import type { TransactionShard } from '../transactions/transaction-coordinator-shard.ts';
+
+export interface CoordinatorStep {
+  readonly step: 'track' | 'pause' | 'resume';
+  readonly id: string;
+}
+
+interface ReadStep {
+  readonly step: 'read';
+  /** The keys of the partitions to read. By default, all that the broker leads. */
+  readonly keys?: readonly string[] | undefined;
+}
+
+export interface CoordinatorState {
+  /** The partition of `__transaction_state`. */
+  readonly partition: number;
+  /** After `pause`, the keys of the partitions in which transactions have committed since `track`. */
+  readonly committedIn: readonly string[];
+}
+
+export interface PartitionState {
+  readonly key: string;
+  readonly highWatermark: number;
+  readonly open: readonly { readonly producerId: number; readonly firstOffset: number }[];
+}
+
+/** Lists only the coordinators and partitions for which the step has succeeded. */
+interface CutResponse {
+  readonly coordinators?: readonly CoordinatorState[];
+  readonly partitions?: readonly PartitionState[];
+}
+
+const PARTITIONS_AT_ONCE = 64;
+
+export const cutQuery: BrokerQuery<CoordinatorStep | ReadStep, CutResponse> = {
+  waitMsMax: 10_000,
+  asked: {
+    toWire: (request) => ({ transactionCut: JSON.stringify(request) }),
+    fromWire: ({ transactionCut: text }) => (text ? readJson(text) : undefined),
+  },
+  own: textIn('transactionCut'),
+  answer: async (broker, request) => {
+    if (request.step === 'read') return { partitions: await readPartitions(broker, request) };
+    const steps = broker.transactions.runtime.shards.map(async (shard) => {
+      const committedIn = await runStep(shard, request).catch(ignoreBrokerError);
+      return committedIn === undefined ? [] : [{ partition: shard.id.partition, committedIn }];
+    });
+    return { coordinators: (await Promise.all(steps)).flat() };
+  },
+};
+
+async function runStep(
+  { leadership }: TransactionShard,
+  { step, id }: CoordinatorStep,
+): Promise<readonly string[] | undefined> {
+  const coordinator = leadership.activeCoordinator;
+  if (coordinator === undefined) return undefined;
+  if (step === 'pause') return coordinator.pauseCommits(id);
+  if (step === 'track') {
+    coordinator.trackCommits(id);
+    return [];
+  }
+  // A deposed coordinator's pause proves nothing, because its successor may have committed.
+  const wasPaused = coordinator.resumeCommits(id);
+  return wasPaused && (await leadership.confirmActive()) === coordinator ? [] : undefined;
+}
+
+async function readPartitions(
+  { host, image }: OperationContext,
+  { keys }: ReadStep,
+): Promise<PartitionState[]> {
+  const wanted = keys && new Set(keys);
+  const replicas = [...host.allReplicas()].filter(({ isServing, key, options }) => {
+    const topic = image().topicById(options.id.topicId);
+    return (
+      isServing && topic !== undefined && !isOwnTopic(topic.name) && wanted?.has(key) !== false
+    );
+  });
+  const states = await mapConcurrently(replicas, PARTITIONS_AT_ONCE, async (replica) => {
+    const confirmed = await replica.confirmLeadership().catch(ignoreBrokerError);
+    if (confirmed === undefined || !replica.isServing) return [];
+    const open = Array.from(
+      replica.producers?.transactions.open ?? [],
+      ([producerId, { firstOffset }]) => ({ producerId, firstOffset }),
+    );
+    return [{ key: replica.key, highWatermark: replica.highWatermark, open }];
+  });
+  return states.flat();
+}
+
+function ignoreBrokerError(error: unknown): undefined {
+  if (error instanceof BrokerError) return undefined;
+  throw error;
+}
