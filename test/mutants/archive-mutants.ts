@@ -82,9 +82,9 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'a restore gives a group offsets whose results are not in the archive',
     'skipped-record',
     [
-      'cli/restore/restore-group-offsets.ts',
-      'if (partitions.length === 0) return catalog;',
-      'if (at === 0) return catalog;',
+      'cli/restore/restore-point.ts',
+      'if (!incomplete.every((name) => ignored.has(name))) continue;',
+      '',
     ],
     'lowers a committed offset to the end',
   ),

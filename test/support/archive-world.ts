@@ -8,10 +8,8 @@ import type { ArchiveLimits } from '../../src/broker/archive/archiver-limits-and
 import type { LocalBroker } from '../../src/broker/non-forwarding-broker-api.ts';
 import { ArchiveSource } from '../../src/cli/restore/archive-reader.ts';
 import type { RestoreJob } from '../../src/cli/restore/restore-context.ts';
-import {
-  restore,
-  type RestoreRequest,
-} from '../../src/cli/restore/restore-cluster-from-archive.ts';
+import { restore } from '../../src/cli/restore/restore-cluster-from-archive.ts';
+import type { RestoreRequest } from '../../src/cli/restore/restore-plan.ts';
 import { connect } from '../../src/client/connection/connect-from-nodejs.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import type { PartitionId } from '../../src/model/topic-partition.ts';
@@ -158,17 +156,17 @@ export class ArchiveWorld implements World {
       await this.write(topic, null, `${n}`.padEnd(100, '.'), partition);
   }
 
-  async offset(topic: string, kind: 'earliest' | 'latest'): Promise<number> {
-    return (await this.use((broker) => broker.listOffsets({ topic, partition: 0, at: { kind } })))
+  async offset(topic: string, kind: 'earliest' | 'latest', partition = 0): Promise<number> {
+    return (await this.use((broker) => broker.listOffsets({ topic, partition, at: { kind } })))
       .offset!;
   }
 
-  /** Everything that a read-committed consumer gets from partition 0. */
-  async read(topic: string): Promise<Row[]> {
+  /** Everything that a read-committed consumer gets from a partition. */
+  async read(topic: string, partition = 0): Promise<Row[]> {
     const rows: Row[] = [];
-    const end = await this.offset(topic, 'latest');
-    for (let next = await this.offset(topic, 'earliest'); next < end;) {
-      const { batches } = await this.use((broker) => fetchAt(broker, topic, next));
+    const end = await this.offset(topic, 'latest', partition);
+    for (let next = await this.offset(topic, 'earliest', partition); next < end;) {
+      const { batches } = await this.use((broker) => fetchAt(broker, topic, next, partition));
       rows.push(...rowsOf(batches, next));
       next = endOffsetOf(batches.at(-1)!);
     }
@@ -240,18 +238,22 @@ export class ArchiveWorld implements World {
       }
     });
 
-  async restore(request: RestoreRequest = {}, use = this.useGateway) {
+  async restore(request: RestoreRequest = {}, use = this.useGateway, sourceId?: string) {
+    return restore(await this.restoreJob(use, sourceId), request);
+  }
+
+  async restoreJob(use = this.useGateway, sourceId?: string): Promise<RestoreJob> {
     const { clusterId } = await this.broker.describeCluster();
-    const source = await ArchiveSource.find(this.bucket.store(), undefined, clusterId);
+    const source = await ArchiveSource.find(this.bucket.store(), sourceId, clusterId);
     const warn = (sentence: string): void => void this.warnings.push(sentence);
-    return restore({ source, use, warn, progress: () => undefined }, request);
+    return { source, use, warn, now: () => this.nowMs, progress: () => undefined };
   }
 }
 
-export function fetchAt(broker: BrokerApi, topic: string, offset: number) {
+export function fetchAt(broker: BrokerApi, topic: string, offset: number, partition = 0) {
   return broker.fetch({
     topic,
-    partition: 0,
+    partition,
     offset,
     bytesMin: 1,
     bytesMax: 1 << 20,

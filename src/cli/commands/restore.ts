@@ -1,5 +1,5 @@
 /** `restore`: copies an archive, or one topic of it, into a running cluster. */
-import { InvalidArgumentError, type Command } from 'commander';
+import { InvalidArgumentError, Option, type Command } from 'commander';
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
 import { countOf, showBytes } from '../../base/format-units.ts';
 import { collectSetting } from '../option-value-parsers.ts';
@@ -7,9 +7,15 @@ import { CliError } from '../cli-error.ts';
 import { addBrokerOption, withCluster, type BrokerOption } from '../connect/broker-urls.ts';
 import { mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
 import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import { renderTable, type Column } from '../output/table.ts';
 import { ArchiveSource } from '../restore/archive-reader.ts';
 import type { RestoreJob } from '../restore/restore-context.ts';
 import { restore, type RestoreSummary } from '../restore/restore-cluster-from-archive.ts';
+import {
+  previewRestore,
+  type PartitionPreview,
+  type RestorePreview,
+} from '../restore/restore-preview.ts';
 import {
   addSourceOptions,
   withStore,
@@ -20,9 +26,21 @@ interface RestoreOptions extends BrokerOption, SourceOptions {
   readonly topic?: string;
   readonly as?: string;
   readonly catalog?: number;
+  readonly at?: number;
+  readonly newestOffsets?: boolean;
+  readonly dryRun?: boolean;
   readonly skipDamaged?: boolean;
   readonly config?: Readonly<Record<string, string>>;
 }
+
+const PARTITION_COLUMNS: readonly Column<PartitionPreview>[] = [
+  { head: 'TOPIC', cell: (row) => row.topic },
+  { head: 'PARTITION', cell: (row) => row.partition },
+  { head: 'START', cell: (row) => row.startOffset },
+  { head: 'END', cell: (row) => row.endOffset },
+  { head: 'SIZE', cell: (row) => showBytes(row.bytes) },
+  { head: 'DAMAGED', cell: (row) => row.damage.join(', ') },
+];
 
 const RETRY_MS_MAX = 120_000;
 const PROGRESS_EVERY_MS = 5000;
@@ -36,9 +54,17 @@ export function registerRestore(program: Command): void {
     )
       .option('--topic <name>', 'restore only this topic, which may have been deleted')
       .option('--as <name>', 'give that topic another name')
+      .addOption(
+        new Option(
+          '--at <time>',
+          'restore the last archived state before this time, such as 2026-01-31T12:00Z',
+        )
+          .argParser(parseTime)
+          .conflicts('catalog'),
+      )
       .option(
         '--catalog <time>',
-        'use the topics and offsets of this time, such as 2026-01-31T12:00Z',
+        'use the topics and offsets of this time, but the current records',
         parseTime,
       )
       .option(
@@ -46,7 +72,12 @@ export function registerRestore(program: Command): void {
         'override a config of the restored topics; repeatable',
         collectSetting,
       )
-      .option('--skip-damaged', 'leave out damaged records, and list their offsets'),
+      .option('--skip-damaged', 'leave out damaged records, and list their offsets')
+      .option(
+        '--newest-offsets',
+        'do not rewind groups and transactions for a partition whose archive is behind',
+      )
+      .option('--dry-run', 'show what would be restored, and change nothing'),
   ).action(run);
 }
 
@@ -61,7 +92,16 @@ async function run(options: RestoreOptions): Promise<void> {
   if (as !== undefined && topic === undefined) {
     throw new CliError('--as renames one topic.', 'name that topic with --topic.');
   }
-  const summary = await withStore(options, (store) =>
+  const request = {
+    topic,
+    as,
+    catalogMs,
+    configs,
+    atMs: options.at,
+    skipsDamaged: options.skipDamaged,
+    usesNewestOffsets: options.newestOffsets,
+  };
+  const output = await withStore(options, (store) =>
     withCluster(options, async (client) => {
       const { clusterId } = await retrying(
         () => client.use((broker) => broker.describeCluster()),
@@ -77,12 +117,15 @@ async function run(options: RestoreOptions): Promise<void> {
             mayRepeat: mayReadAgain,
           }),
         warn: (sentence) => printNotice(`Warning: ${sentence}`),
+        now: Date.now,
         progress: progressPrinter(),
       };
-      return restore(job, { topic, as, catalogMs, configs, skipsDamaged: options.skipDamaged });
+      return options.dryRun === true
+        ? showPreview(await previewRestore(job, request))
+        : showSummary(await restore(job, request));
     }),
   );
-  await writeOutput(showSummary(summary));
+  await writeOutput(output);
 }
 
 function progressPrinter(): RestoreJob['progress'] {
@@ -97,11 +140,44 @@ function progressPrinter(): RestoreJob['progress'] {
 function showSummary(summary: RestoreSummary): string {
   const { catalogMs, topics, skippedTopics, bytes, groups, scheduledRecords } = summary;
   const skipped = `Skipped ${countOf(skippedTopics, 'topic')} that an earlier run had restored.\n`;
+  const omitted = `Left out ${countOf(summary.omittedRecords, 'record')} of later transactions, which the archive may have only in part.\n`;
   const lost = `Skipped ${countOf(summary.skippedRanges, 'damaged range')}; the warnings list the offsets.\n`;
   return (
     `Restored ${countOf(topics, 'topic')} (${showBytes(bytes)}), the offsets of ${countOf(groups, 'group')} ` +
     `and ${countOf(scheduledRecords, 'scheduled record')} from the catalog of ${new Date(catalogMs).toISOString()}.\n` +
+    (topics > 0 && (groups > 0 || summary.omittedRecords > 0) ? showPoint(summary) : '') +
+    (summary.omittedRecords > 0 ? omitted : '') +
     (skippedTopics > 0 ? skipped : '') +
     (summary.skippedRanges > 0 ? lost : '')
+  );
+}
+
+function showPoint({ catalogMs, pointMs }: Pick<RestoreSummary, 'catalogMs' | 'pointMs'>): string {
+  if (pointMs === catalogMs) return '';
+  return `Group offsets and transactions are as of ${new Date(pointMs).toISOString()}, because later records are not all archived.\n`;
+}
+
+function showPreview(preview: RestorePreview): string {
+  const { catalogMs, topics, partitions, groups } = preview;
+  const offsets = groups.flatMap(({ groupId, offsets: own }) =>
+    own.map((one) => ({ groupId, ...one })),
+  );
+  const groupTable = renderTable<(typeof offsets)[number]>(
+    [
+      { head: 'GROUP', cell: (row) => row.groupId },
+      { head: 'TOPIC', cell: (row) => row.topic },
+      { head: 'PARTITION', cell: (row) => row.partition },
+      { head: 'OFFSET', cell: (row) => row.offset },
+      { head: 'NEWEST', cell: (row) => row.newest },
+    ],
+    offsets,
+  );
+  const bytes = partitions.reduce((sum, one) => sum + one.bytes, 0);
+  return (
+    `${renderTable(PARTITION_COLUMNS, partitions)}\n` +
+    (offsets.length > 0 ? `${groupTable}\n` : '') +
+    `Would restore ${countOf(topics, 'topic')} (${showBytes(bytes)}) and the offsets of ${countOf(groups.length, 'group')} ` +
+    `from the catalog of ${new Date(catalogMs).toISOString()}. Nothing was changed.\n` +
+    showPoint(preview)
   );
 }

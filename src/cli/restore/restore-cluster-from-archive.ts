@@ -2,49 +2,42 @@
  * Copies an archive into a running cluster through the admin API. Every step can be repeated, and a
  * topic accepts producers only after its records, offsets and scheduled records are all in place.
  */
-import type { Catalog, CatalogRef } from '../../archive/metadata-and-offsets-backup-format.ts';
-import { bytesOf, EMPTY_HEAD } from '../../archive/partition-manifest.ts';
+import type { Catalog } from '../../archive/metadata-and-offsets-backup-format.ts';
+import { bytesOf } from '../../archive/partition-manifest.ts';
 import { ArchiveDamage } from '../../archive/read-and-write-archived-partitions.ts';
 import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
 import { beginRestore, finishRestore } from '../../broker/admin-operation-registry.ts';
-import {
-  DELETED_TOPICS,
-  isRestoring,
-  restoreSourceOf,
-} from '../../metadata/archive-owner-and-restore-status.ts';
-import type { Topic } from '../../metadata/broker-and-topic-types.ts';
+import { isRestoring } from '../../metadata/archive-owner-and-restore-status.ts';
 import { targetOf } from '../../metadata/apply-reassignment-records.ts';
-import { isOwnTopic, showTopicPartition } from '../../model/topic-partition.ts';
-import { CliError } from '../cli-error.ts';
-import { readTargetDefaults, topicConfigsOf, warnOfDefaults } from './topic-configs.ts';
+import { showTopicPartition } from '../../model/topic-partition.ts';
+import { warnOfDefaults } from './topic-configs.ts';
 import { DamageReport } from './damage-report.ts';
-import { orDamage } from './partition-reader.ts';
 import { restoreAccess, restoreGroupConfigs } from './restore-users-acls-and-quotas.ts';
-import { findSafeCatalog, restoreGroups } from './restore-group-offsets.ts';
+import { planGroups, restoreGroups, warnOfRewinds } from './restore-group-offsets.ts';
 import type { RestoredTopic, RestoreJob } from './restore-context.ts';
 import { restoreRecords } from './restore-partition-records.ts';
+import {
+  beginRequests,
+  planRestore,
+  type RestorePlan,
+  type RestoreRequest,
+} from './restore-plan.ts';
+import {
+  cutOf,
+  findRestorePoint,
+  readRestorePoint,
+  usesTransactions,
+  warnOfRestorePoint,
+  type RestorePoint,
+} from './restore-point.ts';
 import { restoreScheduled } from './restore-scheduled-records.ts';
-
-export interface RestoreRequest {
-  /**
-   * The topic to restore. If undefined, all topics are restored, along with users, ACLs, quotas and
-   * group configs.
-   */
-  readonly topic?: string | undefined;
-  readonly as?: string | undefined;
-  /**
-   * Ignores the archive's catalogs (snapshots of the metadata and group offsets) that were written
-   * after this time.
-   */
-  readonly catalogMs?: number | undefined;
-  /** Overrides the archived configs of the restored topics. */
-  readonly configs?: Readonly<Record<string, string>> | undefined;
-  /** Leaves out the damaged ranges, instead of leaving their topics incomplete. */
-  readonly skipsDamaged?: boolean | undefined;
-}
 
 export interface RestoreSummary {
   readonly catalogMs: number;
+  /** The time of the catalog that supplied the group offsets and the transaction cut. */
+  readonly pointMs: number;
+  /** The records that this run left out, because their transactions committed after the cut. */
+  readonly omittedRecords: number;
   readonly topics: number;
   /** The number of topics that an earlier restore attempt had already completed. */
   readonly skippedTopics: number;
@@ -80,41 +73,28 @@ async function attempt(
   request: RestoreRequest,
   damage: DamageReport,
 ): Promise<RestoreSummary> {
-  const { newest, catalogs, archived } = await selectTopics(job, request);
-  if (request.topic !== undefined) await warnOfEarlierTopics(job, { newest, catalogs, archived });
-  // Read the archive's object lists and validate every topic before creating any topic, so that a
-  // problem is found before the cluster is changed.
-  const heads = await mapConcurrently(archived, 1, (topic) =>
-    readHeads(job, topic, { newest, catalogs }),
+  // Read the heads and validate every topic before creating any, so that a problem is found before
+  // the cluster is changed.
+  const plan = await planRestore(job, request);
+  const { newest, catalogs } = plan;
+  const { requests, defaults, brokerCount } = await beginRequests(job, plan, request);
+  const earlier = await mapConcurrently(requests, REQUESTS_AT_ONCE, (one) =>
+    job.use((broker) => broker.ask(beginRestore, one)),
   );
-  const { brokers } = await job.use((broker) => broker.describeCluster());
-  const target = await readTargetDefaults(job, brokers);
-  const defaults = { source: newest.defaults, target };
-  const begin = (topic: Topic, validateOnly: boolean) =>
-    job.use((broker) =>
-      broker.ask(beginRestore, {
-        name: request.as ?? topic.name,
-        source: `${job.source.clusterId}/${topic.topicId}`,
-        partitionCount: topic.partitions.length,
-        replicationFactor: Math.min(targetOf(topic, 0).length, brokers.length),
-        configs: topicConfigsOf(topic, request.configs, defaults),
-        validateOnly,
-      }),
-    );
-  await mapConcurrently(archived, REQUESTS_AT_ONCE, (topic) => begin(topic, true));
-  const states = await mapConcurrently(archived, 1, (topic) => begin(topic, false));
-  const all = archived.map((topic, at) => {
-    return { archived: topic, name: request.as ?? topic.name, ...heads[at]!, ...states[at]! };
-  });
+  const point = await choosePoint(job, plan, request, earlier);
+  const cut = point.hasCut && usesTransactions(newest) ? { cutMs: point.timeMs } : {};
+  const states = await mapConcurrently(requests, 1, (one) =>
+    job.use((broker) => broker.ask(beginRestore, { ...one, ...cut, validateOnly: false })),
+  );
+  const all = plan.topics.map((topic, at) => ({ ...topic, ...states[at]! }));
   const topics = all.filter(({ isComplete }) => !isComplete);
-  for (const topic of topics) warnOfDifferences(job, topic, newest, brokers.length);
+  for (const topic of topics) warnOfDifferences(job, topic, newest, brokerCount);
   warnOfDefaults(job, topics, request.configs, defaults);
 
-  const { bytes, intact } = await restoreAllRecords(job, topics, damage);
+  const { bytes, intact, omittedRecords } = await restoreAllRecords(job, topics, point, damage);
   if (request.topic === undefined) await restoreGroupConfigs(job, newest.image);
-  const safe = intact.length === 0 ? newest : await findSafeCatalog(job, all, { newest, catalogs });
-  const groups = await restoreGroups(job, intact, { newest, safe });
-  const scheduledRecords = await restoreScheduled(job, intact, newest.image, damage);
+  const groups = await restoreGroups(job, planGroups(intact, newest, point.catalog));
+  const scheduledRecords = await restoreScheduled(job, intact, plan.schedule, damage);
   const finished = new Set(scheduledRecords === undefined ? [] : intact);
   for (const { name, topicId } of finished) {
     await job.use((broker) => broker.ask(finishRestore, { name, topicId }));
@@ -124,6 +104,8 @@ async function attempt(
     throw damage.incomplete(topics.filter((one) => !finished.has(one)).map(({ name }) => name));
   }
   const counts = {
+    pointMs: point.timeMs,
+    omittedRecords,
     skippedRanges: damage.rangeCount,
     topics: topics.length,
     skippedTopics: all.length - topics.length,
@@ -131,102 +113,29 @@ async function attempt(
   return { ...counts, catalogMs: catalogs[0]!.timeMs, bytes, groups, scheduledRecords };
 }
 
-interface Selection {
-  readonly newest: Catalog;
-  /**
-   * References to the archive's catalogs (snapshots of the metadata and group offsets). The list
-   * starts with the catalog in the `newest` field, followed by progressively older ones.
-   */
-  readonly catalogs: readonly CatalogRef[];
-  readonly archived: readonly Topic[];
-}
-
-/**
- * Selects the topics to restore. If the requested topic has been deleted, it is taken from the
- * newest catalog (metadata snapshot in the archive) that still lists it. An unfinished restore of
- * that topic under the same name is passed over, so that it can be resumed.
- */
-async function selectTopics(
-  { source, warn }: RestoreJob,
+/** A resumed restore keeps its cut, because a live archive has a newer one by now. */
+async function choosePoint(
+  job: RestoreJob,
+  plan: RestorePlan,
   request: RestoreRequest,
-): Promise<Selection> {
-  const catalogs = await source.catalogs(request.catalogMs);
-  let unfinished: { readonly selection: Selection; readonly sourceId: string } | undefined;
-  for (const [at, ref] of catalogs.entries()) {
-    const newest = await orDamage(source.readCatalog(ref));
-    if (newest instanceof ArchiveDamage) {
-      const problem = `The catalog ${newest.message}.`;
-      if (request.skipsDamaged !== true || at === catalogs.length - 1) {
-        throw new CliError(problem, 'add --skip-damaged to use an earlier one, if there is any.');
-      }
-      warn(`${problem} Trying an earlier one.`);
-      continue;
-    }
-    const topics = newest.image.topics.filter(({ name }) => !isOwnTopic(name));
-    const archived = topics.filter(({ name }) => name === (request.topic ?? name));
-    const selection = { newest, catalogs: catalogs.slice(at), archived };
-    if (request.topic === undefined) return selection;
-    const [topic] = archived;
-    if (topic === undefined) continue;
-    if (unfinished !== undefined) {
-      if (topic.topicId === unfinished.sourceId) return selection;
-      continue;
-    }
-    const sourceId = restoreSourceOf(newest.image, topic, source.clusterId);
-    if (sourceId === undefined) return selection;
-    unfinished = { selection, sourceId };
+  earlier: readonly { readonly isComplete: boolean; readonly cutMs?: number }[],
+): Promise<RestorePoint> {
+  const isFinished = earlier.every(({ isComplete }) => isComplete);
+  // An unfinished topic decides, because the complete ones may be from a restore with --topic.
+  const { cutMs } = earlier.find((one) => !one.isComplete && one.cutMs !== undefined) ?? {};
+  const resumed = cutMs === undefined ? undefined : await readRestorePoint(job, plan, cutMs);
+  if (cutMs !== undefined && resumed === undefined) {
+    job.warn(
+      'Transactions may be partial, because the catalog that the interrupted restore used is gone.',
+    );
   }
-  if (unfinished !== undefined) return unfinished.selection;
-  throw new CliError(
-    `The archive has no topic ${request.topic}.`,
-    'check the name; a deleted topic is kept for a day.',
-  );
-}
-
-/** Lists the deleted topics that had the name of the selected one, and can still be restored. */
-async function warnOfEarlierTopics(
-  { source, warn }: RestoreJob,
-  { newest, catalogs, archived }: Selection,
-): Promise<void> {
-  const { name } = archived[0]!;
-  const deleted = new Set(newest.image.entries(DELETED_TOPICS).keys());
-  for (const ref of catalogs.slice(1)) {
-    if (deleted.size === 0) return;
-    const catalog = await orDamage(source.readCatalog(ref));
-    if (catalog instanceof ArchiveDamage) continue;
-    for (const topic of catalog.image.topics) {
-      if (!deleted.delete(topic.topicId) || topic.name !== name) continue;
-      warn(
-        `An earlier topic named ${name} was deleted. To restore that one, add --catalog ${new Date(ref.timeMs).toISOString()}.`,
-      );
-    }
+  const point = resumed ?? (await findRestorePoint(job, plan, request.usesNewestOffsets === true));
+  if (isFinished) return point;
+  warnOfRestorePoint(job, plan, point);
+  if (point.heldBackBy.length > 0) {
+    warnOfRewinds(job, planGroups(plan.topics, plan.newest, point.catalog));
   }
-}
-
-/**
- * Reads the head (the list of archived objects) of each partition. Returns an empty list for a
- * topic that is excluded from the backup.
- */
-async function readHeads(
-  { source }: RestoreJob,
-  { topicId, configs, partitions }: Topic,
-  { newest, catalogs }: Omit<Selection, 'archived'>,
-): Promise<Pick<RestoredTopic, 'heads' | 'headDamage'>> {
-  const headDamage = new Map<number, string>();
-  if (/true/i.test(configs.get('remote.log.copy.disable') ?? '')) return { heads: [], headDamage };
-  const heads = await mapConcurrently(
-    [...partitions.keys()],
-    REQUESTS_AT_ONCE,
-    async (partition) => {
-      const found = await orDamage(source.partition({ topicId, partition }).readHead());
-      if (!(found instanceof ArchiveDamage)) return found.head;
-      headDamage.set(partition, found.message);
-      // New records continue at the last known end, so that they do not reuse the lost offsets.
-      const end = newest.ends.find((one) => one.topicId === topicId)?.offsets[partition] ?? 0;
-      return { ...EMPTY_HEAD, end, completeAtMs: catalogs[0]!.timeMs };
-    },
-  );
-  return { heads, headDamage };
+  return point;
 }
 
 function warnOfDifferences(
@@ -253,15 +162,18 @@ function warnOfDifferences(
 async function restoreAllRecords(
   job: RestoreJob,
   topics: readonly RestoredTopic[],
+  point: RestorePoint,
   damage: DamageReport,
-): Promise<{ readonly bytes: number; readonly intact: readonly RestoredTopic[] }> {
+): Promise<
+  Pick<RestoreSummary, 'bytes' | 'omittedRecords'> & { readonly intact: readonly RestoredTopic[] }
+> {
   const partitions = topics.flatMap((topic) =>
     topic.heads.map(({ end }, partition) => ({ topic, partition, end })),
   );
   const totalBytes = bytesOf(
     topics.flatMap(({ heads }) => heads.flatMap(({ entries }) => entries)),
   );
-  let doneBytes = 0;
+  let [doneBytes, omittedRecords] = [0, 0];
   const advanced = (bytes: number): void => job.progress((doneBytes += bytes), totalBytes);
   const intact = new Set(topics);
   await mapConcurrently(partitions, PARTITIONS_AT_ONCE, async ({ topic, partition, end }) => {
@@ -269,9 +181,12 @@ async function restoreAllRecords(
     const isComplete = await damage.tolerate(name, async (onDamage) => {
       const reason = topic.headDamage.get(partition);
       if (reason !== undefined) onDamage({ from: 0, to: undefined, reason });
-      if (end > 0) await restoreRecords(job, topic, partition, { advanced, onDamage });
+      if (end === 0) return;
+      const cut = cutOf(point, topic.archived.topicId, partition);
+      const omitted = await restoreRecords(job, topic, partition, { cut, advanced, onDamage });
+      omittedRecords += omitted;
     });
     if (!isComplete) intact.delete(topic);
   });
-  return { bytes: totalBytes, intact: [...intact] };
+  return { bytes: totalBytes, intact: [...intact], omittedRecords };
 }

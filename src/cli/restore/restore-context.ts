@@ -11,19 +11,28 @@ export interface RestoreJob {
   readonly use: <T>(call: (broker: BrokerApi & ShareApi) => Promise<T>) => Promise<T>;
   /** Reports something that could not be restored exactly. */
   readonly warn: (sentence: string) => void;
+  /** The wall clock. */
+  readonly now: () => number;
   readonly progress: (doneBytes: number, totalBytes: number) => void;
 }
 
-export interface RestoredTopic {
+export interface ArchivedTopic {
   readonly archived: Topic;
-  /** The topic's name in the target cluster. `topicId` is its id in that cluster. */
+  /** The topic's name in the target cluster. */
   readonly name: string;
-  readonly topicId: Uuid;
   /**
    * The archive manifest (head) of each partition, indexed by partition. The manifests are read up
-   * front, so the restore finishes even if the source cluster is still archiving.
+   * front, so the restore finishes even if the source cluster is still archiving. In a restore to a
+   * time, `end` is that time's, and the last entry may reach beyond it.
    */
   readonly heads: readonly Head[];
+  /** The time that the heads are as of. Undefined for the current ones. */
+  readonly atMs: number | undefined;
   /** Why a head is unusable, by partition. `heads` then has one without objects. */
   readonly headDamage: ReadonlyMap<number, string>;
+}
+
+export interface RestoredTopic extends ArchivedTopic {
+  /** The topic's ID in the target cluster. */
+  readonly topicId: Uuid;
 }

@@ -2,12 +2,14 @@
  * Restores the records of one partition from the archive. If the partition already has records, the
  * restore resumes at its log end offset.
  */
+import { isAfterCut, type PartitionCut } from '../../archive/transaction-cut.ts';
 import { deleteRecords, importRecords } from '../../broker/admin-operation-registry.ts';
 import type { BatchPart } from '../../broker/archive/partial-batches.ts';
+import { offsetAfterRestore, STREAMS_CONFIG } from '../../metadata/durable-stream-topics.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { fitting } from '../../partition/read-records-below-high-watermark.ts';
-import { baseOffsetAt } from '../../record/batch-header.ts';
+import { baseOffsetAt, recordsCountAt } from '../../record/batch-header.ts';
 import { joinBatches } from '../../record/join-and-split-batches.ts';
 import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
 import { CliError } from '../cli-error.ts';
@@ -18,22 +20,23 @@ import type { RestoredTopic, RestoreJob } from './restore-context.ts';
 /** A request may have 1 MiB, including its other fields. Larger batches are sent in parts. */
 const REQUEST_BYTES = 1020 * 1024;
 
-/**
- * Restores one partition from the archive. `advanced` reports progress: it is called with the size
- * of each archive object that is done.
- */
+interface CopyOptions {
+  readonly cut: PartitionCut | undefined;
+  /** Called with the size of each archive object that is done. */
+  readonly advanced: (bytes: number) => void;
+  readonly onDamage: DamageHandler;
+}
+
+/** Restores one partition, and returns the number of records that lie after the transaction cut. */
 export async function restoreRecords(
-  { source, use, warn }: RestoreJob,
-  { archived, name: topic, topicId, heads }: RestoredTopic,
+  { source, use, warn, now }: RestoreJob,
+  { archived, name: topic, topicId, heads, atMs }: RestoredTopic,
   partition: number,
-  {
-    advanced,
-    onDamage,
-  }: { readonly advanced: (bytes: number) => void; readonly onDamage: DamageHandler },
-): Promise<void> {
+  { cut, advanced, onDamage }: CopyOptions,
+): Promise<number> {
   const head = heads[partition]!;
   const stored = source.partition({ topicId: archived.topicId, partition });
-  const reader = new PartitionReader(stored, head, onDamage);
+  const reader = new PartitionReader(stored, { head, atMs }, onDamage);
   const name = showTopicPartition({ topic, partition });
   let logEnd = 0;
   /**
@@ -64,11 +67,20 @@ export async function restoreRecords(
     if (to > reportedTo) advanced(bytes);
     reportedTo = Math.max(reportedTo, to);
   };
+  let [omittedRecords, omittedTo] = [0, 0];
+  const isKept = (batch: Uint8Array): boolean => {
+    if (cut === undefined || !isAfterCut(batch, cut)) return true;
+    if (endOffsetOf(batch) > omittedTo) omittedRecords += recordsCountAt(batch);
+    omittedTo = Math.max(omittedTo, endOffsetOf(batch));
+    return false;
+  };
+  const isStreams = archived.configs.has(STREAMS_CONFIG);
+  const end = isStreams ? offsetAfterRestore(head.end, now()) : head.end;
   for (let isDone = false; !isDone;) {
-    isDone = await copyObjects(reader, { name, logEnd: () => logEnd, append, report });
-    isDone &&= await append([], Math.max(logEnd, head.end));
+    isDone = await copyObjects(reader, { name, logEnd: () => logEnd, isKept, append, report });
+    isDone &&= await append([], Math.max(logEnd, end));
   }
-  if (head.start === 0) return;
+  if (head.start === 0) return omittedRecords;
   const partitions = [{ partition, beforeOffset: head.start }];
   await use(async (broker) => {
     const [kept] = await broker.ask(deleteRecords, { topic, topicId, partitions });
@@ -81,6 +93,7 @@ export async function restoreRecords(
     if (policy !== 'compact') throw new BrokerError('REQUEST_TIMED_OUT', kept.reason);
     warn(`${name} starts at offset 0 instead of ${head.start}: ${kept.reason}`);
   });
+  return omittedRecords;
 }
 
 function partsOf(records: Uint8Array): Omit<BatchPart, 'ifEndOffset'>[] {
@@ -95,6 +108,7 @@ function partsOf(records: Uint8Array): Omit<BatchPart, 'ifEndOffset'>[] {
 interface Target {
   readonly name: string;
   readonly logEnd: () => number;
+  readonly isKept: (batch: Uint8Array) => boolean;
   readonly append: (batches: readonly Uint8Array[], endOffset: number) => Promise<boolean>;
   readonly report: (to: number, bytes: number) => void;
 }
@@ -104,17 +118,18 @@ interface Target {
  * batches that were copied but not yet committed. The caller must then call this function again.
  */
 async function copyObjects(reader: PartitionReader, target: Target): Promise<boolean> {
-  const { name, logEnd, append, report } = target;
+  const { name, logEnd, isKept, append, report } = target;
   let previousEnd = 0;
   for await (const object of reader.entries()) {
     let all: readonly Uint8Array[] | undefined;
-    while (logEnd() < object.to) {
-      all ??= await reader.batchesOf(object);
+    const to = Math.min(object.to, reader.end);
+    while (logEnd() < to) {
+      all ??= (await reader.batchesOf(object)).filter(isKept);
       if (logEnd() < previousEnd) return false;
       const next = all.findIndex((one) => endOffsetOf(one) > logEnd());
       if (next === -1) {
-        // The rest of the object is damaged, and becomes a gap in the offsets.
-        await append([], object.to);
+        // The rest of the object is damaged or left out, and becomes a gap in the offsets.
+        await append([], to);
         continue;
       }
       const batches = fitting(all.slice(next), REQUEST_BYTES);
@@ -126,7 +141,7 @@ async function copyObjects(reader: PartitionReader, target: Target): Promise<boo
       }
       await append(batches, endOffsetOf(batches.at(-1)!));
     }
-    previousEnd = object.to;
+    previousEnd = to;
     report(object.to, object.bytes);
   }
   return true;

@@ -1,5 +1,4 @@
 /** Replays the archive of the internal schedule topic, and schedules its pending records again. */
-import { ArchiveDamage } from '../../archive/read-and-write-archived-partitions.ts';
 import { scheduleRecords } from '../../broker/admin-operation-registry.ts';
 import {
   decodeStored,
@@ -10,13 +9,12 @@ import {
   type Stored,
 } from '../../broker/scheduled-records/internal-topic-record-codec.ts';
 import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
-import type { MetadataImage } from '../../metadata/image.ts';
 import { SCHEDULE_TOPIC } from '../../model/topic-partition.ts';
 import { iterateRecords } from '../../record/iterate-records.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
 import type { DamageReport } from './damage-report.ts';
-import { orDamage, PartitionReader } from './partition-reader.ts';
-import type { RestoredTopic, RestoreJob } from './restore-context.ts';
+import { PartitionReader } from './partition-reader.ts';
+import type { ArchivedTopic, RestoredTopic, RestoreJob } from './restore-context.ts';
 
 interface Pending {
   readonly topic: RestoredTopic;
@@ -38,21 +36,20 @@ const REJECTED: ReadonlySet<string> = new Set(['MESSAGE_TOO_LARGE', 'INVALID_REC
 export async function restoreScheduled(
   job: RestoreJob,
   topics: readonly RestoredTopic[],
-  image: MetadataImage,
+  store: ArchivedTopic | undefined,
   damage: DamageReport,
 ): Promise<number | undefined> {
-  if (topics.length === 0) return 0;
-  const store = image.topic(SCHEDULE_TOPIC);
+  if (topics.length === 0 || store === undefined) return 0;
   const byId = new Map<string, RestoredTopic>(topics.map((one) => [one.archived.topicId, one]));
+  const { archived, heads, headDamage, atMs } = store;
   let count = 0;
-  for (const partition of store?.partitions.keys() ?? []) {
-    const stored = job.source.partition({ topicId: store!.topicId, partition });
+  for (const [partition, head] of heads.entries()) {
+    const stored = job.source.partition({ topicId: archived.topicId, partition });
     let pending: readonly Pending[] = [];
     const isRead = await damage.tolerate(`${SCHEDULE_TOPIC}/${partition}`, async (onDamage) => {
-      const found = await orDamage(stored.readHead());
-      if (found instanceof ArchiveDamage)
-        onDamage({ from: 0, to: undefined, reason: found.message });
-      else pending = await pendingIn(new PartitionReader(stored, found.head, onDamage), byId);
+      const reason = headDamage.get(partition);
+      if (reason !== undefined) onDamage({ from: 0, to: undefined, reason });
+      pending = await pendingIn(new PartitionReader(stored, { head, atMs }, onDamage), byId);
     });
     if (!isRead) return undefined;
     await mapConcurrently(pending, REQUESTS_AT_ONCE, (one) => schedule(job, one));

@@ -1,0 +1,199 @@
+/** Decides which topics and offset ranges a restore brings back. It only reads. */
+import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
+import type { Catalog, CatalogRef } from '../../archive/metadata-and-offsets-backup-format.ts';
+import { EMPTY_HEAD, type Head } from '../../archive/partition-manifest.ts';
+import { ArchiveDamage } from '../../archive/read-and-write-archived-partitions.ts';
+import { targetOf } from '../../metadata/apply-reassignment-records.ts';
+import {
+  DELETED_TOPICS,
+  restoreSourceOf,
+} from '../../metadata/archive-owner-and-restore-status.ts';
+import type { Topic } from '../../metadata/broker-and-topic-types.ts';
+import { isOwnTopic, SCHEDULE_TOPIC } from '../../model/topic-partition.ts';
+import { CliError } from '../cli-error.ts';
+import { orDamage } from './partition-reader.ts';
+import type { ArchivedTopic, RestoreJob } from './restore-context.ts';
+import { headAt, requireRestorableTime } from './restore-time.ts';
+import { readTargetDefaults, topicConfigsOf } from './topic-configs.ts';
+
+export interface RestoreRequest {
+  /**
+   * The topic to restore. If undefined, all topics are restored, along with users, ACLs, quotas and
+   * group configs.
+   */
+  readonly topic?: string | undefined;
+  readonly as?: string | undefined;
+  /**
+   * Ignores the archive's catalogs (snapshots of the metadata and group offsets) that were written
+   * after this time.
+   */
+  readonly catalogMs?: number | undefined;
+  /** Restores the last archived state before this time, including what was deleted since. */
+  readonly atMs?: number | undefined;
+  /** Does not let a partition whose archive is far behind rewind the groups and transactions. */
+  readonly usesNewestOffsets?: boolean | undefined;
+  /** Overrides the archived configs of the restored topics. */
+  readonly configs?: Readonly<Record<string, string>> | undefined;
+  /** Leaves out the damaged ranges, instead of leaving their topics incomplete. */
+  readonly skipsDamaged?: boolean | undefined;
+}
+
+export interface RestorePlan extends Omit<Selection, 'archived'> {
+  readonly topics: readonly ArchivedTopic[];
+  /** The internal topic that holds the scheduled records, if the cluster had any. */
+  readonly schedule: ArchivedTopic | undefined;
+}
+
+const REQUESTS_AT_ONCE = 16;
+
+export async function planRestore(job: RestoreJob, request: RestoreRequest): Promise<RestorePlan> {
+  const { atMs } = request;
+  if (atMs !== undefined) await requireRestorableTime(job, atMs);
+  const selection = await selectTopics(job, request);
+  if (request.topic !== undefined) await warnOfEarlierTopics(job, selection);
+  const { newest, catalogs, archived } = selection;
+  const read = async (topic: Topic, name: string): Promise<ArchivedTopic> => ({
+    archived: topic,
+    name,
+    atMs,
+    ...(await readHeads(job, topic, selection, atMs)),
+  });
+  const topics = await mapConcurrently(archived, 1, (one) => read(one, request.as ?? one.name));
+  if (atMs !== undefined && request.topic !== undefined) requireRecords(newest, topics[0]!);
+  const schedule = newest.image.topic(SCHEDULE_TOPIC);
+  return { newest, catalogs, topics, schedule: schedule && (await read(schedule, schedule.name)) };
+}
+
+/** Catalogs still list a topic whose records have been purged. */
+function requireRecords({ ends }: Catalog, { archived, heads, headDamage }: ArchivedTopic): void {
+  const offsets = ends.find(({ topicId }) => topicId === archived.topicId)?.offsets ?? [];
+  const isEmpty = headDamage.size === 0 && heads.every(({ version }) => version === 0);
+  if (!isEmpty || offsets.every((end) => !end)) return;
+  throw new CliError(
+    `The archive has no records of ${archived.name} from that time; they were purged or never uploaded.`,
+  );
+}
+
+/** Returns a request for each topic that validates its restore in the target cluster. */
+export async function beginRequests(
+  job: RestoreJob,
+  { newest, topics }: RestorePlan,
+  { configs, atMs }: RestoreRequest,
+) {
+  const { brokers } = await job.use((broker) => broker.describeCluster());
+  const defaults = { source: newest.defaults, target: await readTargetDefaults(job, brokers) };
+  const requests = topics.map(({ archived, name }) => ({
+    name,
+    // With the time in the source, a restore to another time cannot pass for a resumed one.
+    source: [job.source.clusterId, archived.topicId, ...(atMs === undefined ? [] : [atMs])].join(
+      '/',
+    ),
+    partitionCount: archived.partitions.length,
+    replicationFactor: Math.min(targetOf(archived, 0).length, brokers.length),
+    configs: topicConfigsOf(archived, configs, defaults),
+    validateOnly: true,
+  }));
+  return { requests, defaults, brokerCount: brokers.length };
+}
+
+interface Selection {
+  readonly newest: Catalog;
+  /**
+   * References to the archive's catalogs (snapshots of the metadata and group offsets). The list
+   * starts with the catalog in the `newest` field, followed by progressively older ones.
+   */
+  readonly catalogs: readonly CatalogRef[];
+  readonly archived: readonly Topic[];
+}
+
+/**
+ * Selects the topics to restore. If the requested topic has been deleted, it is taken from the
+ * newest catalog (metadata snapshot in the archive) that still lists it. An unfinished restore of
+ * that topic under the same name is passed over, so that it can be resumed.
+ */
+async function selectTopics(
+  { source, warn }: RestoreJob,
+  request: RestoreRequest,
+): Promise<Selection> {
+  const catalogs = await source.catalogs(request.atMs ?? request.catalogMs);
+  let unfinished: { readonly selection: Selection; readonly sourceId: string } | undefined;
+  for (const [at, ref] of catalogs.entries()) {
+    const newest = await orDamage(source.readCatalog(ref));
+    if (newest instanceof ArchiveDamage) {
+      const problem = `The catalog ${newest.message}.`;
+      if (request.skipsDamaged !== true || at === catalogs.length - 1) {
+        throw new CliError(problem, 'add --skip-damaged to use an earlier one, if there is any.');
+      }
+      warn(`${problem} Trying an earlier one.`);
+      continue;
+    }
+    const topics = newest.image.topics.filter(({ name }) => !isOwnTopic(name));
+    const archived = topics.filter(({ name }) => name === (request.topic ?? name));
+    const selection = { newest, catalogs: catalogs.slice(at), archived };
+    if (request.topic === undefined) return selection;
+    const [topic] = archived;
+    if (topic === undefined) continue;
+    if (unfinished !== undefined) {
+      if (topic.topicId === unfinished.sourceId) return selection;
+      continue;
+    }
+    const sourceId = restoreSourceOf(newest.image, topic, source.clusterId);
+    if (sourceId === undefined) return selection;
+    unfinished = { selection, sourceId };
+  }
+  if (unfinished !== undefined) return unfinished.selection;
+  throw new CliError(
+    `The archive has no topic ${request.topic}${request.atMs === undefined ? '' : ' before that time'}.`,
+    'check the name; a deleted topic is kept for remote.delete.delay.ms.',
+  );
+}
+
+/** Lists the deleted topics that had the name of the selected one, and can still be restored. */
+async function warnOfEarlierTopics(
+  { source, warn }: RestoreJob,
+  { newest, catalogs, archived }: Selection,
+): Promise<void> {
+  const { name } = archived[0]!;
+  const deleted = new Set(newest.image.entries(DELETED_TOPICS).keys());
+  for (const ref of catalogs.slice(1)) {
+    if (deleted.size === 0) return;
+    const catalog = await orDamage(source.readCatalog(ref));
+    if (catalog instanceof ArchiveDamage) continue;
+    for (const topic of catalog.image.topics) {
+      if (!deleted.delete(topic.topicId) || topic.name !== name) continue;
+      warn(
+        `An earlier topic named ${name} was deleted. To restore that one, add --catalog ${new Date(ref.timeMs).toISOString()}.`,
+      );
+    }
+  }
+}
+
+/** Returns no heads for a topic that is excluded from the backup. */
+async function readHeads(
+  { source }: RestoreJob,
+  { topicId, configs, partitions }: Topic,
+  { newest, catalogs }: Selection,
+  atMs: number | undefined,
+): Promise<Pick<ArchivedTopic, 'heads' | 'headDamage'>> {
+  const headDamage = new Map<number, string>();
+  if (/true/i.test(configs.get('remote.log.copy.disable') ?? '')) return { heads: [], headDamage };
+  const ends = newest.ends.find((one) => one.topicId === topicId)?.offsets;
+  const catalogMs = catalogs[0]!.timeMs;
+  const readHead = async (partition: number): Promise<Head> => {
+    const stored = source.partition({ topicId, partition });
+    if (atMs === undefined) return (await stored.readHead()).head;
+    return headAt(stored, { atMs, catalogMs, catalogEnd: ends?.[partition] ?? undefined });
+  };
+  const heads = await mapConcurrently(
+    [...partitions.keys()],
+    REQUESTS_AT_ONCE,
+    async (partition) => {
+      const found = await orDamage(readHead(partition));
+      if (!(found instanceof ArchiveDamage)) return found;
+      headDamage.set(partition, found.message);
+      // New records continue at the last known end, so that they do not reuse the lost offsets.
+      return { ...EMPTY_HEAD, end: ends?.[partition] ?? 0, completeAtMs: catalogMs };
+    },
+  );
+  return { heads, headDamage };
+}

@@ -1,0 +1,157 @@
+/**
+ * Chooses the catalog that supplies the group offsets and the transaction cut.
+ *
+ * The newest catalog is not always safe to use. Suppose that a group read a record and wrote a
+ * result to another topic, but that result was never archived. With the newest offsets, the group
+ * would skip the record, and the result would be lost. A catalog is safe only if the archive has
+ * every record up to its high watermarks, including the scheduled records.
+ */
+import type { Catalog, CatalogRef } from '../../archive/metadata-and-offsets-backup-format.ts';
+import { ArchiveDamage } from '../../archive/read-and-write-archived-partitions.ts';
+import type { PartitionCut } from '../../archive/transaction-cut.ts';
+import { showTopicPartition, TRANSACTIONS_TOPIC } from '../../model/topic-partition.ts';
+import { orDamage } from './partition-reader.ts';
+import type { ArchivedTopic, RestoreJob } from './restore-context.ts';
+import type { RestorePlan } from './restore-plan.ts';
+
+export interface RestorePoint {
+  readonly catalog: Catalog;
+  readonly timeMs: number;
+  /** False if the restore cannot tell which transactions are complete, and so keeps all of them. */
+  readonly hasCut: boolean;
+  /** The partitions that are far behind, and have forced an older catalog. */
+  readonly heldBackBy: readonly string[];
+  /** The partitions that lack records of this catalog. */
+  readonly incomplete: readonly string[];
+}
+
+/** Partitions upload once per catalog, so a healthy archive has the records of the third newest. */
+const HEALTHY_LAG_CATALOGS = 2;
+/** How many safe catalogs without a cut are passed over in search of one that has it. */
+const UNCUT_CATALOGS_MAX = 12;
+
+/** Returns the newest safe catalog, or else the oldest. `ignoresLag` disregards partitions that are far behind. */
+export async function findRestorePoint(
+  job: RestoreJob,
+  plan: RestorePlan,
+  ignoresLag: boolean,
+): Promise<RestorePoint> {
+  const due = await readCatalog(job, plan, plan.catalogs[HEALTHY_LAG_CATALOGS]);
+  const lagging = due === undefined ? [] : partitionsBehind(due, plan);
+  const ignored = new Set(ignoresLag ? lagging : []);
+  let oldest: RestorePoint | undefined;
+  const uncut: RestorePoint[] = [];
+  for (const [at, ref] of plan.catalogs.entries()) {
+    const catalog = await readCatalog(job, plan, ref);
+    // An older catalog can replace a damaged one, because its offsets only repeat more records.
+    if (catalog === undefined) continue;
+    const incomplete = partitionsBehind(catalog, plan);
+    const heldBackBy = at > HEALTHY_LAG_CATALOGS && !ignoresLag ? lagging : [];
+    oldest = { catalog, timeMs: ref.timeMs, hasCut: false, heldBackBy, incomplete };
+    if (!incomplete.every((name) => ignored.has(name))) continue;
+    if (catalog.transactions) return { ...oldest, hasCut: true };
+    uncut.push(oldest);
+    const isOldFormat = catalog.transactions === undefined;
+    if (isOldFormat || uncut.length > (ignoresLag ? 0 : UNCUT_CATALOGS_MAX)) break;
+  }
+  return uncut[0] ?? oldest!;
+}
+
+/** The point that an interrupted restore has used, unless its catalog is gone. */
+export async function readRestorePoint(
+  job: RestoreJob,
+  plan: RestorePlan,
+  timeMs: number,
+): Promise<RestorePoint | undefined> {
+  const ref = plan.catalogs.find((one) => one.timeMs === timeMs);
+  const catalog = await readCatalog(job, plan, ref);
+  if (catalog === undefined) return undefined;
+  const incomplete = partitionsBehind(catalog, plan);
+  return { catalog, timeMs, hasCut: true, heldBackBy: [], incomplete };
+}
+
+/** Undefined if the restore keeps all transactions of the partition. */
+export function cutOf(
+  { catalog, hasCut }: RestorePoint,
+  topicId: ArchivedTopic['archived']['topicId'],
+  partition: number,
+): PartitionCut | undefined {
+  if (!hasCut || !catalog.transactions) return undefined;
+  const { ends, open } = catalog.transactions;
+  const offsets = ends.find((one) => one.topicId === topicId)?.offsets;
+  const wasExcluded = offsets === undefined && catalog.image.topicById(topicId) !== undefined;
+  if (wasExcluded || offsets?.[partition] === null) return undefined;
+  const own = open.filter((one) => one.topicId === topicId && one.partition === partition);
+  return {
+    // A partition that was created later has only later transactions.
+    end: offsets?.[partition] ?? 0,
+    open: new Map(own.map(({ producerId, firstOffset }) => [producerId, firstOffset])),
+  };
+}
+
+export function usesTransactions({ image }: Catalog): boolean {
+  return image.topic(TRANSACTIONS_TOPIC) !== undefined;
+}
+
+export function warnOfRestorePoint(
+  { warn }: RestoreJob,
+  { newest, topics }: RestorePlan,
+  { catalog, timeMs, hasCut, heldBackBy, incomplete }: RestorePoint,
+): void {
+  const hasTransactions = usesTransactions(newest);
+  if (heldBackBy.length > 0) {
+    const what = hasTransactions && hasCut ? 'group offsets and transactions' : 'group offsets';
+    warn(
+      `The archive of ${showSome(heldBackBy)} is behind, so the ${what} go back to ${new Date(timeMs).toISOString()}. If nothing depends on the missing records, restore with --newest-offsets instead.`,
+    );
+    const isCompacted = ({ archived }: ArchivedTopic): boolean =>
+      /compact/.test(
+        archived.configs.get('cleanup.policy') ?? newest.defaults?.['cleanup.policy'] ?? '',
+      );
+    if (hasTransactions && hasCut && topics.some(isCompacted)) {
+      warn('A compacted topic keeps the later transactions that compaction had already reached.');
+    }
+  }
+  if (incomplete.length > 0) {
+    const parts = hasTransactions ? ', and its transactions may be partial' : '';
+    warn(
+      `The archive of ${showSome(incomplete)} is behind the restored group offsets. Records that the groups wrote to it may be missing${parts}.`,
+    );
+  }
+  if (hasTransactions && !catalog.transactions) {
+    const why =
+      catalog.transactions === null
+        ? 'its brokers could not record a transaction cut'
+        : 'an older version wrote it';
+    warn(`The last transactions in the archive may be partial, because ${why}.`);
+  }
+}
+
+async function readCatalog(
+  { source }: RestoreJob,
+  { newest, catalogs }: RestorePlan,
+  ref: CatalogRef | undefined,
+): Promise<Catalog | undefined> {
+  if (ref === undefined) return undefined;
+  const found = ref === catalogs[0] ? newest : await orDamage(source.readCatalog(ref));
+  return found instanceof ArchiveDamage ? undefined : found;
+}
+
+function partitionsBehind({ ends, transactions }: Catalog, plan: RestorePlan): string[] {
+  const topics = [...plan.topics, ...(plan.schedule === undefined ? [] : [plan.schedule])];
+  const byId = new Map<string, ArchivedTopic>(topics.map((one) => [one.archived.topicId, one]));
+  const names = [...ends, ...(transactions?.ends ?? [])].flatMap(({ topicId, offsets }) => {
+    const topic = byId.get(topicId);
+    if (topic === undefined || topic.heads.length === 0) return [];
+    return offsets.flatMap((end, partition) =>
+      !topic.headDamage.has(partition) && (end ?? Infinity) > (topic.heads[partition]?.end ?? 0)
+        ? showTopicPartition({ topic: topic.name, partition })
+        : [],
+    );
+  });
+  return [...new Set(names)];
+}
+
+function showSome(names: readonly string[]): string {
+  return names.slice(0, 3).join(', ') + (names.length > 3 ? ` and ${names.length - 3} more` : '');
+}

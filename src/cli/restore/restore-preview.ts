@@ -1,0 +1,105 @@
+/** What `restore --dry-run` reports. It lists the archive's objects, but downloads no records. */
+import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
+import { ArchiveDamage } from '../../archive/read-and-write-archived-partitions.ts';
+import { showTopicPartition } from '../../model/topic-partition.ts';
+import { orDamage } from './partition-reader.ts';
+import type { ArchivedTopic, RestoreJob } from './restore-context.ts';
+import { planGroups, warnOfRewinds, type GroupPlan } from './restore-group-offsets.ts';
+import { beginRequests, planRestore, type RestoreRequest } from './restore-plan.ts';
+import { findRestorePoint, warnOfRestorePoint } from './restore-point.ts';
+import { beginRestore } from '../../broker/admin-operation-registry.ts';
+import { isBrokerError } from '../connect/cluster-client.ts';
+
+export interface PartitionPreview {
+  readonly topic: string;
+  readonly partition: number;
+  readonly startOffset: number;
+  /** Exclusive. */
+  readonly endOffset: number;
+  /** The size of the objects that the restore reads. */
+  readonly bytes: number;
+  readonly damage: readonly string[];
+}
+
+export interface RestorePreview {
+  readonly catalogMs: number;
+  /** The time of the catalog that supplies the group offsets and the transaction cut. */
+  readonly pointMs: number;
+  readonly topics: number;
+  readonly partitions: readonly PartitionPreview[];
+  readonly groups: readonly GroupPlan[];
+}
+
+const REQUESTS_AT_ONCE = 16;
+/** The errors that would stop the restore of a topic, and that a dry run reports instead. */
+const OBSTACLES: ReadonlySet<string> = new Set(['TOPIC_ALREADY_EXISTS', 'INVALID_CONFIG']);
+
+export async function previewRestore(
+  job: RestoreJob,
+  request: RestoreRequest,
+): Promise<RestorePreview> {
+  const plan = await planRestore(job, request);
+  const { requests } = await beginRequests(job, plan, request);
+  await mapConcurrently(requests, REQUESTS_AT_ONCE, async (one) => {
+    try {
+      const { isComplete } = await job.use((broker) => broker.ask(beginRestore, one));
+      if (isComplete) job.warn(`${one.name} would be skipped, because it is already restored.`);
+    } catch (error) {
+      if (!isBrokerError(error) || !OBSTACLES.has(error.errorName)) throw error;
+      job.warn(`The restore would fail. ${error.message}`);
+    }
+  });
+  const point = await findRestorePoint(job, plan, request.usesNewestOffsets === true);
+  const groups = planGroups(plan.topics, plan.newest, point.catalog);
+  warnOfRestorePoint(job, plan, point);
+  if (point.heldBackBy.length > 0) warnOfRewinds(job, groups);
+  const all = [...plan.topics, ...(plan.schedule === undefined ? [] : [plan.schedule])].flatMap(
+    (topic) => topic.archived.partitions.map((_, partition) => ({ topic, partition })),
+  );
+  const partitions = await mapConcurrently(all, REQUESTS_AT_ONCE, ({ topic, partition }) =>
+    previewPartition(job, topic, partition),
+  );
+  return {
+    catalogMs: plan.catalogs[0]!.timeMs,
+    pointMs: point.timeMs,
+    topics: plan.topics.length,
+    partitions: partitions.filter(
+      (one) => one.topic !== plan.schedule?.name || one.endOffset > 0 || one.damage.length > 0,
+    ),
+    groups,
+  };
+}
+
+async function previewPartition(
+  { source, warn }: RestoreJob,
+  { archived: { topicId }, name: topic, heads, headDamage }: ArchivedTopic,
+  partition: number,
+): Promise<PartitionPreview> {
+  const { start = 0, end = 0, entries = [] } = heads[partition] ?? {};
+  const stored = source.partition({ topicId, partition });
+  const damage: string[] = [];
+  const report = (offsets: string, reason: string): void => {
+    damage.push(offsets);
+    warn(
+      `Cannot restore offsets ${offsets} of ${showTopicPartition({ topic, partition })}: ${reason}.`,
+    );
+  };
+  const rangeOf = ({ from, to }: { from: number; to: number }): string =>
+    `${Math.max(from, start)} to ${Math.min(to, end) - 1}`;
+  if (headDamage.has(partition)) report('0 to the end', headDamage.get(partition)!);
+  const names = new Set<string>();
+  if (entries.length > 0) for await (const { name } of stored.listObjects()) names.add(name);
+  let bytes = 0;
+  for (const entry of entries) {
+    const objects = entry.kind === 'page' ? await orDamage(stored.readPage(entry)) : [entry];
+    if (objects instanceof ArchiveDamage) {
+      report(rangeOf(entry), objects.message);
+      continue;
+    }
+    for (const object of objects.filter(({ from, to }) => from < end && to > start)) {
+      if (names.has(object.name)) bytes += object.bytes;
+      else report(rangeOf(object), `the object ${object.name} is missing`);
+    }
+  }
+  return { topic, partition, startOffset: start, endOffset: end, bytes, damage };
+}

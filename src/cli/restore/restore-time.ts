@@ -1,0 +1,66 @@
+/** `restore --at`: which times an archive can restore, and what a partition had at such a time. */
+import type { Head } from '../../archive/partition-manifest.ts';
+import {
+  ArchiveDamage,
+  type StoredPartition,
+} from '../../archive/read-and-write-archived-partitions.ts';
+import { CliError } from '../cli-error.ts';
+import { orDamage } from './partition-reader.ts';
+import type { RestoreJob } from './restore-context.ts';
+
+export async function requireRestorableTime(
+  { source, warn, now }: RestoreJob,
+  atMs: number,
+): Promise<void> {
+  const catalogs = await source.catalogs();
+  const newestMs = catalogs[0]!.timeMs;
+  let firstMs = catalogs.at(-1)!.timeMs;
+  for (const ref of catalogs) {
+    const catalog = await orDamage(source.readCatalog(ref));
+    if (catalog instanceof ArchiveDamage) continue;
+    if (catalog.deleteDelayMs === undefined) {
+      warn('An older version wrote the archive, so it has not kept the records that were deleted.');
+    }
+    // A catalog can outlive the deleted records of its time, because they expire separately.
+    firstMs = Math.max(firstMs, newestMs - (catalog.deleteDelayMs ?? Infinity));
+    break;
+  }
+  const lastMs = Math.max(now(), newestMs);
+  if (atMs >= firstMs && atMs <= lastMs) return;
+  const [at, first, newest] = [atMs, firstMs, newestMs].map((ms) => new Date(ms).toISOString());
+  throw new CliError(
+    atMs < firstMs ? `The archive does not reach back to ${at}.` : `${at} is in the future.`,
+    `choose a time between ${first} and now; the newest archived state is from ${newest}.`,
+  );
+}
+
+interface Moment {
+  readonly atMs: number;
+  /** The time of the last catalog before `atMs`. */
+  readonly catalogMs: number;
+  /** The partition's high watermark in that catalog, if it is known. */
+  readonly catalogEnd: number | undefined;
+}
+
+/**
+ * Returns a head that ends where the partition ended at `atMs`, as far as the archive can tell: at
+ * the catalog's high watermark, or after the last object that was provably written in time.
+ */
+export async function headAt(stored: StoredPartition, moment: Moment): Promise<Head> {
+  const { atMs, catalogMs, catalogEnd } = moment;
+  const head = await stored.readHeadAt(atMs);
+  const lastMs = Math.max(head.completeAtMs, head.entries.at(-1)?.maxTimestampMs ?? 0);
+  if (head.completeAtMs > 0 && lastMs <= atMs) return head;
+  let end = Math.max(catalogEnd ?? head.start, head.start);
+  // Producers choose the timestamps, so trust only those between the catalog and `atMs`.
+  const earliestMs = catalogEnd === undefined ? 0 : catalogMs;
+  for (const { to, maxTimestampMs } of head.entries) {
+    if (to <= end) continue;
+    if (maxTimestampMs < earliestMs || maxTimestampMs > atMs) break;
+    end = to;
+  }
+  if (end >= head.end) return head;
+  const entries = head.entries.filter(({ from }) => from < end);
+  const completeAtMs = catalogEnd === undefined ? 0 : Math.min(head.completeAtMs, catalogMs);
+  return { ...head, end, entries, completeAtMs };
+}
