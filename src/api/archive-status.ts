@@ -23,3 +23,21 @@ export interface ArchiveProblem {
   readonly text: string;
   readonly command?: string;
 }
+
+/** What a repair or a reset does to the archive of a partition. `to` is exclusive. */
+export type ArchiveRepair =
+  | { readonly kind: 'none' }
+  | { readonly kind: 'gap'; readonly from: number; readonly to: number }
+  | ({ readonly kind: 'cut' } & DroppedRange)
+  | ({ readonly kind: 'reset'; readonly logStartOffset: number } & DroppedRange)
+  /** A reset of a head that is missing or corrupt. */
+  | { readonly kind: 'unreadable'; readonly logStartOffset: number };
+
+interface DroppedRange {
+  readonly from: number;
+  readonly to: number;
+  readonly bytes: number;
+}
+
+/** The plans change nothing. */
+export type RepairMode = 'repair' | 'plan-repair' | 'plan-reset';

@@ -26,6 +26,7 @@ export interface Block {
 /** "FLAR" in ASCII. */
 const MAGIC = 0x464c_4152;
 const FORMAT = 1;
+const ONE_BLOCK_INDEX_BYTES = 8 + 32;
 /**
  * If the average batch is smaller than this, the batches are concatenated into one buffer. For
  * small batches, copying is cheaper than hashing and uploading each one as a separate chunk.
@@ -156,4 +157,9 @@ export function decodeBlock(block: Block, bytes: Uint8Array): readonly Uint8Arra
     throw new MalformedBytes('a block does not match the index');
   }
   return batches;
+}
+
+/** True if the entry alone describes the object's block, so that the index need not be read first. */
+export function hasOneBlock({ indexBytes }: ObjectRef): boolean {
+  return indexBytes === ONE_BLOCK_INDEX_BYTES;
 }

@@ -46,6 +46,8 @@ export interface HeadUpdateModules {
 
 export type DropCause = 'retention' | 'delete-records' | 'compaction' | 'repair' | 'merge';
 
+const GAPS_MAX = 16;
+
 type Fields = { -readonly [Name in keyof Omit<Head, 'version' | 'entries'>]: Head[Name] };
 
 export class HeadUpdate {
@@ -103,6 +105,33 @@ export class HeadUpdate {
     this.entries.splice(at, 1, ...listed.filter((one) => one.name !== name));
   }
 
+  /** Replaces adjacent objects with one that has the same batches. */
+  async merge(objects: readonly ObjectRef[], builder: ObjectBuilder): Promise<void> {
+    // Retained heads name the old objects, and a restore may be reading them.
+    this.causes.add('merge');
+    this.entries.splice(this.entries.indexOf(objects[0]!), objects.length);
+    await this.upload(builder);
+  }
+
+  /** Ends the archive at `end`, and drops the objects that reach beyond it. */
+  async truncate(end: number, term: number): Promise<void> {
+    this.causes.add('repair');
+    const entries = this.entries.filter(({ from }) => from < end);
+    const last = entries.at(-1);
+    if (last?.kind === 'page' && last.to > end) {
+      entries.splice(-1, 1, ...(await this.modules.stored.readPage(last)));
+    }
+    this.entries = entries.filter(({ to }) => to <= end);
+    const gaps = this.next.gaps?.filter(({ to }) => to <= end);
+    Object.assign(this.next, { end, term, lastBatch: undefined, hasDiverged: false, gaps });
+  }
+
+  /** Continues the archive at `offset`, and records the offsets before it as a gap. */
+  skipTo(offset: number): void {
+    const gaps = [...(this.next.gaps ?? []), { from: this.next.end, to: offset }].slice(-GAPS_MAX);
+    Object.assign(this.next, { end: offset, term: 0, lastBatch: undefined, gaps });
+  }
+
   /** Removes all objects from the manifest, so that the log can be uploaded again from `start`. */
   clear(start: number, cause: DropCause): void {
     this.causes.add(cause);
@@ -155,7 +184,9 @@ export class HeadUpdate {
         return undefined;
       this.retainedAtMs = timeMs;
     }
-    const head = { version: this.version, ...this.next, entries: this.entries };
+    const gaps = this.next.gaps?.filter(({ to }) => to > this.next.start);
+    const fields = { ...this.next, gaps: gaps?.length ? gaps : undefined };
+    const head = { version: this.version, ...fields, entries: this.entries };
     return this.write(() => this.modules.stored.writeHead(head, this.base.etag));
   }
 

@@ -55,7 +55,7 @@ const HEAD = z
      * batch.
      */
     start: count,
-    /** The archive has every committed record from `start` up to this offset. */
+    /** The archive has every committed record from `start` up to this offset, except for `gaps`. */
     end: count,
     /** The Raft term at `end`, or 0 if it is not known. */
     term: count,
@@ -73,9 +73,17 @@ const HEAD = z
     isTiered: z.boolean(),
     /**
      * True if the archive was found to contain records that do not match the partition's log. It is
-     * cleared only when the partition's archive is reset.
+     * cleared by a repair or a reset.
      */
     hasDiverged: z.boolean(),
+    /**
+     * The latest ranges that retention deleted from the log before they were uploaded. Readers do
+     * not depend on this, because an older broker drops it when it writes the head.
+     */
+    gaps: z
+      .array(z.object({ from: count, to: count }))
+      .readonly()
+      .optional(),
     /**
      * The partition's archived data, in offset order. Each entry is either an object with records,
      * or a "page", which is a separate list of older objects. Any offset gap between two entries

@@ -28,7 +28,7 @@ export { openTransactions } from './admin-operations/list-open-transactions.ts';
 export { describePartitionHistory } from './admin-operations/describe-partition-event-history.ts';
 export { describeRaftGroup } from './admin-operations/describe-raft-group.ts';
 export { registerBroker } from './admin-operations/register-broker.ts';
-export { resetArchive, resetBucket } from './admin-operations/reset-archive.ts';
+export { repairArchive, resetArchive, resetBucket } from './admin-operations/reset-archive.ts';
 export {
   beginRestore,
   finishRestore,

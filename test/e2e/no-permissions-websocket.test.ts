@@ -31,6 +31,7 @@ import {
   beginRestore,
   finishRestore,
   importRecords,
+  repairArchive,
   resetArchive,
   resetBucket,
 } from '../../src/broker/admin-operation-registry.ts';
@@ -202,6 +203,8 @@ const CLUSTER: Readonly<Record<string, Ask>> = {
     }),
   'finish-restore': (client, { topic: name }) =>
     client.ask(finishRestore, { name, topicId: BROKER.directoryId }),
+  'repair-archive': (client, names) =>
+    client.ask(repairArchive, { ...partitionOf(names), mode: 'repair' }),
   'reset-archive': (client, names) => client.ask(resetArchive, partitionOf(names)),
   'reset-bucket': (client) => client.ask(resetBucket, {}),
   'group-history': (client, { group }) => groupHistory(client, group),

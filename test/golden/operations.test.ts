@@ -37,6 +37,7 @@ import {
   beginRestore,
   finishRestore,
   importRecords,
+  repairArchive,
   resetArchive,
   resetBucket,
 } from '../../src/broker/admin-operation-registry.ts';
@@ -505,6 +506,13 @@ const CLIENTS: Readonly<Record<string, readonly Case<Broker, Answer>[]>> = {
     {
       ask: (broker) => broker.ask(finishRestore, { name: 'orders', topicId: DIRECTORY }),
       answer: { changed: {} },
+    },
+  ],
+  'repair-archive': [
+    {
+      ask: (broker) =>
+        broker.ask(repairArchive, { topic: 'orders', partition: 1, mode: 'plan-repair' }),
+      answer: { archiveRepair: '{"kind":"cut","from":80,"to":100,"bytes":3400}' },
     },
   ],
   'reset-archive': [

@@ -1,9 +1,11 @@
 // Goal: an empty or damaged archive is repaired or reported. Method: simulated brokers, whose bucket
 // loses objects. Unless a test is about the sweep, sweeps are as rare as in production.
 import { expect, test } from 'vitest';
-import { resetBucket } from '../../src/broker/admin-operation-registry.ts';
+import { repairArchive, resetBucket } from '../../src/broker/admin-operation-registry.ts';
 import { ArchiveSource } from '../../src/cli/restore/archive-reader.ts';
 import { checkArchive } from '../../src/cli/restore/verify-archive-checksums.ts';
+import { describeRepair } from '../../src/cli/archive-repair-text.ts';
+import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { StoreMisconfigured } from '../../src/platform/object-store.ts';
 import { DATA_DIRECTORY, hostOf } from '../../src/sim/cluster.ts';
 import {
@@ -17,6 +19,7 @@ import {
 } from '../support/archive-world.ts';
 import { copyDirectory, removeDirectory } from '../support/directory-copy.ts';
 
+const ORDERS = { topic: 'orders', partition: 0 };
 const RARE_SWEEPS = { archiveLimits: { sweepIntervalMs: 1000 * 86_400_000 } };
 
 async function reasonsOf({ broker }: ArchiveWorld): Promise<string> {
@@ -125,34 +128,158 @@ test('`archive check` fails for a partition that is far behind the catalogs', ()
     expect(await problem()).toMatch(/behind.* offset 85/);
   }));
 
+/** Archives 80 records and 20 more. Then undoes those 20 on the disk, and writes `count` others. */
+async function putDirectoryBack(
+  world: ArchiveWorld,
+  configs: Record<string, string>,
+  count: number,
+) {
+  const { cluster, bucket } = world;
+  const disk = world.simulation.disk(hostOf(1));
+  const [data, copy] = [
+    { disk, path: DATA_DIRECTORY },
+    { disk, path: '/copy' },
+  ];
+  const write = async (records: number, value: string): Promise<void> => {
+    await cluster.startBroker(1);
+    await world.sleep(2000);
+    for (let n = 0; n < records; n += 1)
+      await world.write('orders', `${value} ${n}`, value.padEnd(100));
+  };
+  await archive(world, configs);
+  if (configs === TIERED)
+    await world.until('segments are dropped', () => world.localStart('orders') > 60);
+  await cluster.stopBroker(1);
+  await copyDirectory(data, copy);
+  await write(20, 'undone');
+  await world.caughtUp('orders');
+  await cluster.stopBroker(1);
+  await removeDirectory(data);
+  await copyDirectory(copy, data);
+  bucket.faultOf = () => 'fail';
+  await write(count, 'kept');
+  bucket.faultOf = () => undefined;
+  await world.sleep(5000);
+}
+
 test('records that are written after the directories were put back are not replaced by archived ones', () =>
   withArchive({}, async (world) => {
-    const { cluster, bucket } = world;
-    const disk = world.simulation.disk(hostOf(1));
-    const [data, copy] = [
-      { disk, path: DATA_DIRECTORY },
-      { disk, path: '/copy' },
-    ];
-    const write = async (count: number, value: string): Promise<void> => {
-      await cluster.startBroker(1);
-      await world.sleep(2000);
-      for (let n = 0; n < count; n += 1) await world.write('orders', null, value.padEnd(100));
-    };
-    await archive(world, TIERED);
-    await cluster.stopBroker(1);
-    await copyDirectory(data, copy);
-    await write(20, 'undone');
-    await world.caughtUp('orders');
-    await cluster.stopBroker(1);
-    await removeDirectory(data);
-    await copyDirectory(copy, data);
-    bucket.faultOf = () => 'fail';
-    await write(60, 'kept');
-    bucket.faultOf = () => undefined;
-    await world.sleep(5000);
+    await putDirectoryBack(world, TIERED, 60);
     const values = (await world.read('orders')).slice(80).map(([, , value]) => value!.trim());
     expect(values).toEqual(Array.from({ length: 60 }, () => 'kept'));
     expect(await reasonsOf(world)).toMatch(/records that its log does not have/);
+  }));
+
+test.each([
+  ['tiered', 0, TIERED],
+  ['tiered', 7, TIERED],
+  ['tiered', 60, TIERED],
+  ['plain', 7, SMALL_SEGMENTS],
+  ['compacted', 60, COMPACTED],
+])('a repair cuts a diverged %s topic with %i new records where it differs', (_, count, configs) =>
+  withArchive({}, async (world) => {
+    await putDirectoryBack(world, configs, count);
+    const { broker } = world;
+    expect((await broker.clusterHealth()).commands).toEqual([
+      'npx flotilla archive repair orders/0',
+    ]);
+    const [before, atMs] = [await world.head('orders'), world.nowMs - 1000];
+    const plan = await broker.ask(repairArchive, { ...ORDERS, mode: 'plan-repair' });
+    expect(describeRepair('orders/0', plan)).toContain('drops offsets 80 to 99');
+    expect(await world.head('orders')).toEqual(before);
+    expect(await broker.ask(repairArchive, { ...ORDERS, mode: 'repair' })).toEqual(plan);
+    await world.caughtUp('orders');
+    const rows = await world.read('orders');
+    expect(rows).toHaveLength(80 + count);
+    expect(await world.archived('orders')).toEqual(rows);
+    expect((await world.archived('orders', atMs)).at(-1)).toEqual([
+      99,
+      'undone 19',
+      'undone'.padEnd(100),
+    ]);
+    expect(await reasonsOf(world)).toBe('');
+    expect(await broker.ask(repairArchive, { ...ORDERS, mode: 'repair' })).toEqual({
+      kind: 'none',
+    });
+  }),
+);
+
+test('the plan of a reset says which records only the archive has', () =>
+  withArchive({}, async (world) => {
+    await archive(world, TIERED);
+    await world.until('segments are dropped', () => world.localStart('orders') > 60);
+    const describe = async () =>
+      describeRepair(
+        'orders/0',
+        await world.broker.ask(repairArchive, { ...ORDERS, mode: 'plan-reset' }),
+      );
+    const last = world.localStart('orders') - 1;
+    expect(await describe()).toMatch(
+      new RegExp(`drops offsets 0 to 79 \\(.+\\), of which the log lacks offsets 0 to ${last}\\.`),
+    );
+    world.bucket.objects.delete(`${await world.prefix('orders')}head`);
+    expect(await describe()).toContain(`every archived record before offset ${last + 1}`);
+  }));
+
+test('uploads continue after a gap, which the head records', () =>
+  withArchive({ brokers: 3 }, async (world) => {
+    await archive(world, TIERED);
+    world.bucket.faultOf = () => 'fail';
+    await world.fill('orders', 60);
+    await world.broker.alterTopicConfig('orders', { 'retention.bytes': '2000' });
+    await world.until('segments are deleted', () => world.localStart('orders') > 110);
+    await world.broker.alterTopicConfig('orders', { 'retention.bytes': '-1' });
+    await world.sleep(1000);
+    world.bucket.faultOf = () => undefined;
+    await world.caughtUp('orders');
+    const { gaps } = await world.head('orders');
+    expect(gaps).toMatchObject([{ from: 80 }]);
+    const expected = [...Array(140).keys()].filter(
+      (offset) => offset < 80 || offset >= gaps![0]!.to,
+    );
+    expect((await world.read('orders')).map(([offset]) => offset)).toEqual(expected);
+    expect(await reasonsOf(world)).toBe('');
+    expect(world.logLines.filter((line) => line.includes('archive-gap'))).toHaveLength(1);
+    const { partitions } = await checkArchive(
+      await ArchiveSource.find(world.bucket.store()),
+      'orders',
+    );
+    expect(partitions).toMatchObject([{ gaps }]);
+  }));
+
+test('no gap is recorded while another replica has its records', () =>
+  withArchive({ brokers: 3 }, async (world) => {
+    const { broker, cluster } = world;
+    await archive(world, TIERED);
+    await world.use((one) => one.transferLeadership(ORDERS, nodeId(1)));
+    world.bucket.faultOf = () => 'fail';
+    await world.use(() => world.fill('orders', 60));
+    await world.sleep(1000);
+    await cluster.stopBroker(3);
+    await broker.alterTopicConfig('orders', { 'retention.bytes': '2000' });
+    await world.until('segments are deleted', () => world.localStart('orders') > 110);
+    await broker.alterTopicConfig('orders', { 'retention.bytes': '-1' });
+    await cluster.startBroker(3);
+    await world.sleep(3000);
+    world.bucket.faultOf = () => undefined;
+    await world.sleep(3000);
+    expect((await broker.clusterHealth()).commands).toEqual([
+      'npx flotilla partition transfer-leadership orders -p 0:3',
+    ]);
+    await broker.transferLeadership(ORDERS, nodeId(3));
+    await world.caughtUp('orders');
+    expect(await world.archived('orders')).toHaveLength(140);
+  }));
+
+test('`archive reset --bucket` fails until the new archive has been started', () =>
+  withArchive({}, async (world) => {
+    await archive(world, {});
+    world.bucket.objects.clear();
+    world.bucket.faultOf = () => 'fail';
+    await expect(world.broker.ask(resetBucket, {})).rejects.toThrow('has not started');
+    world.bucket.faultOf = () => undefined;
+    await world.broker.ask(resetBucket, {});
+    expect(world.bucket.keys().filter((key) => key.endsWith('/owner'))).toHaveLength(1);
   }));
 
 /** Leaves a compacted log of about 50 objects, which has to be uploaded as a whole. */

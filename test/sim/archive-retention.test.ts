@@ -40,3 +40,23 @@ test('a restore does not outrun local retention', () =>
     expect(localRecordsMax).toBeLessThan(10);
     expect(await world.read('copy')).toHaveLength(30);
   }));
+
+test('local retention drops a segment of many objects although every tenth GET fails', () =>
+  withArchive(
+    { archiveLimits: { objectBytes: 1, blockBytes: 2, mergeBytes: 0, pageObjects: 256 } },
+    async (world) => {
+      await world.create('orders', {
+        ...TIERED,
+        'segment.bytes': '8000',
+        'local.retention.bytes': '-1',
+      });
+      await world.fill('orders', 100);
+      await world.caughtUp('orders');
+      let gets = 0;
+      world.bucket.faultOf = (method, key) =>
+        method === 'get' && /\/0\/\d/.test(key) && ++gets % 10 === 0 ? 'fail' : undefined;
+      await world.broker.alterTopicConfig('orders', { 'local.retention.bytes': '1024' });
+      await world.sleep(20_000);
+      expect(world.localStart('orders')).toBeGreaterThan(40);
+    },
+  ));

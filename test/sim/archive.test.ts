@@ -183,7 +183,7 @@ describe('the backup to object storage', () => {
       await world.fill('orders', 10);
       await world.sleep(3000);
       expect((await world.broker.clusterHealth()).commands).toEqual([
-        'npx flotilla archive reset orders/0',
+        'npx flotilla archive repair orders/0',
       ]);
       await world.broker.ask(operations.resetArchive, ORDERS);
       await world.caughtUp('orders');

@@ -23,6 +23,7 @@ import { inWorld, keyedBatchOf, pause, type World } from './sim-broker.ts';
 const LIMITS = {
   objectBytes: 1500,
   blockBytes: 600,
+  mergeBytes: 1500,
   pageObjects: 2,
   sweepIntervalMs: 4000,
   dropIntervalMsMax: 1000,

@@ -24,10 +24,14 @@ export interface BucketLink {
 }
 
 const PAGE_KEYS = 20;
+const HEAD_KEY = /\/head$|\/history\//;
 
 export class MemoryBucket {
   readonly objects = new Map<string, StoredObject>();
   readonly requests = { get: 0, put: 0, list: 0, delete: 0 };
+  /** The bytes of current and retained heads that brokers have read and written. */
+  headBytes = 0;
+  latencyMs = 4;
   faultOf: (method: Method, key: string) => Fault = () => undefined;
   /** Called after each change. */
   changed: (key: string) => void = () => undefined;
@@ -50,6 +54,7 @@ export class MemoryBucket {
       get: (key, range) =>
         send('get', key, () => {
           const found = this.objects.get(key);
+          if (link && HEAD_KEY.test(key)) this.headBytes += found?.bytes.length ?? 0;
           const end = range && range.start + range.length;
           return found && { ...found, bytes: found.bytes.slice(range?.start, end) };
         }),
@@ -60,6 +65,7 @@ export class MemoryBucket {
           if (isChecked && this.objects.get(key)?.etag !== expected) return undefined;
           const etag = String(++this.writes);
           this.objects.set(key, { bytes: joinBatches(chunks), etag });
+          if (link && HEAD_KEY.test(key)) this.headBytes += this.objects.get(key)!.bytes.length;
           this.changed(key);
           return etag;
         }),
@@ -86,10 +92,10 @@ export class MemoryBucket {
     this.requests[method] += 1;
     const fault = this.faultOf(method, key);
     if (fault === 'late') link.later(execute);
-    await sleep(link.clock, fault === 'slow' ? link.slowMs() : 2);
+    await sleep(link.clock, fault === 'slow' ? link.slowMs() : this.latencyMs / 2);
     if (fault === 'fail' || fault === 'late') throw new ObjectStoreError('the request timed out');
     const result = execute();
-    await sleep(link.clock, fault === 'slow' ? link.slowMs() : 2);
+    await sleep(link.clock, fault === 'slow' ? link.slowMs() : this.latencyMs / 2);
     if (fault === 'lose-response') throw new ObjectStoreError('the connection was reset');
     return result;
   }

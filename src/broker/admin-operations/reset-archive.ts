@@ -1,4 +1,6 @@
-/** The operations of `flotilla archive reset`. */
+/** The operations of `flotilla archive repair` and `flotilla archive reset`. */
+import type { ArchiveRepair, RepairMode } from '../../api/archive-status.ts';
+import { MalformedBytes } from '../../base/byte-reader.ts';
 import {
   jsonEntry,
   OWNERSHIP,
@@ -7,10 +9,27 @@ import {
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { partitionRequest } from '../../api/wire/broker-api-request-codec.ts';
-import type { BrokerQuery } from './operation-context.ts';
+import { sleep } from '../../platform/sleep-timeout-backoff.ts';
+import type { BrokerQuery, OperationContext } from './operation-context.ts';
 import { changeEntries } from './write-users-quotas-and-group-configs.ts';
 import { operation } from './define-admin-operation.ts';
-import { DONE, emptyIn, requestIn } from './request-response-protobuf-codecs.ts';
+import {
+  DONE,
+  emptyIn,
+  readJson,
+  requestIn,
+  responseIn,
+  textIn,
+  type WireRequest,
+} from './request-response-protobuf-codecs.ts';
+
+interface RepairRequest extends TopicPartition {
+  readonly mode: RepairMode;
+}
+
+const MODES: readonly RepairMode[] = ['repair', 'plan-repair', 'plan-reset'];
+const CLAIM_WAIT_MS = 10_000;
+const CLAIM_POLL_MS = 100;
 
 const resetOnLeader: BrokerQuery<TopicPartition, true> = {
   waitMsMax: 20_000,
@@ -24,16 +43,52 @@ const resetOnLeader: BrokerQuery<TopicPartition, true> = {
     fromWire: ({ done }) => (done == null ? undefined : true),
   },
   answer: async (broker, tp) => {
-    const archive = broker.archive();
-    const replica = broker.replicaOf(tp);
-    if (archive === undefined) throw noArchive();
-    if (broker.settings.archive(replica.options.id.topicId) === undefined) {
-      throw new BrokerError('INVALID_REQUEST', `The topic ${tp.topic} is not archived.`);
-    }
+    const { archive, replica } = archivedReplica(broker, tp);
     await archive.reset(replica);
     return true;
   },
 };
+
+const repairOnLeader: BrokerQuery<RepairRequest, ArchiveRepair> = {
+  waitMsMax: 20_000,
+  olderVersion: 'cannot repair an archive',
+  asked: {
+    toWire: (request) => ({ repairArchive: request }),
+    fromWire: ({ repairArchive: wire }) => (wire == null ? undefined : repairFromWire(wire)),
+  },
+  own: textIn('archiveRepair'),
+  answer: (broker, request) => {
+    const { archive, replica } = archivedReplica(broker, request);
+    return archive.repair(replica, request.mode);
+  },
+};
+
+/** Cuts a diverged archive or records a gap, or only says what that or a reset would drop. */
+export const repairArchive = operation({
+  name: 'repair-archive',
+  needs: 'alter',
+  request: requestIn('repairArchive', repairFromWire, (request) => request),
+  answer: responseIn(
+    'archiveRepair',
+    (text) => {
+      const repair = readJson<ArchiveRepair>(text);
+      if (repair === undefined) throw new MalformedBytes('the repair is not valid JSON');
+      return repair;
+    },
+    (repair) => JSON.stringify(repair),
+  ),
+  changesIn: (request) =>
+    request.mode === 'repair'
+      ? [
+          [
+            'cluster-changed',
+            { operation: 'repair-archive', partition: showTopicPartition(request) },
+          ],
+        ]
+      : [],
+  question: repairOnLeader,
+  execute: (broker, request) => broker.queryLeader(request, repairOnLeader, request),
+});
 
 /** Discards the archive of a partition. Its leader then uploads the local log again. */
 export const resetArchive = operation({
@@ -52,7 +107,8 @@ export const resetArchive = operation({
 
 /**
  * Makes the controller write the cluster's ownership token to the bucket at `remote.storage.url`
- * again. The token marks the bucket as belonging to this cluster. Nothing is deleted.
+ * again. The token marks the bucket as belonging to this cluster. Nothing is deleted. Resolves once
+ * the token is stored.
  */
 export const resetBucket = operation({
   name: 'reset-bucket',
@@ -67,8 +123,38 @@ export const resetBucket = operation({
       if (ownership === undefined) throw noArchive();
       return { set: [jsonEntry(OWNERSHIP, { ...ownership, isStored: false })], removed: [] };
     });
+    await broker.caughtUp();
+    for (
+      let waitedMs = 0;
+      ownershipOf(broker.image())?.isStored !== true;
+      waitedMs += CLAIM_POLL_MS
+    ) {
+      if (waitedMs >= CLAIM_WAIT_MS) {
+        throw new BrokerError(
+          'REQUEST_TIMED_OUT',
+          'The controller has not started the new archive yet, and keeps trying; see why with: npx flotilla archive status',
+        );
+      }
+      await sleep(broker.clock, CLAIM_POLL_MS);
+    }
   },
 });
+
+function repairFromWire(wire: NonNullable<WireRequest['repairArchive']>): RepairRequest {
+  const mode = MODES.find((one) => one === wire.mode);
+  if (mode === undefined) throw new MalformedBytes('the mode of the repair is unknown');
+  return { ...partitionRequest.fromWire(wire), mode };
+}
+
+function archivedReplica(broker: OperationContext, tp: TopicPartition) {
+  const archive = broker.archive();
+  const replica = broker.replicaOf(tp);
+  if (archive === undefined) throw noArchive();
+  if (broker.settings.archive(replica.options.id.topicId) === undefined) {
+    throw new BrokerError('INVALID_REQUEST', `The topic ${tp.topic} is not archived.`);
+  }
+  return { archive, replica };
+}
 
 function noArchive(): BrokerError {
   return new BrokerError('INVALID_REQUEST', 'There is no archive; set remote.storage.url first.');

@@ -17,7 +17,7 @@ import type { Random } from '../../platform/random.ts';
 import type { OperationContext } from '../admin-operations/operation-context.ts';
 import type { MetadataAdmin } from '../metadata/controller-client.ts';
 import type { TopicSettings } from '../metadata/effective-topic-settings.ts';
-import type { ArchiveStatus } from '../../api/archive-status.ts';
+import type { ArchiveRepair, ArchiveStatus, RepairMode } from '../../api/archive-status.ts';
 
 export interface ArchiveHost {
   start(): void;
@@ -32,6 +32,7 @@ export interface ArchiveHost {
   throttleImport(replica: Replica): void;
   /** Empties the archive of a partition that this broker leads. */
   reset(replica: Replica): Promise<void>;
+  repair(replica: Replica, mode: RepairMode): Promise<ArchiveRepair>;
 }
 
 export interface ArchiveHostModules {

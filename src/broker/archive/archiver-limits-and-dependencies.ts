@@ -10,6 +10,8 @@ const HOUR_MS = 3_600_000;
 export const ARCHIVE_LIMITS = {
   objectBytes: 16 * MIB,
   blockBytes: 2 * MIB,
+  /** The size up to which small objects are merged. */
+  mergeBytes: 2 * MIB,
   pageObjects: 256,
   uploadsMax: 4,
   downloadsMax: 8,

@@ -37,7 +37,12 @@ import { PartitionUploader } from './partition-uploader.ts';
 import { PeriodicTask } from './periodic-task.ts';
 import { RemoteReader, storageError, type ReadCaches } from './remote-reader.ts';
 import { SharedCleanup } from './shared-cleanup.ts';
-import type { ArchiveProblem, ArchiveStatus } from '../../api/archive-status.ts';
+import type {
+  ArchiveProblem,
+  ArchiveRepair,
+  ArchiveStatus,
+  RepairMode,
+} from '../../api/archive-status.ts';
 
 interface Partition {
   readonly head: PartitionHead;
@@ -154,12 +159,23 @@ export class Archiver implements ArchiveHost {
     );
   }
 
-  async reset(replica: Replica): Promise<void> {
+  reset(replica: Replica): Promise<void> {
+    return this.asLeader(replica, (uploader) => uploader.reset());
+  }
+
+  repair(replica: Replica, mode: RepairMode): Promise<ArchiveRepair> {
+    return this.asLeader(replica, (uploader) => uploader.repairHead(mode));
+  }
+
+  private async asLeader<T>(
+    replica: Replica,
+    work: (uploader: PartitionUploader) => Promise<T>,
+  ): Promise<T> {
     await replica.confirmLeadership();
     const uploader = this.uploaderOf(replica);
     if (uploader === undefined) throw new BrokerError('NOT_LEADER_OR_FOLLOWER');
-    await uploader.reset().catch((error: unknown) => {
-      throw storageError(replica, error);
+    return work(uploader).catch((error: unknown) => {
+      throw error instanceof BrokerError ? error : storageError(replica, error);
     });
   }
 
@@ -191,7 +207,8 @@ export class Archiver implements ArchiveHost {
     if (stopped !== undefined) {
       const { name } = stopped.replica.options;
       const text = `has stopped archiving ${name}: ${stopped.failure!.reason}`;
-      return { text, command: `npx flotilla archive reset ${shellOperand(name)}` };
+      const reset = `npx flotilla archive reset ${shellOperand(name)}`;
+      return { text, command: stopped.failure!.command ?? reset };
     }
     const { remoteUploadIntervalMs: intervalMs } = this.context.config;
     const lagMsMax = Math.max(INTERVALS_BEHIND_MAX * intervalMs, LAG_MS_MIN);

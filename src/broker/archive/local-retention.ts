@@ -1,9 +1,11 @@
 /**
  * Deletes the local segments of a tiered partition once they are archived and past local retention.
  */
-import { bytesOf } from '../../archive/partition-manifest.ts';
+import { bytesOf, type ObjectRef } from '../../archive/partition-manifest.ts';
+import type { StoredPartition } from '../../archive/read-and-write-archived-partitions.ts';
 import { earlier, position } from '../../model/log-position.ts';
 import type { Replica } from '../../partition/replica.ts';
+import { ObjectStoreError, StoreMisconfigured } from '../../platform/object-store.ts';
 import type { Retention, SegmentView } from '../../storage/log.ts';
 import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
 import { segmentsOf } from './read-log-for-upload.ts';
@@ -15,6 +17,7 @@ import type { PartitionHead } from './partition-manifest-cache.ts';
  * offset.
  */
 const LAST_ORDINAL = Number.MAX_SAFE_INTEGER;
+const CHECK_ATTEMPTS = 3;
 const KEEP_NOTHING = { retentionMs: -1, retentionBytes: 0 };
 
 /** Yields the oldest segments as long as they are past `retention`. */
@@ -71,11 +74,25 @@ export async function dropArchivedSegments(
   for await (const object of stored.objectsOf(head.entries, logStartOffset)) {
     if (object.from >= end) break;
     try {
-      await partitionHead.download(head, object, () => stored.readIndex(object));
+      await partitionHead.download(head, object, () => checkObject(stored, object));
     } catch (error) {
       await dropBefore(object.from);
       throw error;
     }
   }
   await dropBefore(end);
+}
+
+/** Retries, because a segment can have thousands of objects, and a failure discards all their checks. */
+async function checkObject(stored: StoredPartition, object: ObjectRef): Promise<void> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      await stored.readIndex(object);
+      return;
+    } catch (error) {
+      const isTransient =
+        error instanceof ObjectStoreError && !(error instanceof StoreMisconfigured);
+      if (!isTransient || attempt === CHECK_ATTEMPTS) throw error;
+    }
+  }
 }

@@ -151,6 +151,11 @@ export class PartitionHead {
   async commit(update: HeadUpdate): Promise<StoredHead> {
     const written = await this.write(() => update.commit());
     const { causes, retainedAtMs, base } = update;
+    const gap = written.head.gaps?.at(-1);
+    if (gap !== undefined && gap.from >= base.head.end) {
+      const offsets = `${gap.from} to ${gap.to - 1}`;
+      this.context.logger.warn('archive-gap', { partition: this.replica.options.name, offsets });
+    }
     if (retainedAtMs === undefined) return written;
     this.hasNewHistory = true;
     const dropCauses = [...causes].filter((cause) => cause !== 'merge');

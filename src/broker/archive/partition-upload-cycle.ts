@@ -8,6 +8,7 @@ import {
   ArchiveDamage,
   type StoredHead,
 } from '../../archive/read-and-write-archived-partitions.ts';
+import { shellOperand } from '../../base/shell-quoting.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { position } from '../../model/log-position.ts';
 import type { Replica } from '../../partition/replica.ts';
@@ -18,6 +19,7 @@ import { KEEP_EVERYTHING } from './cleanup-defaults.ts';
 import { readLogPart, segmentsOf, type LogPart } from './read-log-for-upload.ts';
 import { exceedsRetention } from './local-retention.ts';
 import type { DropSchedule } from './drop-schedule.ts';
+import { mergeObjects } from './object-merge.ts';
 import type { PartitionHead } from './partition-manifest-cache.ts';
 import type { TopicCleanup } from './shared-cleanup.ts';
 
@@ -27,6 +29,16 @@ export interface RoundModules {
   readonly backlog: BacklogAge;
   readonly drops: DropSchedule;
   readonly context: ArchiveContext;
+}
+
+/** Damage that `command` repairs without a reset. */
+export class RepairableDamage extends ArchiveDamage {
+  readonly command: string;
+
+  constructor(message: string, command: string) {
+    super(message);
+    this.command = command;
+  }
 }
 
 /**
@@ -52,6 +64,7 @@ export async function runRound(settings: ArchiveSettings, modules: RoundModules)
     await update.advanceStart(replica.producers?.deletedBefore ?? 0, 'delete-records');
     if (isDropDue) await applyRetention(base.head, update, modules);
   });
+  if (isDropDue) await mergeObjects(update, settings.retention, modules);
   update.next.isTiered ||= settings.isTiered;
   // Never upload a tiered topic as a compacted one, because such an upload replaces records that
   // are already archived. A tiered topic's settings can still say that it is compacted, for example
@@ -84,8 +97,9 @@ async function requireSameHistory(
     update.next.hasDiverged = true;
     await head.commit(update);
   }
-  throw new ArchiveDamage(
+  throw new RepairableDamage(
     `its archive ends at offset ${base.head.end}, with records that its log does not have`,
+    `npx flotilla archive repair ${shellOperand(replica.options.name)}`,
   );
 }
 
@@ -108,8 +122,21 @@ async function applyRetention(
   if (isEmpty && isTiered !== true) return update.clear(logStartOffset, 'retention');
   if ((await sharedCleanup(modules))?.isOwnRetention !== true) throw defaultsDiffer();
   if (isEmpty || !base.isTiered) return update.clear(logStartOffset, 'retention');
-  throw new ArchiveDamage(
-    `its archive ends at offset ${update.next.end}, but its log starts at ${logStartOffset}`,
+  await requireNoOtherCopy(update.next.end, modules);
+  update.skipTo(logStartOffset);
+}
+
+/** Throws if a replica that responds has the records from `end`, which the leader's log lacks. */
+async function requireNoOtherCopy(end: number, { replica, context }: RoundModules): Promise<void> {
+  const { topicId, partition } = replica.options.id;
+  const topic = context.image().topicById(topicId)?.name;
+  if (topic === undefined) return;
+  const { replicas } = await context.broker.describePartition({ topic, partition });
+  const other = replicas.find((one) => one.isReachable && one.logStartOffset <= end);
+  if (other === undefined) return;
+  throw new RepairableDamage(
+    `its archive ends at offset ${end} and its log starts at ${replica.log.logStartOffset}, but broker ${other.nodeId} has the records in between`,
+    `npx flotilla partition transfer-leadership ${shellOperand(topic)} -p ${partition}:${other.nodeId}`,
   );
 }
 

@@ -5,6 +5,7 @@
 import { ArchiveDamage } from '../../archive/read-and-write-archived-partitions.ts';
 import { planSweep, type Sweep } from '../../archive/delete-orphaned-objects.ts';
 import { bytesOf } from '../../archive/partition-manifest.ts';
+import type { ArchiveRepair, RepairMode } from '../../api/archive-status.ts';
 import { messageOf } from '../../base/error-message.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { ArchiveSettings } from '../metadata/effective-topic-settings.ts';
@@ -15,10 +16,11 @@ import { heldTopicIds } from './deleted-topic-cleanup.ts';
 import { DropSchedule } from './drop-schedule.ts';
 import { estimateBytes } from './read-log-for-upload.ts';
 import { expiredSegments } from './local-retention.ts';
+import { planReset, repairHead } from './head-repair.ts';
 import { repairObjects } from './object-repair.ts';
 import type { PartitionHead } from './partition-manifest-cache.ts';
 import { retryDelayMs } from './periodic-task.ts';
-import { runRound, type RoundModules } from './partition-upload-cycle.ts';
+import { RepairableDamage, runRound, type RoundModules } from './partition-upload-cycle.ts';
 
 /** Limits how long one partition holds up the uploads of the others. */
 const SWEEP_DELETES_MAX = 200;
@@ -33,7 +35,9 @@ export class PartitionUploader {
   readonly replica: Replica;
   readonly term: number;
   /** Why the last attempt failed. */
-  failure: { readonly reason: string; readonly isDamage: boolean } | undefined;
+  failure:
+    | { readonly reason: string; readonly isDamage: boolean; readonly command: string | undefined }
+    | undefined;
   /** Describes archived records that cannot be read, and that the log cannot replace. */
   unreadable: string | undefined;
   private readonly head: PartitionHead;
@@ -140,7 +144,8 @@ export class PartitionUploader {
       this.failures = 0;
     } catch (error) {
       const reason = messageOf(error).replace(/\.$/, '');
-      this.failure = { reason, isDamage: error instanceof ArchiveDamage };
+      const command = error instanceof RepairableDamage ? error.command : undefined;
+      this.failure = { reason, isDamage: error instanceof ArchiveDamage, command };
       this.retryAtMs = clock.monotonic() + retryDelayMs(this.failures++, context);
       // If the archive is damaged, do not trust the cached state on the next attempt, because an
       // operator may have repaired the bucket.
@@ -163,6 +168,17 @@ export class PartitionUploader {
 
   async reset(): Promise<void> {
     await this.head.reset();
+    this.resume();
+  }
+
+  async repairHead(mode: RepairMode): Promise<ArchiveRepair> {
+    if (mode === 'plan-reset') return planReset(this.modules);
+    const repair = await repairHead(this.modules, mode === 'plan-repair');
+    if (mode === 'repair') this.resume();
+    return repair;
+  }
+
+  private resume(): void {
     this.failure = undefined;
     this.retryAtMs = this.roundAtMs = this.repairAtMs = -Infinity;
     this.observe();

@@ -27,11 +27,13 @@ export interface LogPart {
  * Reads as much of `[from, before)` as fits into one archive object. The range must be below the
  * last stable offset. Aborted batches and transaction markers are omitted, and committed batches
  * are converted to non-transactional ones, so that the archive needs no transaction index.
+ * `visit` is called with each batch of the object, and its original.
  */
 export async function readLogPart(
   replica: Replica,
   { from, before }: { readonly from: number; readonly before: number },
   { objectBytes, blockBytes }: ArchiveLimits,
+  visit?: (archived: Uint8Array, logged: Uint8Array) => void,
 ): Promise<LogPart> {
   const builder = new ObjectBuilder(blockBytes);
   let [end, isIntact] = [from, true];
@@ -44,7 +46,9 @@ export async function readLogPart(
       if (baseOffset > end || baseOffset + count < endOffsetOf(batch)) isIntact = false;
       end = endOffsetOf(batch);
       if (count === 0 || isTransactionMarker(batch) || aborted.has(batch)) continue;
-      builder.add(isInTransaction(batch) ? archivedTransactionBatch(batch) : batch);
+      const archived = isInTransaction(batch) ? archivedTransactionBatch(batch) : batch;
+      builder.add(archived);
+      visit?.(archived, batch);
     }
     lastBatch = checksumOf(batches.at(-1)!) ?? lastBatch;
   }

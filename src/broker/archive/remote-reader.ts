@@ -1,7 +1,7 @@
 /** Serves the archived records of a tiered partition from the broker's download caches. */
 import type { Download, DownloadCache } from '../../archive/download-cache.ts';
 import type { Head, HeadEntry, ObjectRef, PageRef } from '../../archive/partition-manifest.ts';
-import type { Block } from '../../archive/object-format.ts';
+import { hasOneBlock, type Block } from '../../archive/object-format.ts';
 import { messageOf } from '../../base/error-message.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { offset, type Offset } from '../../model/branded-id-and-offset-types.ts';
@@ -39,7 +39,8 @@ interface Search {
 
 interface Located {
   readonly object: ObjectRef;
-  readonly block: Block;
+  /** Undefined for an object with one block, which is downloaded together with its index. */
+  readonly block: Block | undefined;
 }
 
 const PENDING = Symbol('pending');
@@ -51,6 +52,9 @@ type Pending = typeof PENDING;
  */
 const PAGE_BYTES = 64 * 1024;
 const INDEX_BYTES = 2048;
+/** Small blocks are read ahead in parallel, up to either limit. */
+const READ_AHEAD_BLOCKS = 8;
+const READ_AHEAD_BYTES = 1024 * 1024;
 const DELETE_ATTEMPTS = 5;
 const NEVER = offset(Number.MAX_SAFE_INTEGER);
 
@@ -95,7 +99,8 @@ export class RemoteReader implements RemoteLog {
     const found = this.explained(() => this.find({ from }));
     if (found === PENDING) return [];
     if (found === undefined) return [this.endOfArchive()];
-    const { block, batches } = found;
+    const { batches } = found;
+    const block = found.block ?? found.object;
     const first = batches.findIndex((one) => endOffsetOf(one) > from && hasRecordsFrom(one, from));
     const result =
       first === -1
@@ -175,6 +180,8 @@ export class RemoteReader implements RemoteLog {
         const objects = this.objectsOf(head, entry);
         const located = objects === PENDING ? PENDING : this.locate(head, objects, search);
         if (located !== undefined) return located;
+      } else if (hasOneBlock(entry)) {
+        return { object: entry, block: undefined };
       } else {
         const blocks = this.blocksOf(head, entry);
         if (blocks === PENDING) return PENDING;
@@ -187,11 +194,17 @@ export class RemoteReader implements RemoteLog {
 
   private prefetch(from: number): void {
     const head = this.head.current;
-    if (head === undefined || from >= this.replica.log.logStartOffset) return;
+    if (head === undefined) return;
     try {
-      const located = this.locate(head, head.entries, { from });
-      if (typeof located === 'object')
-        this.caches.blocks.prefetch(this.blockDownload(head, located));
+      for (let [next, blocks, bytes] = [from, 0, 0]; blocks < READ_AHEAD_BLOCKS; blocks += 1) {
+        if (next >= this.replica.log.logStartOffset || bytes >= READ_AHEAD_BYTES) return;
+        const located = this.locate(head, head.entries, { from: next });
+        if (typeof located !== 'object') return;
+        const download = this.blockDownload(head, located);
+        this.caches.blocks.prefetch(download);
+        bytes += download.bytes;
+        next = (located.block ?? located.object).to;
+      }
     } catch {
       // Ignore a failed prefetch. A consumer gets the error when it actually fetches that offset.
     }
@@ -233,9 +246,10 @@ export class RemoteReader implements RemoteLog {
 
   private blockDownload(head: Head, located: Located): Download<readonly Uint8Array[]> {
     const { object, block } = located;
-    const load = () =>
-      this.head.download(head, object, () => this.head.stored.readBlock(object, block));
-    return { key: keyOf(located), bytes: block.bytes, load };
+    const { stored } = this.head;
+    const read = () => (block ? stored.readBlock(object, block) : stored.readObject(object));
+    const load = () => this.head.download(head, object, read);
+    return { key: keyOf(located), bytes: (block ?? object).bytes, load };
   }
 
   private cached<Value>(download: Download<Value>): Value | Pending {
@@ -266,7 +280,7 @@ export class RemoteReader implements RemoteLog {
 }
 
 function keyOf({ object, block }: Located): string {
-  return `${object.name} ${block.position}`;
+  return `${object.name} ${block?.position ?? 0}`;
 }
 
 export function storageError(replica: Replica, error: unknown): BrokerError {

@@ -1,13 +1,20 @@
 /**
  * The `archive` commands, which monitor, verify, repair and purge the cluster's backup.
  */
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { countOf, showBytes, showDuration } from '../../base/format-units.ts';
-import { listLoads, resetArchive, resetBucket } from '../../broker/admin-operation-registry.ts';
+import {
+  listLoads,
+  repairArchive,
+  resetArchive,
+  resetBucket,
+} from '../../broker/admin-operation-registry.ts';
+import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { ObjectStore } from '../../platform/object-store.ts';
 import { parseTopicPartition } from '../option-value-parsers.ts';
 import { purgeArchive } from '../archive-purge.ts';
+import { describeRepair } from '../archive-repair-text.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
 import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
@@ -32,8 +39,9 @@ import {
   withStore,
   type SourceOptions,
 } from '../restore/archive-location-options.ts';
-import type { ArchiveStatus } from '../../api/archive-status.ts';
+import type { ArchiveStatus, RepairMode } from '../../api/archive-status.ts';
 
+type RepairOptions = BrokerOption & ConfirmOptions & { readonly dryRun?: boolean };
 type StatusRow = Partial<ArchiveStatus> & { readonly nodeId: number };
 
 const STATUS_COLUMNS: readonly Column<StatusRow>[] = [
@@ -66,13 +74,22 @@ export function registerArchive(program: Command): void {
   addYesOption(
     addBrokerOption(
       archive
+        .command('repair')
+        .description(
+          'resume the uploads of a partition, and keep the archived records that match its log',
+        )
+        .argument('<topic/partition>', undefined, parseTopicPartition)
+        .option('--dry-run', 'only show what would be dropped'),
+    ),
+  ).action(repair);
+  addYesOption(
+    addBrokerOption(
+      archive
         .command('reset')
         .description('discard the archive of a partition, and upload its log again')
         .argument('[topic/partition]', undefined, parseTopicPartition)
-        .option(
-          '--bucket',
-          'instead, start a new archive at the remote.storage.url of the brokers',
-        ),
+        .option('--bucket', 'instead, start a new archive at the remote.storage.url of the brokers')
+        .addOption(new Option('--dry-run', 'only show what would be dropped').conflicts('bucket')),
     ),
   ).action(reset);
   addYesOption(
@@ -120,6 +137,13 @@ async function check(
     checkArchive(await ArchiveSource.find(store, options.clusterId), options.topic),
   );
   await printRows(options.format, CHECK_COLUMNS, partitions);
+  for (const partition of partitions) {
+    for (const { from, to } of partition.gaps ?? []) {
+      printNotice(
+        `Retention deleted offsets ${from} to ${to - 1} of ${showTopicPartition(partition)} before they were uploaded.`,
+      );
+    }
+  }
   printNotice(`The newest catalog is from ${new Date(catalogMs).toISOString()}.`);
   const failed = partitions.filter(({ problem }) => problem !== undefined);
   if (failed.length === 0) return;
@@ -132,13 +156,25 @@ async function check(
   }
   throw new CliError(
     `The archive of ${countOf(damaged.length, 'partition')} is damaged.`,
-    'put the objects back, or upload the local log again with: npx flotilla archive reset TOPIC/PARTITION',
+    'put the objects back, or see the repair that drops the least with: npx flotilla cluster health',
   );
+}
+
+async function repair(tp: TopicPartition, options: RepairOptions): Promise<void> {
+  const name = showTopicPartition(tp);
+  const ask = (mode: RepairMode) =>
+    changeCluster(options, (broker) => broker.ask(repairArchive, { ...tp, mode }));
+  const plan = await ask('plan-repair');
+  await writeOutput(`${describeRepair(name, plan)}\n`);
+  if (plan.kind === 'none' || options.dryRun === true) return;
+  await confirm(`Repair the archive of ${name}?`, options);
+  await ask('repair');
+  await writeOutput(`Repaired the archive of ${name}. Its leader is uploading again.\n`);
 }
 
 async function reset(
   tp: TopicPartition | undefined,
-  options: BrokerOption & ConfirmOptions & { readonly bucket?: boolean },
+  options: RepairOptions & { readonly bucket?: boolean },
 ): Promise<void> {
   if ((tp === undefined) !== (options.bucket === true)) {
     throw new CliError('Name either a partition or --bucket.');
@@ -149,15 +185,31 @@ async function reset(
       options,
     );
     await changeCluster(options, (broker) => broker.ask(resetBucket, {}));
-    return writeOutput('The controller is starting a new archive at its remote.storage.url.\n');
+    return writeOutput('The controller has started a new archive at its remote.storage.url.\n');
   }
   const name = showTopicPartition(tp);
+  try {
+    const request = { ...tp, mode: 'plan-reset' } as const;
+    const plan = await changeCluster(options, (broker) => broker.ask(repairArchive, request));
+    await writeOutput(`${describeRepair(name, plan)}\n`);
+  } catch (error) {
+    // An older broker can reset an archive, but cannot say what that drops.
+    if (options.dryRun === true || !isFromOlderBroker(error)) throw error;
+    printNotice('The broker cannot show what a reset drops, and keeps none of it.');
+  }
+  if (options.dryRun === true) return;
   await confirm(
-    `Discard the archive of ${name}? Records that are only in the archive are lost.`,
+    `Discard the archive of ${name}? Consumers lose the records that are only in the archive.`,
     options,
   );
   await changeCluster(options, (broker) => broker.ask(resetArchive, tp));
   await writeOutput(`Discarded the archive of ${name}. Its leader is uploading the log again.\n`);
+}
+
+/** The first error comes from an older leader, and the second from an older gateway. */
+function isFromOlderBroker(error: unknown): boolean {
+  if (!(error instanceof BrokerError)) return false;
+  return error.errorName === 'UNSUPPORTED_VERSION' || error.message.includes('of an unknown kind');
 }
 
 async function purge(topic: string, options: SourceOptions & ConfirmOptions): Promise<void> {

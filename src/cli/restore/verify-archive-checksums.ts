@@ -1,6 +1,6 @@
 /** Reads everything that a restore would read, and verifies its checksums. */
 import type { CatalogRef } from '../../archive/metadata-and-offsets-backup-format.ts';
-import { bytesOf } from '../../archive/partition-manifest.ts';
+import { bytesOf, type Head } from '../../archive/partition-manifest.ts';
 import {
   ArchiveDamage,
   type StoredPartition,
@@ -16,6 +16,7 @@ export interface CheckedPartition {
   readonly startOffset?: number;
   readonly endOffset?: number;
   readonly bytes?: number;
+  readonly gaps?: Head['gaps'];
   readonly problem?: string;
 }
 
@@ -88,12 +89,12 @@ async function checkPartition(stored: StoredPartition): Promise<Findings> {
   const verified = new Set<string>();
   for (let previous = ''; ;) {
     try {
-      const { start, end, entries, hasDiverged } = (await stored.readHead()).head;
+      const { start, end, entries, gaps, hasDiverged } = (await stored.readHead()).head;
       for await (const object of stored.objectsOf(entries)) {
         if (!verified.has(object.name)) await stored.readObject(object);
         verified.add(object.name);
       }
-      const findings = { startOffset: start, endOffset: end, bytes: bytesOf(entries) };
+      const findings = { startOffset: start, endOffset: end, bytes: bytesOf(entries), gaps };
       if (!hasDiverged) return findings;
       return {
         ...findings,
