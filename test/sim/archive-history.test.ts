@@ -153,3 +153,17 @@ test('`archive purge` erases trimmed records and deleted topics at once, and not
     expect(await world.archived('orders', 0)).toEqual(rows.slice(30));
     await expect(purge('unknown')).rejects.toThrow('No catalog has a topic unknown');
   }));
+
+test('a compaction lag below the upload interval does not upload the whole topic in every round', () =>
+  withArchive({ settings: { 'remote.upload.interval.ms': 3000 } }, async (world) => {
+    await world.create('orders', { ...COMPACTED, 'max.compaction.lag.ms': '500' });
+    for (let n = 0; n < 100; n += 1) await world.write('orders', `${n}`, 'x'.repeat(400));
+    await world.caughtUp('orders');
+    for (let n = 0; n < 30; n += 1) {
+      await world.write('orders', '0', `${n}`);
+      await world.sleep(1000);
+    }
+    await world.caughtUp('orders');
+    expect(world.logLines.filter((line) => line.includes('archive-records-dropped'))).toEqual([]);
+    await world.until('it is compacted', async () => (await world.read('orders')).length === 100);
+  }));

@@ -240,8 +240,11 @@ export class Archiver implements ArchiveHost {
     const replicas = [...context.host.allReplicas()];
     this.uploaders = replicas.flatMap((replica) => this.uploaderOf(replica) ?? []);
     for (const uploader of this.uploaders) uploader.observe();
-    for (const replica of replicas) this.partitionOf(replica).lag.observe();
-    for (const replica of replicas) this.partitionOf(replica).hold.observe();
+    for (const replica of replicas) {
+      const { lag, hold, head } = this.partitionOf(replica);
+      lag.observe();
+      hold.observe(head.lastKnownEnd);
+    }
     const controller = this.updateController();
     if (!bucket.isVerified) {
       void this.verification.runIfDue(() => bucket.verify(controller !== undefined));

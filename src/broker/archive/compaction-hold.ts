@@ -2,6 +2,9 @@
  * Keeps compaction away from the newest records of a partition, if a restore may have to undo them.
  * A restore leaves out the transactions after its cut, and then needs the values that they replaced.
  * It also repeats a scheduled delivery that its target's archive lacks, and then needs the record.
+ *
+ * Other partitions are held only until the records are archived, and for no longer either. Compacting
+ * a record before that makes the leader upload the whole log again.
  */
 import { SCHEDULE_TOPIC } from '../../model/topic-partition.ts';
 import type { Replica } from '../../partition/replica.ts';
@@ -22,7 +25,7 @@ export class CompactionHold {
     this.context = context;
   }
 
-  observe(): void {
+  observe(archivedEnd: number): void {
     const { replica, context, samples } = this;
     const { topicId } = replica.options.id;
     const settings = context.settings.archive(topicId);
@@ -38,6 +41,8 @@ export class CompactionHold {
     const hasTransactions = replica.producers?.transactions.isEmpty === false;
     if (hasTransactions || context.image().topicById(topicId)?.name === SCHEDULE_TOPIC) {
       replica.compaction.heldFrom = this.releasedTo;
+    } else {
+      replica.compaction.heldFrom = Math.max(this.releasedTo, archivedEnd);
     }
   }
 }
