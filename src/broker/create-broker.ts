@@ -76,6 +76,7 @@ import {
   type StreamTuning,
 } from './durable-streams/dependencies-and-tuning-options.ts';
 import { Streams } from './durable-streams/durable-streams-service.ts';
+import { queryCut } from './archive/cut-query.ts';
 import { hostTransactions } from './transactions/create-transaction-services.ts';
 import type { Admit } from './transactions/transaction-verifier.ts';
 import type { TransactionRouter } from './transactions/transaction-router.ts';
@@ -358,7 +359,7 @@ export class BrokerNode {
       image: () => this.metadata.image,
       metadataCaughtUp: () => broker.own.metadataCaughtUp(),
       skippedSince: this.skippedTime.since,
-      queryEach: broker.answering.queryEach,
+      queryCut: (request, brokers) => queryCut(broker.answering, request, brokers),
     });
     host.remoteLogOf = (replica) => {
       const { topicId } = replica.options.id;

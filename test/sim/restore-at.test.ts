@@ -51,6 +51,21 @@ test.each(Object.keys(MISTAKES))('--at undoes a %s, and leaves out later records
   }),
 );
 
+test('--at keeps the records between the last catalog and that time', () =>
+  withArchive({ settings: { 'remote.upload.interval.ms': 4000 } }, async (world) => {
+    await world.create('orders', { 'message.timestamp.type': 'LogAppendTime' });
+    const catalogs = () => world.bucket.keys().filter((key) => key.includes('/catalog/')).length;
+    const count = catalogs();
+    await world.until('a catalog has the topic', () => catalogs() > count + 1);
+    await world.fill('orders', 3);
+    const atMs = Math.ceil(world.nowMs);
+    await world.sleep(5);
+    await world.fill('orders', 2);
+    await world.caughtUp('orders');
+    await world.restore({ topic: 'orders', as: 'copy', atMs });
+    expect(await world.read('copy')).toHaveLength(3);
+  }));
+
 test('--at restores a whole cluster to a time, with whole transactions', async () => {
   const bucket = new MemoryBucket();
   const { atMs, final } = await withArchive({ bucket }, async (world) => {
@@ -106,7 +121,7 @@ test('a dry run lists offsets, groups and missing objects, and changes nothing',
       ],
       groups: [{ groupId: 'workers', offsets: [{ topic: 'copy', offset: 7 }] }],
     });
-    const { image } = world.cluster.node(1).metadata;
+    const { image } = world;
     expect([image.topic('copy'), image.entries('restoring').size]).toEqual([undefined, 0]);
     await previewRestore(await world.restoreJob(), {});
     expect(world.warnings.join()).toContain('would fail. The topic orders already exists');

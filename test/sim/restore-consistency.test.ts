@@ -7,10 +7,14 @@ import {
   encodeCatalog,
 } from '../../src/archive/metadata-and-offsets-backup-format.ts';
 import { listScheduled, scheduleRecords } from '../../src/broker/admin-operation-registry.ts';
+import { queryCut } from '../../src/broker/archive/cut-query.ts';
+import type { Broker } from '../../src/broker/broker.ts';
+import { hostOf } from '../../src/sim/cluster.ts';
 import { withArchive, type ArchiveWorld } from '../support/archive-world.ts';
 import { MemoryBucket } from '../support/memory-bucket.ts';
 import { message } from '../support/schedule-world.ts';
 import { appendText, readText, reasonOf, TEXT } from '../support/stream-world.ts';
+import { ScriptedProducer } from '../support/transaction-world.ts';
 import {
   assertWholeTransfers,
   committedOffset,
@@ -67,6 +71,48 @@ test('a restore has only whole transactions, whenever the cluster is lost', asyn
     });
   }
 });
+
+test.each([1])('transactions stay whole while leaders are cut off, with seed %i', async (seed) => {
+  const copies = await withArchive({ seed, brokers: 3, settings }, (world) =>
+    transferDuring(world, async () => {
+      const { cluster, simulation } = world;
+      const random = simulation.random('faults');
+      const buckets: MemoryBucket[] = [];
+      await world.sleep(1500);
+      for (let n = 0; n < 3; n += 1) {
+        const id = random.integer(1, 3);
+        for (const other of cluster.ids)
+          if (other !== id) simulation.network.partition(hostOf(id), hostOf(other));
+        await world.sleep(random.integer(200, 1500));
+        simulation.network.heal();
+        await world.sleep(random.integer(200, 1500));
+        buckets.push(copyOf(world.bucket));
+      }
+      return buckets;
+    }),
+  );
+  for (const bucket of copies) {
+    await withArchive({ bucket, seed: 1000 }, async (world) => {
+      await world.restore();
+      expect(Math.max(...(await assertWholeTransfers(world)))).toBeGreaterThan(0);
+    });
+  }
+});
+
+test('commits continue if the controller never ends its pause', () =>
+  withArchive({ settings: { 'remote.upload.interval.ms': 60_000 } }, async (world) => {
+    await world.create('orders');
+    const producer = await world.use((one) => ScriptedProducer.start(one, 'writer'));
+    await producer.send({ topic: 'orders', partition: 0 }, 'tea');
+    await world.sleep(2000);
+    const { answering } = world.broker as Broker;
+    for (const step of ['track', 'pause'] as const) await queryCut(answering, { step, id: 'a' });
+    const pausedMs = world.nowMs;
+    await producer.end('commit');
+    expect(world.nowMs - pausedMs).toSatisfy((ms: number) => ms >= 1990 && ms < 2500);
+    const [resumed] = await queryCut(answering, { step: 'resume', id: 'a' });
+    expect(resumed).toMatchObject({ own: { coordinators: [] } });
+  }));
 
 test('a restore keeps the plain records between the transactions that it leaves out', async () => {
   const { bucket, archived } = await withArchive({ settings }, (world) =>

@@ -5,12 +5,14 @@ import { partitionPrefix } from '../../src/archive/object-key-layout.ts';
 import { StoredPartition } from '../../src/archive/read-and-write-archived-partitions.ts';
 import { Archiver } from '../../src/broker/archive/archiver.ts';
 import type { ArchiveLimits } from '../../src/broker/archive/archiver-limits-and-dependencies.ts';
+import type { Broker } from '../../src/broker/broker.ts';
 import type { LocalBroker } from '../../src/broker/non-forwarding-broker-api.ts';
 import { ArchiveSource } from '../../src/cli/restore/archive-reader.ts';
 import type { RestoreJob } from '../../src/cli/restore/restore-context.ts';
 import { restore } from '../../src/cli/restore/restore-cluster-from-archive.ts';
 import type { RestoreRequest } from '../../src/cli/restore/restore-plan.ts';
 import { connect } from '../../src/client/connection/connect-from-nodejs.ts';
+import type { MetadataImage } from '../../src/metadata/image.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import type { PartitionId } from '../../src/model/topic-partition.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
@@ -107,6 +109,10 @@ export class ArchiveWorld implements World {
 
   get broker(): LocalBroker {
     return this.cluster.nodes[0]!.broker;
+  }
+
+  get image(): MetadataImage {
+    return (this.broker as Broker).answering.image();
   }
 
   sleep(ms: number): Promise<void> {

@@ -7,14 +7,15 @@ import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { Host } from '../../host/multi-raft-host.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { BrokerError } from '../../model/errors.ts';
-import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
+import type { NodeId, Uuid } from '../../model/branded-id-and-offset-types.ts';
 import type { RemoteLog } from '../../partition/remote-log.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Meter } from '../../platform/metrics.ts';
 import type { Random } from '../../platform/random.ts';
-import type { OperationContext } from '../admin-operations/operation-context.ts';
+import type { BrokerResult } from '../admin-operations/per-broker-query-result.ts';
+import type { CutRequest, CutResponse } from './cut-messages.ts';
 import type { MetadataAdmin } from '../metadata/controller-client.ts';
 import type { TopicSettings } from '../metadata/effective-topic-settings.ts';
 import type { ArchiveRepair, ArchiveStatus, RepairMode } from '../../api/archive-status.ts';
@@ -46,7 +47,11 @@ export interface ArchiveHostModules {
   readonly host: Host;
   readonly broker: BrokerApi & ShareApi;
   readonly admin: Pick<MetadataAdmin, 'changeEntries' | 'changeEntriesFrom'>;
-  readonly queryEach: OperationContext['queryEach'];
+  /** Sends a step of a transaction cut to the given brokers, or by default to all. */
+  readonly queryCut: (
+    request: CutRequest,
+    brokers?: readonly NodeId[],
+  ) => Promise<readonly BrokerResult<CutResponse>[]>;
   readonly settings: Pick<TopicSettings, 'archive'>;
   readonly image: () => MetadataImage;
   /**

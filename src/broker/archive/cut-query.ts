@@ -1,44 +1,24 @@
 /** Each broker's part in recording a transaction cut. cut-recorder.ts explains the steps. */
 import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
+import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { isOwnTopic } from '../../model/topic-partition.ts';
 import type { BrokerQuery, OperationContext } from '../admin-operations/operation-context.ts';
 import { readJson, textIn } from '../admin-operations/request-response-protobuf-codecs.ts';
 import type { TransactionShard } from '../transactions/transaction-coordinator-shard.ts';
+import type {
+  CoordinatorStep,
+  CutRequest,
+  CutResponse,
+  PartitionState,
+  ReadStep,
+} from './cut-messages.ts';
 
-export interface CoordinatorStep {
-  readonly step: 'track' | 'pause' | 'resume';
-  readonly id: string;
-}
-
-interface ReadStep {
-  readonly step: 'read';
-  /** The keys of the partitions to read. By default, all that the broker leads. */
-  readonly keys?: readonly string[] | undefined;
-}
-
-export interface CoordinatorState {
-  /** The partition of `__transaction_state`. */
-  readonly partition: number;
-  /** After `pause`, the keys of the partitions in which transactions have committed since `track`. */
-  readonly committedIn: readonly string[];
-}
-
-export interface PartitionState {
-  readonly key: string;
-  readonly highWatermark: number;
-  readonly open: readonly { readonly producerId: number; readonly firstOffset: number }[];
-}
-
-/** Lists only the coordinators and partitions for which the step has succeeded. */
-interface CutResponse {
-  readonly coordinators?: readonly CoordinatorState[];
-  readonly partitions?: readonly PartitionState[];
-}
-
+/** A broker that is slower than this takes no part, so that it cannot prolong the pause. */
+const TRACK_MS_MAX = 1000;
 const PARTITIONS_AT_ONCE = 64;
 
-export const cutQuery: BrokerQuery<CoordinatorStep | ReadStep, CutResponse> = {
+export const cutQuery: BrokerQuery<CutRequest, CutResponse> = {
   waitMsMax: 10_000,
   asked: {
     toWire: (request) => ({ transactionCut: JSON.stringify(request) }),
@@ -54,6 +34,15 @@ export const cutQuery: BrokerQuery<CoordinatorStep | ReadStep, CutResponse> = {
     return { coordinators: (await Promise.all(steps)).flat() };
   },
 };
+
+export function queryCut(
+  { queryEach }: OperationContext,
+  request: CutRequest,
+  brokers?: readonly NodeId[],
+) {
+  const query = request.step === 'track' ? { ...cutQuery, waitMsMax: TRACK_MS_MAX } : cutQuery;
+  return queryEach(query, request, brokers);
+}
 
 async function runStep(
   { leadership }: TransactionShard,

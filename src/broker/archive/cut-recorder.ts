@@ -18,17 +18,9 @@ import { nodeId, type NodeId } from '../../model/branded-id-and-offset-types.ts'
 import { GROUPS_TOPIC, partitionKey } from '../../model/topic-partition.ts';
 import { partitionIdForKey } from '../coordinator/internal-state-topic.ts';
 import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
-import {
-  cutQuery,
-  type CoordinatorState,
-  type CoordinatorStep,
-  type PartitionState,
-} from './cut-query.ts';
+import type { CoordinatorState, CoordinatorStep, PartitionState } from './cut-messages.ts';
 
 export type ReadGroups = (isWanted?: (groupId: string) => boolean) => Promise<GroupOffsets[]>;
-
-/** A broker that is slower than this takes no part, so that it cannot prolong the pause. */
-const TRACK_MS_MAX = 1000;
 
 export class CutRecorder {
   private readonly context: ArchiveContext;
@@ -85,8 +77,7 @@ export class CutRecorder {
   }
 
   private async step(step: CoordinatorStep['step']): Promise<CoordinatorState[] | undefined> {
-    const query = step === 'track' ? { ...cutQuery, waitMsMax: TRACK_MS_MAX } : cutQuery;
-    const results = await this.context.queryEach(query, { step, id: this.id }, this.brokers);
+    const results = await this.context.queryCut({ step, id: this.id }, this.brokers);
     const responses = results.flatMap((result) => ('own' in result ? result : []));
     this.brokers ??= responses.map((response) => nodeId(response.nodeId));
     const coordinators = responses.flatMap(({ own }) => own.coordinators ?? []);
@@ -96,7 +87,7 @@ export class CutRecorder {
 
   private async read(keys?: readonly string[]): Promise<void> {
     for (const key of keys ?? []) this.partitions.delete(key);
-    const results = await this.context.queryEach(cutQuery, { step: 'read', keys }, this.brokers);
+    const results = await this.context.queryCut({ step: 'read', keys }, this.brokers);
     for (const result of results) {
       if (!('own' in result)) continue;
       for (const state of result.own.partitions ?? []) this.partitions.set(state.key, state);

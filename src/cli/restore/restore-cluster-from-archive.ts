@@ -18,6 +18,7 @@ import type { RestoredTopic, RestoreJob } from './restore-context.ts';
 import { restoreRecords } from './restore-partition-records.ts';
 import {
   beginRequests,
+  gapsOf,
   planRestore,
   type RestorePlan,
   type RestoreRequest,
@@ -153,6 +154,10 @@ function warnOfDifferences(
   if (heads.length === 0) warn(`${name} is empty, because it has remote.log.copy.disable=true.`);
   if (isRestoring(image, archived))
     warn(`${name} may be incomplete, because it was itself being restored.`);
+  for (const [partition, head] of heads.entries()) {
+    for (const { from, to } of gapsOf(head))
+      warn(`Offsets ${from} to ${to - 1} of ${name}/${partition} were never uploaded.`);
+  }
   if (heads.some(({ hasDiverged }) => hasDiverged)) {
     warn(`The archive of ${name} had stopped, because it no longer matched the log.`);
   }

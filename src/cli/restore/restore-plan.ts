@@ -64,6 +64,11 @@ export async function planRestore(job: RestoreJob, request: RestoreRequest): Pro
   return { newest, catalogs, topics, schedule: schedule && (await read(schedule, schedule.name)) };
 }
 
+/** The restored ranges that retention deleted from the log before they were uploaded. */
+export function gapsOf(head: Head | undefined): NonNullable<Head['gaps']> {
+  return head?.gaps?.filter(({ from, to }) => to > head.start && from < head.end) ?? [];
+}
+
 /** Catalogs still list a topic whose records have been purged. */
 function requireRecords({ ends }: Catalog, { archived, heads, headDamage }: ArchivedTopic): void {
   const offsets = ends.find(({ topicId }) => topicId === archived.topicId)?.offsets ?? [];

@@ -1,11 +1,11 @@
-/** What `restore --dry-run` reports. It lists the archive's objects, but downloads no records. */
+/** What `restore --dry-run` reports. It lists the archive's objects, but does not verify them. */
 import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
 import { ArchiveDamage } from '../../archive/read-and-write-archived-partitions.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { orDamage } from './partition-reader.ts';
 import type { ArchivedTopic, RestoreJob } from './restore-context.ts';
 import { planGroups, warnOfRewinds, type GroupPlan } from './restore-group-offsets.ts';
-import { beginRequests, planRestore, type RestoreRequest } from './restore-plan.ts';
+import { beginRequests, gapsOf, planRestore, type RestoreRequest } from './restore-plan.ts';
 import { findRestorePoint, warnOfRestorePoint } from './restore-point.ts';
 import { beginRestore } from '../../broker/admin-operation-registry.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
@@ -86,6 +86,7 @@ async function previewPartition(
   };
   const rangeOf = ({ from, to }: { from: number; to: number }): string =>
     `${Math.max(from, start)} to ${Math.min(to, end) - 1}`;
+  for (const gap of gapsOf(heads[partition])) report(rangeOf(gap), 'they were never uploaded');
   if (headDamage.has(partition)) report('0 to the end', headDamage.get(partition)!);
   const names = new Set<string>();
   if (entries.length > 0) for await (const { name } of stored.listObjects()) names.add(name);

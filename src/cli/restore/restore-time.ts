@@ -4,6 +4,8 @@ import {
   ArchiveDamage,
   type StoredPartition,
 } from '../../archive/read-and-write-archived-partitions.ts';
+import { maxTimestampAt } from '../../record/batch-header.ts';
+import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
 import { CliError } from '../cli-error.ts';
 import { orDamage } from './partition-reader.ts';
 import type { RestoreJob } from './restore-context.ts';
@@ -34,6 +36,9 @@ export async function requireRestorableTime(
   );
 }
 
+/** A record's timestamp can precede its append by this much. */
+const CLOCK_SLACK_MS = 60_000;
+
 interface Moment {
   readonly atMs: number;
   /** The time of the last catalog before `atMs`. */
@@ -44,23 +49,44 @@ interface Moment {
 
 /**
  * Returns a head that ends where the partition ended at `atMs`, as far as the archive can tell: at
- * the catalog's high watermark, or after the last object that was provably written in time.
+ * the catalog's high watermark, or after the following batches that were written in time.
  */
 export async function headAt(stored: StoredPartition, moment: Moment): Promise<Head> {
   const { atMs, catalogMs, catalogEnd } = moment;
   const head = await stored.readHeadAt(atMs);
   const lastMs = Math.max(head.completeAtMs, head.entries.at(-1)?.maxTimestampMs ?? 0);
   if (head.completeAtMs > 0 && lastMs <= atMs) return head;
-  let end = Math.max(catalogEnd ?? head.start, head.start);
-  // Producers choose the timestamps, so trust only those between the catalog and `atMs`.
-  const earliestMs = catalogEnd === undefined ? 0 : catalogMs;
-  for (const { to, maxTimestampMs } of head.entries) {
-    if (to <= end) continue;
-    if (maxTimestampMs < earliestMs || maxTimestampMs > atMs) break;
-    end = to;
-  }
+  const known = Math.max(catalogEnd ?? 0, head.start);
+  // The restore reports the damage, if it needs the damaged records.
+  const found = await orDamage(endByTimestamps(stored, head, known, moment));
+  const end = found instanceof ArchiveDamage ? known : found;
   if (end >= head.end) return head;
   const entries = head.entries.filter(({ from }) => from < end);
   const completeAtMs = catalogEnd === undefined ? 0 : Math.min(head.completeAtMs, catalogMs);
   return { ...head, end, entries, completeAtMs };
+}
+
+/** Producers choose the timestamps, so this trusts only those between the catalog and `atMs`. */
+async function endByTimestamps(
+  stored: StoredPartition,
+  { entries }: Head,
+  from: number,
+  { atMs, catalogMs, catalogEnd }: Moment,
+): Promise<number> {
+  const earliestMs = catalogEnd === undefined ? 0 : catalogMs - CLOCK_SLACK_MS;
+  const isInTime = (timeMs: number): boolean => timeMs >= earliestMs && timeMs <= atMs;
+  let end = from;
+  for await (const object of stored.objectsOf(entries, from)) {
+    if (isInTime(object.maxTimestampMs)) {
+      end = object.to;
+      continue;
+    }
+    for (const batch of await stored.readObject(object)) {
+      if (endOffsetOf(batch) <= end) continue;
+      if (!isInTime(maxTimestampAt(batch))) break;
+      end = endOffsetOf(batch);
+    }
+    break;
+  }
+  return end;
 }
