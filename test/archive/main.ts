@@ -16,19 +16,24 @@ import { runArchiveScenario } from '../support/archive-scenario.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { commandLine } from '../support/command-line.ts';
 import { INSTALL_MINIO, SECRET_KEY, startMinio, type Minio } from '../support/minio.ts';
+import { runRecoveryScenario } from '../support/recovery-scenario.ts';
 import { runDrill, type Bucket } from './drill.ts';
 
 const { values } = commandLine({
-  usage: 'npm run suite -- archive [--only CLIENT,...] | --seeds FIRST..LAST',
+  usage:
+    'npm run suite -- archive [--only CLIENT,...] | --seeds FIRST..LAST | --recovery FIRST..LAST',
   takesNames: false,
-  options: { only: { type: 'string' }, seeds: { type: 'string' } },
+  options: { only: { type: 'string' }, seeds: { type: 'string' }, recovery: { type: 'string' } },
 });
 const results = new Results((line) => console.log(line));
 
-async function simulate(range: string): Promise<void> {
+async function simulate(
+  range: string,
+  scenario: (seed: number) => Promise<string | void>,
+): Promise<void> {
   const [first = 1, last = first] = range.split('..').map(Number);
   for (let seed = first; seed <= last; seed += 1) {
-    await results.try(`seed ${seed}`, () => runArchiveScenario(seed));
+    await results.try(`seed ${seed}`, () => scenario(seed));
   }
 }
 
@@ -92,6 +97,8 @@ async function drill(): Promise<void> {
 }
 
 await installNatives();
-await (values.seeds === undefined ? drill() : simulate(values.seeds));
+if (values.seeds !== undefined) await simulate(values.seeds, runArchiveScenario);
+if (values.recovery !== undefined) await simulate(values.recovery, runRecoveryScenario);
+if ((values.seeds ?? values.recovery) === undefined) await drill();
 for (const line of results.summary()) console.log(line);
 process.exit(results.hasFailed ? 1 : 0);

@@ -87,7 +87,8 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     ci: [['--inputs', '300000', '--seed', '1']],
   },
   archive: {
-    finds: 'records that a backup or restore loses, on real brokers and MinIO (or --seeds 1..1000)',
+    finds:
+      'records that a backup or restore loses, on real brokers and MinIO (or --seeds, --recovery)',
     takes: '1 min',
     command: script('test/archive/main.ts'),
   },
