@@ -27,6 +27,7 @@ export { movePartitions } from './admin-operations/reassign-partitions.ts';
 export { openTransactions } from './admin-operations/list-open-transactions.ts';
 export { describePartitionHistory } from './admin-operations/describe-partition-event-history.ts';
 export { describeRaftGroup } from './admin-operations/describe-raft-group.ts';
+export { recoverCluster } from './admin-operations/recover-cluster.ts';
 export { registerBroker } from './admin-operations/register-broker.ts';
 export { repairArchive, resetArchive, resetBucket } from './admin-operations/reset-archive.ts';
 export {

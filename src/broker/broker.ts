@@ -172,6 +172,9 @@ export class Broker implements LocalBroker {
       describeSettings: () => settings.describeBroker(self),
       describeLogs: () => this.own.describeLogs(),
       image: () => metadata.image,
+      storedImage: () => metadata.storedImage,
+      group: (request) => this.group(request),
+      share: (request) => this.share(request),
       caughtUp: () => this.own.metadataCaughtUp(),
       changeMetadata: (change) => admin.change(change),
       changeEntries: (change) => admin.changeEntries(change),
@@ -477,10 +480,10 @@ export class Broker implements LocalBroker {
     const askedMs = clock.now();
     const load = await askBroker(this.answering, nodeId, ownLoad, {}).catch(() => undefined);
     if (load === undefined) return undefined;
-    const { obstacle, uncompacted, archive, timeMs, pendingGrowths } = load;
+    const { obstacle, uncompacted, archive, timeMs, pendingGrowths, setAside } = load;
     if (timeMs === undefined) return { obstacle, uncompacted };
     const ahead = clockAheadMs(timeMs, { askedMs, answeredMs: clock.now() });
-    return { obstacle, uncompacted, archive, pendingGrowths, clockAheadMs: ahead };
+    return { obstacle, uncompacted, archive, pendingGrowths, setAside, clockAheadMs: ahead };
   }
 
   ask<Request, Answer>(

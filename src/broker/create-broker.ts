@@ -4,6 +4,7 @@
  * of `flotilla/testing`.
  */
 import { METADATA_TOPIC, type PartitionKey } from '../model/topic-partition.ts';
+import { BrokerError } from '../model/errors.ts';
 import type { BrokerConfig } from '../config/resolved-config.ts';
 import { Host, type HostLimits } from '../host/multi-raft-host.ts';
 import { exclusion } from '../host/peers/detect-stale-or-duplicate-broker.ts';
@@ -23,7 +24,8 @@ import { Audit } from './access-control/audit.ts';
 import { authorizerFor, type AclAuthorizer } from './access-control/acl/acl-authorizer.ts';
 import { BackgroundTasks } from './background-tasks.ts';
 import { Broker } from './broker.ts';
-import { brokersInLog } from './metadata/find-broker-addresses-at-startup.ts';
+import { fencedBrokers, isFenced } from '../metadata/fenced-brokers.ts';
+import { imageOfLog } from './metadata/find-broker-addresses-at-startup.ts';
 import { LogCleaning } from './replicas/retention-and-compaction.ts';
 import { DeletedLeaderships } from './leaders/prune-deleted-topics-from-leader-map.ts';
 import { fetchFromOtherReplicas } from './replicas/fetch-copies-of-damaged-entries.ts';
@@ -199,7 +201,9 @@ export class BrokerNode {
     this.metadata = new MetadataPartition(clock, () => this.metadataContext());
     this.audit = new Audit(modules);
     this.quotas = new ClientQuotas(() => this.metadata.image, clock);
-    this.authorizer = authorizerFor(config, () => this.metadata.image, this.audit);
+    const accessImage = () =>
+      config.allowStaleLogins ? this.metadata.storedImage : this.metadata.image;
+    this.authorizer = authorizerFor(config, accessImage, this.audit);
     this.settings = new TopicSettings(this.metadata, config);
     this.admin = new MetadataAdmin(
       {
@@ -230,8 +234,8 @@ export class BrokerNode {
     this.watchLimits();
     this.tasks = this.backgroundTasks();
     this.users = new MetadataUsers({
-      image: () => this.metadata.image,
-      caughtUp: () => this.broker.own.metadataCaughtUp(),
+      image: accessImage,
+      caughtUp: () => this.awaitUsers(),
       randomBytes: (length) => modules.random.bytes(length),
     });
     this.broker = new Broker(
@@ -279,6 +283,7 @@ export class BrokerNode {
       image: () => this.metadata.image,
       metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
       caughtUp: () => {
+        this.metadata.setStoredImage(undefined);
         this.tasks.caughtUp();
         this.assignment.caughtUp();
       },
@@ -304,6 +309,20 @@ export class BrokerNode {
     });
   }
 
+  /** A broker that was down may have old passwords, so logins wait until it has caught up. */
+  private async awaitUsers(): Promise<void> {
+    try {
+      await this.broker.own.metadataCaughtUp();
+    } catch (error) {
+      if (!(error instanceof BrokerError)) throw error;
+      if (this.config.allowStaleLogins) return;
+      throw new BrokerError(
+        error.errorName,
+        `${error.message} If a majority is lost for good, restart this broker with allow.stale.logins=true to log in.`,
+      );
+    }
+  }
+
   private watchLimits(): void {
     const { config, limits, wanted } = this;
     const streams = this.streams.host;
@@ -317,6 +336,8 @@ export class BrokerNode {
     this.housekeeping = this.modules.clock.setTimer(HOUSEKEEPING_MS, () => {
       this.scheduleHousekeeping();
       this.limits.check();
+      const { setAside } = this.host;
+      if (setAside.directory !== undefined) setAside.refresh().catch(() => undefined);
       this.producerEviction.run();
       this.groups.pruneLagHistory();
       if (!this.registration.isCaughtUp) return;
@@ -543,7 +564,11 @@ export class BrokerNode {
    */
   private async discoverBrokersOf(replica: Replica): Promise<void> {
     try {
-      this.host.peers.set((await brokersInLog(replica)).map(peerAddressOf));
+      const image = await imageOfLog(replica);
+      this.metadata.setStoredImage(image);
+      // Removed brokers may still be members of the metadata partition's Raft group, and their
+      // votes may be needed to remove them from that group.
+      this.host.peers.set([...image.brokers, ...image.removedBrokers].map(peerAddressOf));
     } catch (error) {
       this.modules.logger.warn('brokers-not-read', { reason: String(error) });
     }
@@ -610,10 +635,14 @@ export class BrokerNode {
       config: this.config,
       unreachable: new Set(away.map(({ nodeId }) => nodeId)),
       metadataMembers: this.metadata.members,
+      isRecovering: away.some(
+        ({ nodeId }) => this.host.peers.isRemoved(nodeId) && !isFenced(this.metadata.image, nodeId),
+      ),
     };
   }
 
   private metadataChanged(): void {
+    this.host.peers.remove(fencedBrokers(this.metadata.image));
     this.host.peers.set(this.metadata.image.brokers.map(peerAddressOf));
     this.users.metadataChanged();
     this.groups.metadataChanged();

@@ -132,6 +132,11 @@ export const SETTINGS = {
     default: false,
     doc: 'Allows listeners without authentication on addresses that other machines can reach.',
   },
+  'allow.stale.logins': {
+    schema: z.boolean(),
+    default: false,
+    doc: 'Accepts passwords although this broker has not reached a controller since it started. Its users and ACLs may then be out of date, so set this only to run `cluster recover`.',
+  },
   'allowed.origins': {
     schema: z.array(z.string()),
     default: [],

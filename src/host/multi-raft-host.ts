@@ -116,6 +116,7 @@ export class Host {
   private readonly replicas = new Map<PartitionKey, Replica>();
   readonly failures = new Failures(this.replicas);
   readonly reopening: Reopening;
+  readonly setAside: BrokerFiles['setAside'];
   private readonly early = new EarlyMessages();
   private readonly heartbeats: Heartbeats;
   private readonly cleanEnds: CleanEnds;
@@ -149,6 +150,7 @@ export class Host {
     this.marks = opened.timeMarks;
     this.syncs = opened.syncs;
     this.files = opened.files;
+    this.setAside = opened.setAside;
     this.reserve = opened.reserve;
     this.messages = new MessageTap(modules.clock, options.self.nodeId, (key) =>
       this.replicas.get(key)?.wake(),
@@ -196,6 +198,7 @@ export class Host {
       {
         ...modules,
         identities: opened.identities,
+        removed: opened.removed,
         starts: opened.starts,
         received: (from, item) => this.received(from, item),
         opened: (peer) => this.peerOpened(peer),
@@ -233,6 +236,7 @@ export class Host {
   }
 
   run(): void {
+    if (this.peers.excludeIfRemoved()) return;
     if (!this.stopped) this.ticker.start();
     this.marks.run(this.peers);
   }
@@ -341,6 +345,7 @@ export class Host {
         this.heartbeats.add(to, key, { id: spec.id, term, commitIndex });
       },
       fetchFromOtherReplicas: (gathered) => this.fetchFromOtherReplicas(replica, gathered),
+      setAside: (from, term) => this.setAside.add(spec, log, from, term),
       remoteLogOf: (own) => this.remoteLogOf(own),
       logFailed: () => this.reopening.logFailed(replica),
       applied,

@@ -1,5 +1,5 @@
 import { BrokerError } from '../model/errors.ts';
-import type { MetadataDecision } from './controller-handler-types.ts';
+import type { MetadataContext, MetadataDecision } from './controller-handler-types.ts';
 import type { MetadataImage } from './image.ts';
 import type { MetadataRequestOf } from './controller-requests.ts';
 
@@ -15,13 +15,19 @@ const BLOCK_SIZE = 1000;
  */
 export function allocateProducerIds(
   image: MetadataImage,
-  { brokerId }: MetadataRequestOf<'allocate-producer-ids'>,
+  { brokerId, count: skipped }: MetadataRequestOf<'allocate-producer-ids'>,
+  { isRecovering = false }: MetadataContext,
 ): MetadataDecision {
+  // The lost end of the metadata log may have assigned the next ids. The recovery skips them first.
+  if (isRecovering && skipped === undefined) {
+    throw new BrokerError('COORDINATOR_LOAD_IN_PROGRESS', 'A cluster recovery has not finished.');
+  }
+  const count = skipped ?? BLOCK_SIZE;
   const first = image.nextProducerId;
-  if (!Number.isSafeInteger(first + BLOCK_SIZE)) {
+  if (!Number.isSafeInteger(first + count)) {
     throw new BrokerError('UNKNOWN_SERVER_ERROR', 'This cluster has no producer ids left.');
   }
-  const ids = { brokerId, first, count: BLOCK_SIZE };
+  const ids = { brokerId, first, count };
   return {
     response: { kind: 'producer-ids-allocated', ids },
     records: [{ kind: 'producer-ids-allocated', ids }],

@@ -5,6 +5,8 @@ import type { MetadataRecord } from './records.ts';
 import type { MetadataResponse } from './controller-requests.ts';
 
 export interface MetadataContext {
+  /** True if `cluster recover` has fenced a broker, but has not recorded that in the metadata. */
+  readonly isRecovering?: boolean;
   /**
    * The configuration of the broker that leads the metadata partition, which supplies the defaults
    * and limits.

@@ -74,7 +74,7 @@ export type MetadataRequest =
    * Allocates a block of producer ids. If the request is retried, it allocates a second block, and
    * the ids in the first block go unused.
    */
-  | { readonly kind: 'allocate-producer-ids'; readonly brokerId: NodeId }
+  | { readonly kind: 'allocate-producer-ids'; readonly brokerId: NodeId; readonly count?: number }
   | (EntriesChange & {
       readonly kind: 'change-entries';
       /**
@@ -146,7 +146,7 @@ function requestToWire(request: MetadataRequest): Parameters<typeof v1.MetadataR
       return { alterTopicConfig: { name, ...changes, ...configsBefore } };
     }
     case 'allocate-producer-ids':
-      return { allocateProducerIds: { brokerId: request.brokerId } };
+      return { allocateProducerIds: { brokerId: request.brokerId, count: request.count ?? null } };
     case 'change-entries':
       return {
         changeEntries: entriesToWire(request),
@@ -201,7 +201,8 @@ export function decodeMetadataRequest(bytes: Uint8Array): MetadataRequest {
   }
   if (wire.allocateProducerIds != null) {
     const brokerId = nodeIdFromWire(wire.allocateProducerIds.brokerId);
-    return { kind: 'allocate-producer-ids', brokerId };
+    const { count } = wire.allocateProducerIds;
+    return { kind: 'allocate-producer-ids', brokerId, ...(count ? { count } : {}) };
   }
   if (wire.changeEntries != null) {
     const before = (wire.entriesBefore ?? []).map((one): EntryBefore => {

@@ -58,7 +58,7 @@ export class MetadataController {
       case 'alter-topic-config':
         return alterTopicConfig(this.image, request, context);
       case 'allocate-producer-ids':
-        return allocateProducerIds(this.image, request);
+        return allocateProducerIds(this.image, request, context);
       case 'finalize-upgrade':
         return finalizeUpgrade(this.image, request, context);
       case 'set-broker-state':

@@ -202,7 +202,7 @@ function warningsOf(
   const warnings: string[] = [];
   if (replicationFactor === 2) {
     warnings.push(
-      'With replication factor 2, a majority needs both replicas: when one is down, nothing can be written.',
+      'With replication factor 2, a majority needs both replicas: when one is down, nothing can be written or read, and a lost disk needs "flotilla cluster recover".',
     );
   }
   const { minInsyncReplicas } = topicConfigOf(topic.configs, context.config);

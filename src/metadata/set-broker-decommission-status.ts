@@ -2,6 +2,7 @@ import { BrokerError } from '../model/errors.ts';
 import type { NodeId } from '../model/branded-id-and-offset-types.ts';
 import { showTopicPartition } from '../model/topic-partition.ts';
 import type { MetadataDecision } from './controller-handler-types.ts';
+import { isFenced } from './fenced-brokers.ts';
 import type { MetadataImage } from './image.ts';
 import { requireLevel } from './metadata-feature-level.ts';
 import { DONE, type MetadataRequestOf } from './controller-requests.ts';
@@ -22,6 +23,12 @@ export function setBrokerState(
     throw new BrokerError(
       'INVALID_REQUEST',
       `Broker ${nodeId} was permanently removed; let it join again under a new node id.`,
+    );
+  }
+  if (state === 'active' && isFenced(image, nodeId)) {
+    throw new BrokerError(
+      'INVALID_REQUEST',
+      `Broker ${nodeId} was declared lost in a recovery; let it join again under a new node id.`,
     );
   }
   if (state === 'removed') requireEmpty(image, nodeId);

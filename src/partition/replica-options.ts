@@ -20,6 +20,7 @@ import type { Producers } from './idempotent-producer-state.ts';
 import type { StateMachine } from './state-machine-driver.ts';
 import type { EndOfTurnQueue } from './deferred-task-queue.ts';
 import type { CommitPhases } from './track-uncommitted-batches.ts';
+import type { SetAsideModules } from './set-aside.ts';
 import type { RemoteLog } from './remote-log.ts';
 
 export const NEVER_VOTED: HardState = { currentTerm: 0 as Term, votedFor: undefined };
@@ -61,6 +62,7 @@ export interface ReplicaModules<Self> {
    * closing the log and reopening it.
    */
   readonly logFailed: () => void;
+  readonly setAside?: NonNullable<SetAsideModules['setAside']>;
   readonly remoteLogOf?: (replica: Self) => RemoteLog | undefined;
   readonly observer: ReplicaObserver;
   readonly watcher?: ReplicaWatcher<Self>;

@@ -44,6 +44,7 @@ import {
   storageError,
 } from './rejection-errors.ts';
 import { NEVER_VOTED, type ReplicaModules, type ReplicaOptions } from './replica-options.ts';
+import { SetAside } from './set-aside.ts';
 import { Applier } from './state-machine-driver.ts';
 import { successorOf } from './choose-leadership-transfer-target.ts';
 import { Uncommitted } from './track-uncommitted-batches.ts';
@@ -66,6 +67,7 @@ export class Replica {
   readonly repairs: ReplicaRepair;
   private readonly sender: EntrySender;
   private readonly index: RaftLogIndex;
+  private readonly setAside: SetAside;
   private readonly applier: Applier | undefined;
   private readonly appliedWaiters = new AppliedWaiters();
   private readonly transfers = new PendingTransfers();
@@ -122,6 +124,7 @@ export class Replica {
       failed: (reason) => this.fail(reason),
       deletedBefore: () => this.producers?.deletedBefore,
     });
+    this.setAside = new SetAside(modules);
     this.applier = this.makeApplier();
     modules.log.listen({
       writing: (end) => {
@@ -235,6 +238,7 @@ export class Replica {
 
   private stepNow(input: Input): void {
     if (this.fault !== undefined || this.stopped) return;
+    if (input.kind === 'received' && this.setAside.blocks(this.raft, input.message)) return;
     this.wake();
     try {
       this.watchDiskSpace();

@@ -3,6 +3,7 @@ import type { NodeId, Offset, Term } from '../model/branded-id-and-offset-types.
 import type { HardState, LogBase, Membership } from '../model/log-entry.ts';
 import type { Position } from '../model/log-position.ts';
 import type { Message } from './messages.ts';
+import type { ForcedElection } from './state.ts';
 
 export type Input =
   /**
@@ -60,5 +61,7 @@ export type Input =
   | { readonly kind: 'peer-disconnected'; readonly peer: NodeId }
   /** Bytes keep arriving from a broker, but its heartbeats are still on their way behind them. */
   | { readonly kind: 'peer-delayed'; readonly peer: NodeId }
+  /** Lead in `term` without a majority. Allowed only when `canForceElection(term)` returns true. */
+  | { readonly kind: 'election-forced'; readonly term: Term; readonly forced: ForcedElection }
   /** Start an election now, as the first replica of a new Raft group does. */
   | { readonly kind: 'campaign-requested' };

@@ -8,7 +8,7 @@
  * tick.ts, request-vote.ts, send-append-entries.ts (leader), handle-append-entries-request.ts
  * (follower), handle-append-entries-response.ts, advance-commit-index.ts, install-snapshot.ts,
  * read-index.ts, leadership-transfer.ts, membership.ts, learner-throttle.ts, quiescence.ts,
- * disk-backpressure.ts
+ * disk-backpressure.ts, forced-election.ts
  *
  * docs/internals/raft.md describes where and why Flotilla differs from the paper.
  */
@@ -47,6 +47,7 @@ import {
   type RaftDescription,
 } from './raft-state-to-plain-object.ts';
 import type { Effect, RoleName } from './effects.ts';
+import { canForceElection, forceElection } from './forced-election.ts';
 import type { Input } from './input-events.ts';
 import { baseMoved, handleInstallSnapshotRequest, logReset } from './install-snapshot.ts';
 import { handleTimeoutNowRequest, transferRequested } from './leadership-transfer.ts';
@@ -199,6 +200,10 @@ export class Raft {
     return membershipBlocker(this.state, membership);
   }
 
+  canForceElection(term: Term): boolean {
+    return canForceElection(this.state, term);
+  }
+
   /**
    * True if this server is the leader and the no-op entry that starts its term is committed. Only
    * then does it know what is committed (Raft 5.4.2).
@@ -312,6 +317,8 @@ export class Raft {
         return peerDisconnected(state, input.peer);
       case 'peer-delayed':
         return peerDelayed(state, input.peer);
+      case 'election-forced':
+        return forceElection(state, input.term, input.forced);
       case 'campaign-requested':
         return timeout(state, 'campaign-requested');
       default:

@@ -9,6 +9,7 @@ import {
   type Term,
 } from '../model/branded-id-and-offset-types.ts';
 import { isAtOrBefore, showPosition, type Position } from '../model/log-position.ts';
+import { becomeForcedLeader } from './forced-election.ts';
 import type { RequestVoteRequest, RequestVoteResponse } from './messages.ts';
 import { countVotes, isSameReplica, membersOf, isVoter } from './quorum.ts';
 import {
@@ -146,6 +147,7 @@ export function handleRequestVoteResponse(
 export function countOwnVote(raft: RaftState): void {
   if (raft.role.kind !== 'candidate') return;
   if (!isHardStateDurable(raft)) return;
+  if (raft.role.forced !== undefined) return becomeForcedLeader(raft, raft.role.forced);
   raft.role.votes.set(raft.settings.self.nodeId, true);
   countElection(raft);
 }

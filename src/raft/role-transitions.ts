@@ -94,7 +94,7 @@ export function becomeCandidate(
  * points to that entry, so the first AppendEntries already carries it. An up-to-date follower can
  * then acknowledge it in one round trip.
  */
-export function becomeLeader(raft: RaftState): void {
+export function becomeLeader(raft: RaftState, reason = 'majority'): void {
   invariant(raft.role.kind === 'candidate', 'only a candidate is elected');
   const { log } = raft;
   const termStart = afterMarker(log.lastPosition);
@@ -110,7 +110,7 @@ export function becomeLeader(raft: RaftState): void {
   };
   raft.ticksSinceDiskProgress = 0;
   raft.electionsTimedOut = 0;
-  announceRole(raft, 'majority');
+  announceRole(raft, reason);
   appendEntry(raft, {
     kind: 'term-start',
     prev: log.lastPosition,

@@ -4,7 +4,7 @@
  * its own file.
  */
 import type { NodeId, Term } from '../model/branded-id-and-offset-types.ts';
-import type { HardState, LogBase } from '../model/log-entry.ts';
+import type { HardState, LogBase, ReplicaId } from '../model/log-entry.ts';
 import { isBefore, type Position } from '../model/log-position.ts';
 import type { FormerLeader } from './effects.ts';
 import type { Message } from './messages.ts';
@@ -80,8 +80,16 @@ export type Role =
       readonly kind: 'candidate';
       readonly votes: Map<NodeId, boolean>;
       readonly isLeadershipTransfer: boolean;
+      /** Set if this server needs no votes (forced-election.ts). */
+      readonly forced?: ForcedElection;
     }
   | Leader;
+
+export interface ForcedElection {
+  readonly voters: readonly ReplicaId[];
+  /** If the log ends before this offset, the new leader skips to it. */
+  readonly endOffsetMin: number;
+}
 
 export interface Follower {
   readonly kind: 'follower';

@@ -170,7 +170,7 @@ describe('a running cluster', () => {
       world.start(a, b);
       await pause(world.simulation, 120_000);
       expect(idsOf(world)).toEqual([undefined, undefined, 3]);
-      expect(a.reasons.join(' ')).toMatch(/exists, but pod-2:9090 cannot add .* from a backup/);
+      expect(a.reasons.join(' ')).toMatch(/exists, but pod-2:9090 cannot add .* cluster recover/);
       expect(await c.probe!.reasons()).toEqual([]);
       expect(replicaOf(c)!.logEndOffset).toBe(1);
     }));

@@ -2,6 +2,7 @@
  * The interface through which admin operations use the broker that executes them, including its
  * queries to other brokers.
  */
+import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { Host } from '../../host/multi-raft-host.ts';
 import type { EntriesChange, EntryBefore } from '../../metadata/generic-key-value-store.ts';
@@ -68,6 +69,11 @@ export interface OperationContext {
   /** The contents of this broker's data directory. */
   readonly describeLogs: () => LogDirectory;
   readonly image: () => MetadataImage;
+  /** Like `image`, but usable before the first election (`MetadataPartition.storedImage`). */
+  readonly storedImage: () => MetadataImage;
+  /** Like `share`, this does not check the client's permissions. */
+  readonly group: BrokerApi['group'];
+  readonly share: ShareApi['share'];
   /**
    * Resolves when this broker's metadata image contains everything that was committed before the
    * call. Rejects if the metadata partition has no leader.

@@ -21,9 +21,10 @@ import {
   type Empty,
 } from './request-response-protobuf-codecs.ts';
 
-/** What a broker tells its peers. `pendingGrowths` is only for their health checks. */
+/** What a broker tells its peers. The additional fields are only for their health checks. */
 interface OwnLoad extends Load {
   readonly pendingGrowths?: readonly Growth[];
+  readonly setAside?: string | undefined;
 }
 
 export const ownLoad: BrokerQuery<Empty, OwnLoad> = {
@@ -36,6 +37,7 @@ export const ownLoad: BrokerQuery<Empty, OwnLoad> = {
     return {
       ...loadOf(host.allReplicas(), traffic),
       archive: archive()?.status(),
+      setAside: host.setAside.directory,
       timeMs: clock.now(),
       ...(growths.length > 0 && { pendingGrowths: growths }),
       ...(program && { version: program.version }),
@@ -59,7 +61,7 @@ export const listLoads = operation({
   execute: async ({ queryEach }) =>
     (await queryEach(ownLoad, {})).map((result) => {
       if (!('own' in result)) return result;
-      const { pendingGrowths: _, ...own } = result.own;
+      const { pendingGrowths: _growths, setAside: _setAside, ...own } = result.own;
       return { ...result, own };
     }),
 });

@@ -19,7 +19,7 @@ import {
 } from './status-and-join-messages.ts';
 
 const LOST_MAJORITY_ADVICE =
-  'If a majority of the brokers is down, start them. If a majority has lost its data, restore it from a backup, or save the remaining brokers\' records with "npx flotilla log export" before you delete their data to start a new, empty cluster.';
+  'If a majority of the brokers is down, start them. If a majority has lost its data for good, continue with the remaining brokers: npx flotilla cluster recover';
 
 export function admitBrokers(parts: MemberParts): void {
   const { config, meta, clock, host, metadata } = parts;
@@ -78,7 +78,7 @@ async function admit(request: JoinRequest, parts: MemberParts): Promise<Joined> 
   logger.info('broker-admitted', { broker: id, host: request.broker.host });
   const { brokers, level } = metadata.image;
   const others = brokers
-    .filter((broker) => broker.nodeId !== id)
+    .filter((broker) => broker.nodeId !== id && !parts.host.peers.isRemoved(broker.nodeId))
     .map(({ nodeId: other, directoryId, host, peerPort }) => {
       return { nodeId: other, directoryId, host, port: peerPort };
     });

@@ -49,7 +49,7 @@ const MEMBER_MEMORY_MS = 15_000;
  */
 const WIPED = 'wiped or replaced';
 const ADVICE =
-  'Start this broker with FLOTILLA_SEEDS, or with "npx flotilla broker join", so that it joins under a new id. If a majority of the brokers has lost its data, restore it from a backup, or delete the remaining data to start a new, empty cluster.';
+  'Start this broker with FLOTILLA_SEEDS, or with "npx flotilla broker join", so that it joins under a new id. If a majority of the brokers has lost its data for good, continue with the remaining brokers: npx flotilla cluster recover';
 
 type VoterStatus = 'agrees' | 'knows-this-broker' | 'silent';
 
@@ -62,6 +62,8 @@ export async function checkVoters(
   const { clock, disk, logger, signal } = modules;
   const { dataDir } = config;
   await requireUnformatted(disk, dataDir);
+  // The directory may be new, and the marker is durable only if the directory is.
+  await disk.syncDirectory(dataDir.slice(0, dataDir.lastIndexOf('/')) || '/');
   const marker = `${dataDir}/${FORMAT_REJECTED}`;
   // Normally the broker formats the disk after a timeout, even if some voters have not responded.
   // That is unsafe once another broker has reported that this disk was wiped. The marker file

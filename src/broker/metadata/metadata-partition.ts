@@ -52,6 +52,8 @@ export class MetadataPartition implements StateMachine {
   private readonly listeners = new Set<() => void>();
   private readonly deletionListeners = new Set<(topic: Topic) => void>();
   private current = new MetadataImage();
+  /** The whole log as it was at startup. Undefined once `current` is at least as new. */
+  private stored: { readonly image: MetadataImage; readonly end: number } | undefined;
   private replica: Replica | undefined;
   private queue: Promise<unknown> = Promise.resolve();
   private queued = 0;
@@ -69,6 +71,21 @@ export class MetadataPartition implements StateMachine {
    */
   get image(): MetadataImage {
     return this.current;
+  }
+
+  /**
+   * The newest metadata that this broker has, committed or not. A restarted broker applies its log
+   * only after an election, so this is all that it knows if the majority is lost.
+   */
+  get storedImage(): MetadataImage {
+    const applied = this.replica?.applied?.nextOffset ?? 0;
+    if (applied >= (this.stored?.end ?? 0)) this.stored = undefined;
+    return this.stored?.image ?? this.current;
+  }
+
+  /** `undefined` drops the image, because this broker has caught up. */
+  setStoredImage(image: MetadataImage | undefined): void {
+    this.stored = image && { image, end: this.replica?.logEndOffset ?? 0 };
   }
 
   /**

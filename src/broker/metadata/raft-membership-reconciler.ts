@@ -4,6 +4,7 @@
  * from the current state, so a new leader can simply continue.
  */
 import type { Host } from '../../host/multi-raft-host.ts';
+import type { BrokerRegistration } from '../../metadata/broker-and-topic-types.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import type { Configuration, Membership, ReplicaId } from '../../model/log-entry.ts';
@@ -75,9 +76,14 @@ export class MetadataMembers {
       this.sendRemovalNotice(this.checks / REMOVAL_NOTICE_CHECKS);
     const { raft } = replica;
     const silent = silentMembers(replica);
-    const known = brokers.map((broker) => {
-      return { ...broker, isLost: this.isLost(broker.nodeId, silent.has(broker.nodeId)) };
-    });
+    const isFenced = ({ nodeId }: ReplicaId): boolean => host.peers.isRemoved(nodeId);
+    // A fenced broker may still be running, together with others that form its old majority.
+    for (const broker of brokers.filter(isFenced)) this.notify(broker);
+    const known = brokers
+      .filter((broker) => !isFenced(broker))
+      .map((broker) => {
+        return { ...broker, isLost: this.isLost(broker.nodeId, silent.has(broker.nodeId)) };
+      });
     const membership = nextMetadataMembers(raft.configuration, known, votersMax);
     if (membership === undefined || raft.membershipBlocker(membership) !== undefined) return;
     replica.step({ kind: 'membership-proposed', membership });
@@ -97,11 +103,14 @@ export class MetadataMembers {
   }
 
   private sendRemovalNotice(turn: number): void {
-    const { host, image } = this.modules;
-    const { brokers, removedBrokers } = image();
+    const { removedBrokers } = this.modules.image();
     const leaver = removedBrokers[turn % removedBrokers.length];
-    if (leaver === undefined) return;
-    const { nodeId, directoryId, host: name, peerPort: port } = leaver;
+    if (leaver !== undefined) this.notify(leaver);
+  }
+
+  private notify({ nodeId, directoryId, host: name, peerPort: port }: BrokerRegistration): void {
+    const { host, image } = this.modules;
+    const brokers = image().brokers.filter((broker) => !host.peers.isRemoved(broker.nodeId));
     // Do not send the removal notice if a new broker has since joined at the removed broker's
     // address.
     if (brokers.some((broker) => broker.host === name && broker.peerPort === port)) return;

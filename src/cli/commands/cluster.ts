@@ -16,6 +16,7 @@ import {
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';
 import { registerClusterMoves } from './cluster-balance-and-upgrade.ts';
+import { registerRecover } from './cluster-recover.ts';
 
 export const UNHEALTHY_EXIT_CODE = 10;
 
@@ -53,7 +54,7 @@ const DRAINING_COLUMN: Column<BrokerRow> = {
 export function registerCluster(program: Command): void {
   const cluster = program
     .command('cluster')
-    .description('inspect the cluster, and balance its load');
+    .description('inspect, balance and recover the cluster');
   const health = cluster
     .command('health')
     .description(
@@ -98,6 +99,7 @@ export function registerCluster(program: Command): void {
     await printRows(options.format, columns, rows);
   });
   registerClusterMoves(cluster);
+  registerRecover(cluster);
 }
 
 interface ClusterContext {

@@ -36,6 +36,7 @@ import { encodePartitionIdentity } from '../../storage/segments/segment-block-he
 import { StorageRefused } from '../../storage/unusable-directory-error.ts';
 import { journalDirectory } from './migrate-legacy-write-ahead-logs.ts';
 import { readOwner, requireLog } from './partition-directory.ts';
+import { SET_ASIDE } from './set-aside-logs.ts';
 
 export interface LogExportModules {
   readonly disk: Disk;
@@ -125,6 +126,8 @@ export class LogExport {
   /** Returns whether the directory's format lets recovery detect missing files. */
   private async openJournals(): Promise<boolean> {
     const { data, flush } = this;
+    // The copies that a recovery has set aside have no journal.
+    if (data.split(/[/\\]/).at(-2) === SET_ASIDE) return false;
     const disk = new OverlayDisk(this.modules.disk);
     const modules = { ...this.modules, disk, flush, logger: SILENT_LOGGER };
     const { isExact, journals } = await DirectoryFormat.open(data, modules);

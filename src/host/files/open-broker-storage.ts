@@ -10,6 +10,8 @@ import { Reserve } from '../../storage/disk/reserved-space.ts';
 import type { HostOptions } from '../multi-raft-options.ts';
 import { removeDeletedDirectories } from './partition-directory.ts';
 import { PeerIdentities } from '../peers/known-directory-ids-of-peers.ts';
+import { RemovedPeers } from '../peers/removed-peers.ts';
+import { SetAsideLogs } from './set-aside-logs.ts';
 import { ReplicaFiles } from './replica-directory-lifecycle.ts';
 import { ReplicaMarks } from './removed-replica-marker-files.ts';
 import { StartHistory } from './broker-start-history.ts';
@@ -20,6 +22,8 @@ export interface BrokerFiles {
   readonly reserve: Reserve;
   readonly hardState: HardStateStore;
   readonly identities: PeerIdentities;
+  readonly removed: RemovedPeers;
+  readonly setAside: SetAsideLogs;
   readonly starts: StartHistory;
   readonly timeMarks: TimeMarks;
   readonly files: ReplicaFiles;
@@ -74,6 +78,9 @@ async function openWith(
     path: `${data}/hard-state`,
   });
   const identities = await PeerIdentities.open(disk, data);
+  const removed = await RemovedPeers.open(disk, data);
+  const setAside = new SetAsideLogs(data, modules);
+  await setAside.refresh();
   const syncs = { count: 0 };
   const files = await ReplicaFiles.open(options, {
     ...modules,
@@ -86,5 +93,5 @@ async function openWith(
       observer.synced(seconds);
     },
   });
-  return { hardState, identities, starts, timeMarks, files, syncs };
+  return { hardState, identities, removed, setAside, starts, timeMarks, files, syncs };
 }

@@ -8,6 +8,7 @@
  * module clears the remembered restarts.
  */
 import { TERM_MAX, term } from '../../model/branded-id-and-offset-types.ts';
+import { RECOVERY_TERMS } from '../../model/recovery-term.ts';
 import type { Disk } from '../../platform/disk.ts';
 import {
   readWholeFile,
@@ -21,14 +22,6 @@ import { StorageRefused } from '../../storage/unusable-directory-error.ts';
 import { fitJournal, partitionDirectories } from './reconcile-journal-after-restore.ts';
 import { forgetUnclaimed } from './stray-partitions.ts';
 import { forgetOtherStarts } from './broker-start-history.ts';
-
-/**
- * How much a restore adds to each partition's Raft term. A backup copies the brokers' data
- * directories at different times, so the copies can have different terms. The new term must be
- * higher than all of them. Adding 1000 is enough, because no partition has that many elections
- * during one backup.
- */
-const TERMS_BETWEEN_PARTS = 1000;
 
 /**
  * Makes a restored data directory usable, and raises the Raft term of every partition to one that
@@ -47,7 +40,7 @@ export async function acceptBackup(disk: Disk, directory: string): Promise<void>
   await fitJournal(disk, directory);
   await forgetCompaction(disk, directory);
   const raised = [...decodeHardStateFile(bytes, path).states].map(([key, { currentTerm }]) => {
-    const next = Math.min(currentTerm + TERMS_BETWEEN_PARTS, TERM_MAX);
+    const next = Math.min(currentTerm + RECOVERY_TERMS, TERM_MAX);
     return [key, { currentTerm: term(next), votedFor: undefined }] as const;
   });
   await replaceFile(disk, directory, HARD_STATE, encodeHardStateFile(raised).bytes);

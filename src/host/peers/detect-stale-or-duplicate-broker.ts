@@ -16,6 +16,7 @@ import type { Random } from '../../platform/random.ts';
 import { StorageRefused } from '../../storage/unusable-directory-error.ts';
 import { isOutdated, type Refusal } from './handshake.ts';
 import { decodeHello, encodeHello, type Hello, type Opening } from './handshake-frame-codec.ts';
+import { RemovedPeers } from './removed-peers.ts';
 import { outdatedReason, StartHistory } from '../files/broker-start-history.ts';
 
 export interface IdentityCheck {
@@ -72,6 +73,12 @@ export async function checkIdentity(
     connection?.close('the connection was only for a single query');
   }
   if (outdated !== undefined) throw exclusion(outdated, directory);
+  // The broker exits once it has opened its files, as if it had learned this in an earlier run.
+  if (answers.some(({ opening }) => opening?.kind === 'refusal' && opening.cause === 'removed')) {
+    const removed = await RemovedPeers.open(modules.disk, directory);
+    removed.add(self.nodeId);
+    await removed.store();
+  }
   for (const { opening } of answers) {
     if (opening?.kind === 'refusal' && opening.cause === 'runs-already') {
       throw exclusion(opening, directory);

@@ -33,6 +33,7 @@ import type { Piece } from '../wire/snapshot-chunks.ts';
 import { ForwardedRequests } from './pending-forwarded-requests.ts';
 import { askAt } from './detect-stale-or-duplicate-broker.ts';
 import { outdatedReason, type StartHistory } from '../files/broker-start-history.ts';
+import type { RemovedPeers } from './removed-peers.ts';
 import type { Tunnel } from './proxied-client-connection.ts';
 import { Tunnels } from './client-connections-relayed-to-peers.ts';
 import { AddressDiscovery } from './address-discovery.ts';
@@ -74,6 +75,7 @@ export interface PeersModules {
   readonly network: Network;
   readonly logger: Logger;
   readonly identities: PeerIdentities;
+  readonly removed: RemovedPeers;
   readonly starts: StartHistory;
   /** Called for every item received from a peer, except forwarded requests and their responses. */
   readonly received: (from: NodeId, item: PartitionItem) => void;
@@ -108,7 +110,7 @@ export class Peers {
   private readonly unknownPeers: UnknownPeers;
   private readonly directories = new Map<NodeId, Uuid>();
   private readonly discovery: AddressDiscovery;
-  private readonly removed = new Set<NodeId>();
+  private readonly removed: RemovedPeers;
   private readonly forwarded: ForwardedRequests;
   /** Client connections that this broker tunnels to a peer, or that a peer tunnels to it. */
   readonly tunnels: Tunnels;
@@ -125,6 +127,7 @@ export class Peers {
   constructor(options: PeersOptions, modules: PeersModules) {
     this.options = options;
     this.modules = modules;
+    this.removed = modules.removed;
     this.forwarded = new ForwardedRequests(modules.clock, options.forwardedMax);
     this.tunnels = new Tunnels(options.tunnelsMax, (peer, tunnel) => this.dialTunnel(peer, tunnel));
     this.discovery = new AddressDiscovery(options.self.nodeId, {
@@ -248,8 +251,10 @@ export class Peers {
    * the next connection attempt tries the new address before the known ones.
    */
   set(peers: readonly PeerAddress[]): void {
+    const self = this.options.self.nodeId;
+    if (this.removed.has(self)) return;
     for (const peer of peers) {
-      if (peer.nodeId === this.options.self.nodeId) continue;
+      if (peer.nodeId === self || this.removed.has(peer.nodeId)) continue;
       this.directories.set(peer.nodeId, peer.directoryId);
       this.discovery.register(peer.nodeId, peer.address);
       if (this.links.has(peer.nodeId)) continue;
@@ -265,6 +270,12 @@ export class Peers {
    * broker itself, it disconnects from all of its peers.
    */
   remove(peers: readonly NodeId[]): void {
+    if (peers.every((peer) => this.removed.has(peer))) return;
+    this.fence(peers).catch((error: unknown) => this.removalNotStored(error));
+  }
+
+  /** Like `remove`, but resolves when the removal is durable. */
+  fence(peers: readonly NodeId[]): Promise<void> {
     for (const peer of peers) {
       if (this.removed.has(peer)) continue;
       this.removed.add(peer);
@@ -276,6 +287,18 @@ export class Peers {
       this.discovery.forget(peer);
       this.unknownPeers.end(peer);
     }
+    return this.removed.store();
+  }
+
+  /** Returns true, and stops taking part, if this broker learned of its removal before it started. */
+  excludeIfRemoved(): boolean {
+    const { nodeId, clusterId } = this.options.self;
+    if (this.removed.has(nodeId)) this.exclude(removedFrom(clusterId, nodeId));
+    return this.removed.has(nodeId);
+  }
+
+  private removalNotStored(error: unknown): void {
+    this.modules.logger.error('removal-not-stored', { reason: messageOf(error) });
   }
 
   /**
@@ -506,7 +529,10 @@ export class Peers {
   private exclude(refusal: Refusal): void {
     if (refusal.cause === 'removed') this.removed.add(this.options.self.nodeId);
     void this.stop();
-    this.modules.excluded(refusal);
+    void this.removed
+      .store()
+      .catch((error: unknown) => this.removalNotStored(error))
+      .then(() => this.modules.excluded(refusal));
   }
 
   /**

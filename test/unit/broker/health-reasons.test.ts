@@ -11,17 +11,22 @@ it('the health report lists each unavailable broker, with either the cause or a 
   const peers = {
     absences: new Map([[nodeId(4), 'broker 4 has an older copy']]),
     insecurityOf: (id: number) => (id === 3 ? noTls : undefined),
+    isRemoved: (id: number) => id === 5,
     unanswered: new Map(),
   };
   const away = [
     { nodeId: nodeId(1), host: 'localhost' },
-    ...[2, 3, 4].map((id) => ({ nodeId: nodeId(id), host: `10.0.0.${id}` })),
+    ...[2, 3, 4, 5].map((id) => ({ nodeId: nodeId(id), host: `10.0.0.${id}` })),
   ];
   expect(absenceReasons(away, peers, { startOf: (id) => `start ${id}` })).toEqual([
     { text: 'Broker 4 has an older copy.' },
     { text: 'Broker 1 cannot be reached.', command: 'start 1' },
     { text: 'Broker 2 on 10.0.0.2 cannot be reached.', command: 'start 2' },
     { text: `Broker 3 on 10.0.0.3 cannot be reached: ${noTls}` },
+    {
+      text: expect.stringContaining('declared lost'),
+      command: 'npx flotilla broker replace 5 NEW-ID',
+    },
   ]);
 });
 

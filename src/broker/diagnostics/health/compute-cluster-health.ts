@@ -71,6 +71,8 @@ export interface BrokerState {
   readonly uncompacted?: UncompactedPartition | undefined;
   readonly archive?: ArchiveStatus | undefined;
   readonly clockAheadMs?: number | undefined;
+  /** The directory with the records that a recovery has removed from this broker's logs. */
+  readonly setAside?: string | undefined;
   /**
    * Only the controller reports these, because its version and settings decide what will happen.
    * Otherwise a rolling restart could wait for replicas that an older controller never adds.
@@ -160,18 +162,26 @@ async function stateReasons(
   const ahead = new Map<NodeId, number>();
   const archives = new Map<NodeId, ArchiveStatus | undefined>();
   const growths: Reason[] = [];
+  const copies: Reason[] = [];
   const obstacles = await reasonsOf(brokers, async (nodeId) => {
     const state = await stateOf(nodeId);
     if (state !== undefined) archives.set(nodeId, state.archive);
     const { obstacle, uncompacted, clockAheadMs, pendingGrowths = [] } = state ?? {};
     growths.push(...pendingGrowths.map(growthReason));
+    if (state?.setAside !== undefined) copies.push(setAsideReason(nodeId, state.setAside));
     if (clockAheadMs !== undefined) ahead.set(nodeId, clockAheadMs);
     // Report the reason for rejected writes first, because a full disk also explains why compaction
     // fails.
     if (obstacle !== undefined) return faultReason(nodeId, obstacle);
     return uncompacted && compactionReason(nodeId, uncompacted);
   });
-  return [...obstacles, ...growths, ...clockReasons(ahead), ...archiveReasons(archives, image)];
+  return [
+    ...obstacles,
+    ...copies,
+    ...growths,
+    ...clockReasons(ahead),
+    ...archiveReasons(archives, image),
+  ];
 }
 
 async function reasonsOf(
@@ -187,6 +197,13 @@ function faultReason(nodeId: NodeId, { partition, reason }: LeaderBlocker): Reas
   return includesAdvice(reason)
     ? { text }
     : { text, command: `npx flotilla raft describe ${shellOperand(partition)}` };
+}
+
+function setAsideReason(nodeId: NodeId, directory: string): Reason {
+  return {
+    text: `A recovery removed records from broker ${nodeId}, which kept them in ${directory}; export those that you need, then delete that directory.`,
+    command: `npx flotilla log export --data ${shellOperand(`${directory}/1`)} --topic TOPIC`,
+  };
 }
 
 function growthReason({ topic, replicationFactor }: Growth): Reason {

@@ -7,7 +7,7 @@ import type { Reason } from './unhealthy-partitions.ts';
 
 export function absenceReasons(
   away: readonly Pick<BrokerRegistration, 'nodeId' | 'host'>[],
-  peers: Pick<Host['peers'], 'absences' | 'insecurityOf' | 'unanswered'>,
+  peers: Pick<Host['peers'], 'absences' | 'insecurityOf' | 'isRemoved' | 'unanswered'>,
   { startOf }: { readonly startOf: (nodeId: NodeId) => string },
 ): Reason[] {
   const reasons: Reason[] = [];
@@ -17,6 +17,13 @@ export function absenceReasons(
   }
   for (const { nodeId, host } of away) {
     if (absences.has(nodeId)) continue;
+    if (peers.isRemoved(nodeId)) {
+      reasons.push({
+        text: `Broker ${nodeId} was declared lost, and has not been replaced. Start it with an empty directory; without seeds, join it and then replace it.`,
+        command: `npx flotilla broker replace ${nodeId} NEW-ID`,
+      });
+      continue;
+    }
     const insecurity = peers.insecurityOf(nodeId);
     // Include the host in the message, because the suggested command for starting the broker has to
     // be run on that machine.

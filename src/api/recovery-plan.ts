@@ -1,0 +1,36 @@
+/** What `flotilla cluster recover` shows and does. */
+import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { TopicPartition } from '../model/topic-partition.ts';
+
+export interface RecoveryRequest {
+  /**
+   * The brokers that the operator has confirmed as lost. Without them, the broker changes nothing.
+   * With them, it takes the next step of the recovery.
+   */
+  readonly lost?: readonly NodeId[] | undefined;
+}
+
+/** A partition that cannot elect a leader with the replicas that are left. */
+export interface LostPartition extends TopicPartition {
+  /** The broker with the most complete replica. Absent if the partition has no replica left. */
+  readonly broker?: NodeId;
+  /** Where that replica ends. Absent until the broker has applied its metadata and opened it. */
+  readonly endOffset?: number;
+  /** Set if a group had committed a later offset. New records continue there. */
+  readonly nextOffset?: number;
+  /** Why the partition cannot be recovered. */
+  readonly obstacle?: string;
+}
+
+export interface RecoveryPlan {
+  readonly survivors: readonly NodeId[];
+  /** The brokers that cannot be reached. A recovery fences all of them. */
+  readonly lost: readonly NodeId[];
+  /** The first of the partitions that have lost their majority, starting with the metadata. */
+  readonly partitions: readonly LostPartition[];
+  readonly partitionCount: number;
+  /** The partitions that this request has given a new leader. */
+  readonly recovered: readonly LostPartition[];
+  /** True if a recovery has begun, and has steps left or is waiting for a commit. */
+  readonly isUnfinished: boolean;
+}

@@ -1,0 +1,40 @@
+/** The operation of `flotilla cluster recover`. */
+import type { RecoveryPlan, RecoveryRequest } from '../../api/recovery-plan.ts';
+import { MalformedBytes } from '../../base/byte-reader.ts';
+import { NODE_ID_MAX, nodeId } from '../../model/branded-id-and-offset-types.ts';
+import { ClusterRecovery } from '../recovery/cluster-recovery.ts';
+import { recoveryQuery } from '../recovery/recovery-query.ts';
+import { operation } from './define-admin-operation.ts';
+import { readJson, requestIn, responseIn } from './request-response-protobuf-codecs.ts';
+
+export const recoverCluster = operation({
+  name: 'recover-cluster',
+  needs: 'alter',
+  request: requestIn(
+    'recoverCluster',
+    ({ isConfirmed, lost }): RecoveryRequest => {
+      if (lost?.some((id) => id > NODE_ID_MAX)) throw new MalformedBytes('a node id is too high');
+      return isConfirmed === true ? { lost: (lost ?? []).map(nodeId) } : {};
+    },
+    ({ lost }) => ({ isConfirmed: lost !== undefined, lost: [...(lost ?? [])] }),
+  ),
+  answer: responseIn(
+    'recoveryPlan',
+    (text) => {
+      const plan = readJson<RecoveryPlan>(text, ({ partitions }) => Array.isArray(partitions));
+      if (plan === undefined) throw new MalformedBytes('the recovery plan is not valid');
+      return plan;
+    },
+    (plan) => JSON.stringify(plan),
+  ),
+  changesIn: ({ lost }, { recovered }) => {
+    if (recovered.length === 0) return [];
+    const details = { lost: lost?.join(',') ?? '', partitions: recovered.length };
+    return [['cluster-changed', { operation: 'recover-cluster', ...details }]];
+  },
+  question: recoveryQuery,
+  execute: (broker, { lost }) => {
+    const recovery = new ClusterRecovery(broker);
+    return lost === undefined ? recovery.plan() : recovery.advance(lost);
+  },
+});
