@@ -15,11 +15,13 @@
  * Level 8: conditional appends. Older brokers would ignore the condition.
  * Level 9: the archive and restores. Older brokers would not serve the archived records of a tiered
  * topic, and would accept writes to a topic that is being restored.
+ * Level 10: data directories are marked so that no older version opens them. Older brokers would
+ * accept fenced brokers, and delete dropped objects from the archive at once.
  */
 import { BrokerError, type ErrorName } from '../model/errors.ts';
 
 /** The highest metadata level (the cluster's feature version) that this release writes. */
-export const METADATA_LEVEL = 9;
+export const METADATA_LEVEL = 10;
 
 /**
  * The first metadata level at which brokers can use the journal, a write-ahead log that their
@@ -67,12 +69,15 @@ export const CONDITIONAL_APPEND_LEVEL = 8;
  */
 export const ARCHIVE_LEVEL = 9;
 
+const FORMAT_6_LEVEL = 10;
+
 /**
  * Returns the version of the data directory format that brokers use at this metadata level. Once
  * the cluster has reached the level, a broker can be downgraded only to a release that can read
- * this format.
+ * this format. A new level needs a new format, or older brokers still start after the upgrade.
  */
 export function formatOfLevel(level: number): number {
+  if (level >= FORMAT_6_LEVEL) return 6;
   if (level >= GROUPS_LEVEL) return 5;
   if (level >= TRANSACTIONS_LEVEL) return 4;
   if (level >= COMPACTION_LEVEL) return 3;

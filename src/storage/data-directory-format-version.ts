@@ -10,6 +10,7 @@
  * - Format 3: compacted topics. An older release would delete their records by age.
  * - Format 4: transactions.
  * - Format 5: groups other than classic groups.
+ * - Format 6: fenced brokers, and the features of metadata levels 7 to 9.
  */
 import type { Clock, Timer } from '../platform/clock.ts';
 import type { Disk } from '../platform/disk.ts';

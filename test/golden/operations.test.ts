@@ -40,6 +40,7 @@ import {
   repairArchive,
   resetArchive,
   resetBucket,
+  recoverCluster,
 } from '../../src/broker/admin-operation-registry.ts';
 import { RemoteBroker } from '../../src/broker/forwarded-request-codec.ts';
 import {
@@ -522,6 +523,13 @@ const CLIENTS: Readonly<Record<string, readonly Case<Broker, Answer>[]>> = {
     },
   ],
   'reset-bucket': [{ ask: (broker) => broker.ask(resetBucket, {}), answer: { changed: {} } }],
+  'recover-cluster': [{}, { lost: [nodeId(1), nodeId(2)] }].map((request) => ({
+    ask: (broker) => broker.ask(recoverCluster, request),
+    answer: {
+      recoveryPlan:
+        '{"survivors":[3],"lost":[1,2],"partitions":[{"topic":"orders","partition":0,"broker":3,"endOffset":5}],"partitionCount":1,"recovered":[],"isUnfinished":false}',
+    },
+  })),
   'describe-self': [
     {
       ask: (broker) => broker.ask(describeSelf, { metrics: ['flotilla_', 'process_'] }),

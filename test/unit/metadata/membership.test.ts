@@ -4,7 +4,7 @@
 // written, the resulting metadata image, and the errors.
 import { describe, expect, it } from 'vitest';
 import { MetadataImage } from '../../../src/metadata/image.ts';
-import { METADATA_LEVEL } from '../../../src/metadata/metadata-feature-level.ts';
+import { formatOfLevel, METADATA_LEVEL } from '../../../src/metadata/metadata-feature-level.ts';
 import { encodeRecord, MetadataTooNew } from '../../../src/metadata/records.ts';
 import type { WantedMove } from '../../../src/metadata/broker-and-reassignment-requests.ts';
 import {
@@ -473,4 +473,8 @@ describe('the metadata records of feature version 1', () => {
       ]
     `);
   });
+});
+
+it('the newest metadata level has a data directory format of its own, so that older brokers do not start', () => {
+  expect(formatOfLevel(METADATA_LEVEL)).toBeGreaterThan(formatOfLevel(METADATA_LEVEL - 1));
 });
