@@ -133,6 +133,13 @@ describe('writes', () => {
       expect(await readText(on(1), name)).toBe('new');
     }));
 
+  test('that have not happened yet cannot be read: a position beyond the end is invalid', () =>
+    withStreams({}, async ({ on }) => {
+      const { stream } = await on(1).create({ ...text, body: bytesOf('a') });
+      const from = `${stream.position.slice(0, -3)}999`;
+      expect(await reasonOf(on(1).read({ name, from }))).toBe('invalid');
+    }));
+
   test('are rejected if they would exceed the maximum number of streams or the maximum message size', () =>
     withStreams({ settings: { 'streams.max': 2, 'message.max.bytes': 4096 } }, async ({ on }) => {
       const created = ['a', 'b', 'c'].map((one) => reasonOf(on(1).create({ ...text, name: one })));
