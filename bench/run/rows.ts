@@ -59,6 +59,12 @@ function latency(percentile: 'p50' | 'p99', lingerMs: number): Row {
   };
 }
 
+function subscribers(name: string, title: string, extra: ClientOptions): Row {
+  const options = { partitions: 1, recordBytes: 1024, subscribers: 1000, rate: 5, 'linger.ms': 0 };
+  const load: Load = { name, command: 'subscribers', options: { ...options, ...extra } };
+  return { name, group: LATENCY, title, figure: 'p50Ms', load };
+}
+
 function inCloud(row: Row): Row {
   const load: Load = { ...row.load, name: `cloud-${row.load.name}`, isCloud: true };
   return { ...row, name: `cloud-${row.name}`, group: IN_CLOUD, load };
@@ -71,6 +77,10 @@ export const ROWS: readonly Row[] = [
   ONE,
   produce('produce-12', '1 KiB records, 12 partitions', { partitions: 12 }),
   HUNDRED,
+  produce('produce-tail', '12 partitions, 2 consumers at the tail', {
+    partitions: 12,
+    consumers: 2,
+  }),
   produce('produce-small', '100 B records, 1 partition', { recordBytes: 100 }),
   produce('produce-single', 'One record per request', { 'batch.size': 0, 'linger.ms': 0 }),
   {
@@ -97,17 +107,8 @@ export const ROWS: readonly Row[] = [
   },
   latency('p50', 0),
   latency('p99', 0),
-  {
-    name: 'subscribers',
-    group: LATENCY,
-    title: 'Delivery to 1,000 subscribers, p50',
-    figure: 'p50Ms',
-    load: {
-      name: 'subscribers',
-      command: 'subscribers',
-      options: { partitions: 1, recordBytes: 1024, subscribers: 1000, rate: 5, 'linger.ms': 0 },
-    },
-  },
+  subscribers('subscribers', 'Delivery to 1,000 fetchers, p50', {}),
+  subscribers('subscribers-sessions', 'The same with fetch sessions', { sessions: 1 }),
   // These rows add the network and disk latency of a cloud. Their latency tests keep Kafka's
   // default linger of 5 ms. Kafka handles one request per connection at a time, so with no linger
   // the requests would queue up at this send rate.

@@ -36,6 +36,8 @@ const TUNED_CONFIG = {
   'socket.send.buffer.bytes': -1,
   'socket.receive.buffer.bytes': -1,
   'replica.socket.receive.buffer.bytes': -1,
+  // The default of 1,000 is too few for 1,000 fetchers and the followers.
+  'max.incremental.fetch.session.cache.slots': 4000,
   // A deleted topic must be gone before the next measurement starts.
   'log.segment.delete.delay.ms': 100,
   'log.initial.task.delay.ms': 100,

@@ -19,6 +19,10 @@ final class Command {
     }
   }
 
+  boolean has(String key) {
+    return options.containsKey(key);
+  }
+
   String text(String key) {
     String value = options.get(key);
     if (value == null) throw new IllegalArgumentException(name + " requires the option " + key);

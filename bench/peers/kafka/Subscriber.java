@@ -8,6 +8,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.RequestHeader;
@@ -29,11 +30,20 @@ final class Subscriber {
   private final ByteBuffer size = ByteBuffer.allocate(4);
   private ByteBuffer body;
   private int correlationId;
+  private int sessionId;
+  private int sessionEpoch;
+  /** The fetch offset that the broker's session holds. */
+  private long sessionOffset = -1;
 
-  Subscriber(SocketChannel channel, String topic, long offset) {
+  Subscriber(SocketChannel channel, String topic, long offset, boolean wantsSession) {
+    this.sessionEpoch = wantsSession ? FetchMetadata.INITIAL_EPOCH : FetchMetadata.FINAL_EPOCH;
     this.channel = channel;
     this.topic = topic;
     this.offset = offset;
+  }
+
+  boolean hasSession() {
+    return sessionId != FetchMetadata.INVALID_SESSION_ID;
   }
 
   void fetch(int maxWaitMs) throws IOException {
@@ -45,7 +55,10 @@ final class Subscriber {
             .setMaxWaitMs(maxWaitMs)
             .setMinBytes(1)
             .setMaxBytes(BYTES_MAX)
-            .setTopics(List.of(wanted));
+            .setSessionId(sessionId)
+            .setSessionEpoch(sessionEpoch)
+            .setTopics(hasSession() && offset == sessionOffset ? List.of() : List.of(wanted));
+    sessionOffset = offset;
     var header = new RequestHeader(ApiKeys.FETCH, VERSION, "subscriber", correlationId++);
     ByteBuffer request = new FetchRequest(data, VERSION).serializeWithHeader(header);
     ByteBuffer frame = ByteBuffer.allocate(4 + request.remaining());
@@ -65,6 +78,8 @@ final class Subscriber {
     var response = new FetchResponseData(new ByteBufferAccessor(body), VERSION);
     body = null;
     Errors.forCode(response.errorCode()).maybeThrow();
+    sessionId = response.sessionId();
+    if (hasSession()) sessionEpoch++;
     for (var fetched : response.responses()) {
       var partition = fetched.partitions().get(0);
       Errors.forCode(partition.errorCode()).maybeThrow();
@@ -74,6 +89,12 @@ final class Subscriber {
       }
     }
     return true;
+  }
+
+  /** Asks the broker to free the session's cache slot, which would outlive the connection. */
+  void closeSession() throws IOException {
+    sessionEpoch = FetchMetadata.FINAL_EPOCH;
+    fetch(0);
   }
 
   private boolean fill(ByteBuffer buffer) throws IOException {

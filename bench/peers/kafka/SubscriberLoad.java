@@ -56,7 +56,8 @@ final class SubscriberLoad implements AutoCloseable {
     try (var producer = command.newProducer()) {
       firstOffset = producer.send(new ProducerRecord<>(topic, value)).get().offset() + 1;
       Node leader = producer.partitionsFor(topic).get(0).leader();
-      for (int i = 0; i < command.number("subscribers"); i++) connect(leader, topic);
+      boolean wantsSessions = command.has("sessions");
+      for (int i = 0; i < command.number("subscribers"); i++) connect(leader, topic, wantsSessions);
       for (Subscriber subscriber : subscribers) subscriber.fetch(MAX_WAIT_MS);
       var window = new Window(command);
       for (long due = System.nanoTime(); window.isRunning(due); due += intervalNanos) {
@@ -73,6 +74,7 @@ final class SubscriberLoad implements AutoCloseable {
         poll(window);
       }
       window.end();
+      if (wantsSessions) closeSessions();
     }
     return Map.of("p50Ms", micros.getValueAtPercentile(50) / 1000.0);
   }
@@ -81,14 +83,29 @@ final class SubscriberLoad implements AutoCloseable {
    * Connects one subscriber and waits for its first fetch response. Connecting the subscribers one
    * at a time keeps the broker's accept queue from overflowing.
    */
-  private void connect(Node leader, String topic) throws IOException {
+  private void connect(Node leader, String topic, boolean wantsSession) throws IOException {
     var channel = SocketChannel.open(new InetSocketAddress(leader.host(), leader.port()));
-    var subscriber = new Subscriber(channel, topic, firstOffset);
+    var subscriber = new Subscriber(channel, topic, firstOffset, wantsSession);
     subscribers.add(subscriber);
     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
     subscriber.fetch(0);
     while (!subscriber.read()) Thread.onSpinWait();
+    if (wantsSession && !subscriber.hasSession()) {
+      throw new IllegalStateException("Subscriber " + subscribers.size() + " got no fetch session.");
+    }
     channel.configureBlocking(false).register(selector, SelectionKey.OP_READ, subscriber);
+  }
+
+  private void closeSessions() throws IOException {
+    selector.close();
+    for (Subscriber subscriber : subscribers) {
+      subscriber.channel.configureBlocking(true);
+      while (!subscriber.read()) Thread.onSpinWait();
+      subscriber.closeSession();
+    }
+    for (Subscriber subscriber : subscribers) {
+      while (!subscriber.read()) Thread.onSpinWait();
+    }
   }
 
   private void poll(Window window) throws IOException {

@@ -32,7 +32,9 @@ final class Topics {
       if (System.nanoTime() > deadline) throw new IllegalStateException("A broker is missing.");
       Thread.sleep(100);
     }
-    admin.createTopics(List.of(new NewTopic(topic, partitions, REPLICAS))).all().get();
+    var created = new NewTopic(topic, partitions, REPLICAS);
+    if (command.has("flush")) created.configs(Map.of("flush.messages", "1"));
+    admin.createTopics(List.of(created)).all().get();
     try (var producer = command.newProducer()) {
       var sends =
           IntStream.range(0, partitions)

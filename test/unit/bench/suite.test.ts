@@ -41,7 +41,7 @@ describe('the warm-up', () => {
   });
 
   it('runs every workload at least once', async () => {
-    expect(await warm(['produce-*'], [])).toMatchObject({ seconds: 60, isWarm: true });
+    expect(await warm(['produce-*'], [])).toMatchObject({ seconds: 70, isWarm: true });
   });
 
   it('gives up at the time limit', async () => {
