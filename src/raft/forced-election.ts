@@ -18,8 +18,11 @@ import {
   type RaftState,
 } from './state.ts';
 
+/** A forced election that is under way must finish: another would wait for the disk all over again. */
 export function canForceElection(raft: RaftState, term: Term): boolean {
-  return raft.role.kind !== 'leader' && !isResetting(raft) && term > raft.currentTerm;
+  const { role } = raft;
+  if (role.kind === 'candidate' && role.forced !== undefined) return false;
+  return role.kind !== 'leader' && !isResetting(raft) && term > raft.currentTerm;
 }
 
 /** The server asks for no votes. It leads as soon as its own vote is durable. */

@@ -31,6 +31,7 @@ import {
   beginRestore,
   finishRestore,
   importRecords,
+  recoverCluster,
   repairArchive,
   resetArchive,
   resetBucket,
@@ -203,6 +204,7 @@ const CLUSTER: Readonly<Record<string, Ask>> = {
     }),
   'finish-restore': (client, { topic: name }) =>
     client.ask(finishRestore, { name, topicId: BROKER.directoryId }),
+  'recover-cluster': (client) => client.ask(recoverCluster, { lost: [] }),
   'repair-archive': (client, names) =>
     client.ask(repairArchive, { ...partitionOf(names), mode: 'repair' }),
   'reset-archive': (client, names) => client.ask(resetArchive, partitionOf(names)),

@@ -49,6 +49,17 @@ async function write(world: SeededPods, pod: Pod, from: number, to: number): Pro
   await pause(world.simulation, 500);
 }
 
+async function commit(pod: Pod, groupId: string, at: number): Promise<void> {
+  const offsets = [{ ...ORDERS, offset: offset(at), metadata: '' }];
+  await brokerOf(pod).group({
+    kind: 'commit-offsets',
+    groupId,
+    generationId: -1,
+    memberId: '',
+    offsets,
+  });
+}
+
 async function copy({ simulation }: SeededPods, { name }: Pod): Promise<void> {
   const from = { disk: simulation.disk(name).clone('process'), path: DATA };
   await copyDirectory(from, { disk: simulation.disk(`copy-of-${name}`), path: DATA });
@@ -175,20 +186,103 @@ describe('cluster recover', () => {
   it('gives no new record an offset that a group has already committed', () =>
     withCluster(async (world, a, b, c) => {
       // Broker 3 has the group's commit, but not the records before it.
-      const offsets = [{ ...ORDERS, offset: offset(9), metadata: '' }];
-      await brokerOf(a).group({
-        kind: 'commit-offsets',
-        groupId: 'billing',
-        generationId: -1,
-        memberId: '',
-        offsets,
-      });
+      await commit(a, 'billing', 9);
       await pause(world.simulation, 1000);
       await lose(world, a, b);
       const recovered = await recover(brokerOf(c), world.simulation);
       expect(recovered).toContainEqual({ ...ORDERS, broker: 3, endOffset: 5, nextOffset: 9 });
       const request = { ...ORDERS, records: batchOf('new'), acks: -1, timeoutMs: 5000 } as const;
       expect((await brokerOf(c).produce(request)).baseOffset).toBe(9);
+    }));
+
+  it('ignores a committed offset that would leave no room for new records', () =>
+    withCluster(async (world, a, b, c) => {
+      await commit(a, 'billing', 9);
+      await commit(a, 'faulty', Number.MAX_SAFE_INTEGER);
+      await pause(world.simulation, 1000);
+      await lose(world, a, b);
+      const recovered = await recover(brokerOf(c), world.simulation);
+      await write(world, c, 5, 7);
+      expect(recovered).toContainEqual({ ...ORDERS, broker: 3, endOffset: 5, nextOffset: 9 });
+    }));
+
+  it.each([200, 2000])('finishes if each sync of the survivor takes %i ms', (ms) =>
+    withCluster(async (world, a, b, c) => {
+      await commit(a, 'billing', 9);
+      await pause(world.simulation, 1000);
+      await lose(world, a, b);
+      world.simulation.disk(c.name).syncDelayMs = ms;
+      const recovered = await recover(brokerOf(c), world.simulation);
+      expect(recovered.filter(({ topic }) => topic === 'orders')).toEqual([
+        { ...ORDERS, broker: 3, endOffset: 5, nextOffset: 9 },
+      ]);
+    }),
+  );
+
+  it('can run on two survivors at once', () =>
+    withCluster(
+      async (world, a, b, ...others) => {
+        await lose(world, ...others);
+        await Promise.all([a, b].map((pod) => recover(brokerOf(pod), world.simulation)));
+        await write(world, a, 5, 7);
+        expect(await readAll(brokerOf(b), 'orders')).toEqual(valuesUpTo(7));
+      },
+      { count: 5 },
+    ));
+
+  it('stops lost brokers that were only frozen', () =>
+    withCluster(async (world, a, b, c) => {
+      for (const { name } of [a, b]) world.simulation.suspendNode(name);
+      await pause(world.simulation, 20_000);
+      await recover(brokerOf(c), world.simulation);
+      await write(world, c, 5, 7);
+      for (const { name } of [a, b]) world.simulation.resumeNode(name);
+      expect(await world.until(() => !a.isRunning && !b.isRunning, 5000)).toBe(true);
+      expect(await readAll(brokerOf(c), 'orders')).toEqual(valuesUpTo(7));
+    }));
+
+  it('continues from a drained survivor whose replica was about to move away', () =>
+    withCluster(async (world, a, b, c) => {
+      await brokerOf(a).ask(setBrokerState, { nodeId: nodeId(3), state: 'draining' });
+      await lose(world, b);
+      await brokerOf(c).ask(movePartitions, {
+        moves: [{ ...ORDERS, replicas: [1, 2] }],
+        reason: 'test',
+      });
+      await pause(world.simulation, 1000);
+      await lose(world, a);
+      await recover(brokerOf(c), world.simulation);
+      await write(world, c, 5, 7);
+      world.wipe(a, b);
+      await heal(world);
+      expect(await readAll(brokerOf(a), 'orders')).toEqual(valuesUpTo(7));
+    }));
+
+  it('uses a survivor that joined while the other survivor was down', () =>
+    withCluster(async (world, a, b, c) => {
+      await lose(world, c);
+      const joined = world.add(3);
+      joined.settings['advertised.host'] = joined.name;
+      world.start(joined);
+      expect(await world.until(() => joined.node?.readiness().length === 0)).toBe(true);
+      await brokerOf(a).ask(movePartitions, {
+        moves: [{ ...ORDERS, replicas: [1, 2, 4] }],
+        reason: 'test',
+      });
+      await pause(world.simulation, 10_000);
+      await write(world, a, 5, 10);
+      await lose(world, a, b);
+      await restart(world, c);
+      await pause(world.simulation, 20_000);
+      for (let attempt = 0; attempt < 150; attempt += 1) {
+        await expect(brokerOf(c).ask(recoverCluster, { lost: [1, 2].map(nodeId) })).rejects.toThrow(
+          'against broker 4',
+        );
+        await pause(world.simulation, 100);
+      }
+      await recover(brokerOf(joined), world.simulation);
+      await pause(world.simulation, 5000);
+      expect(await readAll(brokerOf(c), 'orders')).toEqual(valuesUpTo(10));
     }));
 
   it.each([0, 2])('keeps out lost brokers that return, if broker %i + 1 survived', (at) =>
@@ -246,6 +340,33 @@ describe('cluster recover', () => {
   );
 });
 
+/** Leaves `c` stopped with ten records, while `a` and `b` run from copies that have five. */
+async function outvote(world: SeededPods, a: Pod, b: Pod, c: Pod): Promise<void> {
+  const { simulation } = world;
+  for (const pod of [a, b]) await copy(world, pod);
+  await write(world, c, 5, 10);
+  await lose(world, a, b, c);
+  for (const pod of [a, b]) await putBack(world, pod);
+  for (const { name } of [a, b, c]) await acceptBackup(simulation.disk(name), DATA);
+  world.start(a, b);
+  await pause(simulation, 10_000);
+  await write(world, a, 100, 101);
+}
+
+async function exportSetAside(world: SeededPods, pod: Pod): Promise<string[]> {
+  const exported: string[] = [];
+  const fail = (text: string): never => expect.fail(text);
+  await new LogExport(`${DATA}/set-aside/1`, 'orders', {
+    ...world.modulesOf(pod),
+    write: async (_from, records) => {
+      exported.push(...records.map(({ value }) => new TextDecoder().decode(value!)));
+    },
+    notice: () => undefined,
+    fault: fail,
+  }).run();
+  return exported;
+}
+
 describe('old copies of the data directories beside a surviving disk', () => {
   it('are rejected if their brokers have been replaced since', () =>
     withCluster(async (world, a, b, c) => {
@@ -266,32 +387,31 @@ describe('old copies of the data directories beside a surviving disk', () => {
       expect(await readAll(brokerOf(c), 'orders')).toEqual(valuesUpTo(10));
     }));
 
+  it('leave no partial copy in set-aside if the survivor crashes while it copies', () =>
+    withCluster(async (world, a, b, c) => {
+      const { simulation } = world;
+      await outvote(world, a, b, c);
+      const stop = simulation.disk(c.name).onOperation(({ path }) => {
+        if (!/set-aside.*orders-0.*\.log/.test(path)) return;
+        stop();
+        simulation.after(0, () => world.kill(c));
+      });
+      world.start(c);
+      expect(await world.until(() => !c.isRunning)).toBe(true);
+      await heal(world);
+      expect((await exportSetAside(world, c)).slice(-5)).toEqual(valuesUpTo(10).slice(5));
+    }));
+
   it('make the survivor set aside the records that they lack, if they elect a leader without it', () =>
     withCluster(async (world, a, b, c) => {
       const { simulation } = world;
-      for (const pod of [a, b]) await copy(world, pod);
-      await write(world, c, 5, 10);
-      await lose(world, a, b, c);
-      for (const pod of [a, b]) await putBack(world, pod);
-      for (const { name } of [a, b, c]) await acceptBackup(simulation.disk(name), DATA);
-      world.start(a, b);
-      await pause(simulation, 10_000);
-      await write(world, a, 100, 101);
+      await outvote(world, a, b, c);
       await heal(world);
       expect((await brokerOf(a).clusterHealth()).reasons).toEqual([
         expect.stringContaining('broker 3, which kept them in /data/set-aside'),
       ]);
 
-      const exported: string[] = [];
-      const fail = (text: string): never => expect.fail(text);
-      await new LogExport(`${DATA}/set-aside/1`, 'orders', {
-        ...world.modulesOf(c),
-        write: async (_from, records) => {
-          exported.push(...records.map(({ value }) => new TextDecoder().decode(value!)));
-        },
-        notice: () => undefined,
-        fault: fail,
-      }).run();
+      const exported = await exportSetAside(world, c);
       expect(exported.slice(-5)).toEqual(valuesUpTo(10).slice(5));
 
       await removeDirectory({ disk: simulation.disk(c.name), path: `${DATA}/set-aside` });

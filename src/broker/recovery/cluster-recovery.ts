@@ -273,7 +273,19 @@ export class ClusterRecovery {
         examined.push({ ...placement, ...findingOf(placement, found) });
       }
     }
+    if (examined[0]!.kind === 'minority') this.requireKnownSurvivors();
     return examined;
+  }
+
+  /** A broker that joined while this one was down has newer metadata, and perhaps newer records. */
+  private requireKnownSurvivors(): void {
+    const { host, self } = this.broker;
+    const { unknownPeer } = host.peers;
+    if (unknownPeer === undefined) return;
+    throw new BrokerError(
+      'POLICY_VIOLATION',
+      `The metadata of broker ${self} is too old to list every survivor; run the recovery against broker ${unknownPeer}.`,
+    );
   }
 
   private async ask(to: NodeId, query: RecoveryQuery): Promise<RecoveryAnswer> {

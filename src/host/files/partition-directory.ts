@@ -18,7 +18,7 @@ import { DiskFault, type Disk } from '../../platform/disk.ts';
 import { LOG_START, RESET } from '../../storage/log-checkpoint-and-marker-files.ts';
 import { LogDamage } from '../../storage/log.ts';
 
-const METADATA = 'partition.metadata';
+export const METADATA = 'partition.metadata';
 const DELETED = '.deleted';
 /**
  * Matches a partition directory that was renamed for deletion. The pattern checks the whole name,

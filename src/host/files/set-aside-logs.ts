@@ -13,6 +13,7 @@ import type { Log } from '../../storage/log.ts';
 import { SegmentedLog } from '../../storage/segmented-log.ts';
 import type { PartitionSpec } from '../multi-raft-options.ts';
 import {
+  METADATA,
   namesIn,
   partitionDirectory,
   preparePartitionDirectory,
@@ -65,12 +66,15 @@ export class SetAsideLogs {
     const home = await this.unusedHome(spec);
     await disk.makeDirectory(home);
     await disk.syncDirectory(this.root);
-    const wanted = partitionDirectory(home, topic, id.partition);
-    const { path } = await preparePartitionDirectory(disk, wanted, id);
+    const path = partitionDirectory(home, topic, id.partition);
+    if ((await namesIn(disk, path)) !== undefined) await removeTree(disk, path);
+    await disk.makeDirectory(path);
     const start = log.boundaryAtOrBefore(from);
     const end = log.lastPosition;
     try {
       await this.write(path, spec, log, start);
+      // This writes `partition.metadata`, which marks the copy as complete.
+      await preparePartitionDirectory(disk, path, id);
     } catch (error) {
       // The log still has the records, and the next attempt needs the space.
       await removeTree(disk, path);
@@ -85,12 +89,12 @@ export class SetAsideLogs {
     });
   }
 
-  /** Returns the first numbered directory without this partition, so that no copy is replaced. */
+  /** Returns the first numbered directory without a complete copy of this partition. */
   private async unusedHome({ topic, id }: PartitionSpec): Promise<string> {
     for (let number = 1; ; number += 1) {
       const home = `${this.root}/${number}`;
       const names = await namesIn(this.modules.disk, partitionDirectory(home, topic, id.partition));
-      if (names === undefined) return home;
+      if (names?.includes(METADATA) !== true) return home;
     }
   }
 

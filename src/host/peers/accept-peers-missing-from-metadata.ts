@@ -7,12 +7,14 @@
  * As Raft requires, this broker follows a leader and grants votes even if the sender is not in its
  * configuration. But it never counts responses from an unknown peer, because that peer could be
  * anyone who knows the cluster id. Once this broker follows a metadata leader, it rejects new
- * connections from any other unknown peer.
+ * connections from any other unknown peer. Until then it also answers recovery queries, because
+ * the most complete survivor may have joined while this broker was down.
  */
 import type { QueueLength } from '../../base/queue-length.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import { partitionKey, type PartitionId } from '../../model/topic-partition.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
+import { flotilla } from '../../protocol/generated/peer.js';
 import type { PeerItem } from '../wire/inter-broker-message-types.ts';
 import type { PeerLink } from './peer-link.ts';
 
@@ -44,6 +46,7 @@ export class UnknownPeers {
   private readonly modules: UnknownPeersModules;
   private readonly links = new Map<NodeId, PeerLink>();
   private readonly timers = new Map<NodeId, Timer>();
+  private lastSeen: { readonly peer: NodeId; readonly atMs: number } | undefined;
 
   constructor(modules: UnknownPeersModules) {
     this.modules = modules;
@@ -57,6 +60,12 @@ export class UnknownPeers {
     return this.links.has(unknownPeer) || this.links.size < UNKNOWN_PEERS_MAX;
   }
 
+  /** An unknown peer that is connected, or that is probably about to reconnect. */
+  get recent(): NodeId | undefined {
+    const { peer, atMs = -Infinity } = this.lastSeen ?? {};
+    return this.modules.clock.monotonic() - atMs < 2 * CONNECTED_MS_MAX ? peer : undefined;
+  }
+
   get(unknownPeer: NodeId): PeerLink | undefined {
     return this.links.get(unknownPeer);
   }
@@ -66,6 +75,7 @@ export class UnknownPeers {
    * necessary. The peer must have passed the `mayCome` check.
    */
   welcome(unknownPeer: NodeId): PeerLink {
+    this.lastSeen = { peer: unknownPeer, atMs: this.modules.clock.monotonic() };
     const known = this.links.get(unknownPeer);
     if (known !== undefined) return known;
     const link = this.modules.makeLink(unknownPeer);
@@ -105,7 +115,10 @@ export class UnknownPeers {
     // again.
     if (item.kind === 'piece') return true;
     const metadataPartition = this.modules.metadataPartition();
-    if (item.kind !== 'raft' || metadataPartition === undefined) return false;
+    if (metadataPartition === undefined) return false;
+    if (item.kind === 'request')
+      return metadataPartition.leader === undefined && isRecoveryQuery(item.body);
+    if (item.kind !== 'raft') return false;
     const { kind } = item.message;
     const isIdentityCheck =
       kind === 'append-entries' || kind === 'install-snapshot' || kind === 'request-vote';
@@ -118,5 +131,13 @@ export class UnknownPeers {
       else this.end(unknownPeer);
     });
     this.timers.set(unknownPeer, timer);
+  }
+}
+
+function isRecoveryQuery(body: Uint8Array): boolean {
+  try {
+    return flotilla.peer.v1.ForwardRequest.decode(body).request === 'recovery';
+  } catch {
+    return false;
   }
 }

@@ -319,6 +319,12 @@ export class Peers {
     return peer === this.options.self.nodeId || this.links.has(peer);
   }
 
+  /** A running broker that this one's metadata does not list. */
+  get unknownPeer(): NodeId | undefined {
+    const peer = this.unknownPeers.recent;
+    return peer === undefined || this.isKnown(peer) || this.isRemoved(peer) ? undefined : peer;
+  }
+
   isConnected(peer: NodeId): boolean {
     return peer === this.options.self.nodeId || this.links.get(peer)?.isOpen === true;
   }
@@ -605,7 +611,7 @@ export class Peers {
    * match the response to the wrong request.
    */
   private receivedRequest(from: NodeId, request: PeerRequest): void {
-    const link = this.links.get(from);
+    const link = this.links.get(from) ?? this.unknownPeers.get(from);
     if (this.handleRequest === undefined || link === undefined) return;
     const { connectionNumber } = link;
     const { id } = request;

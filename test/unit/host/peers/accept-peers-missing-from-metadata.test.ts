@@ -13,6 +13,7 @@ import type { PeerItem } from '../../../../src/host/wire/inter-broker-message-ty
 import type { PeerLink } from '../../../../src/host/peers/peer-link.ts';
 import { nodeId, term, type NodeId } from '../../../../src/model/branded-id-and-offset-types.ts';
 import { ORIGIN } from '../../../../src/model/log-position.ts';
+import { flotilla } from '../../../../src/protocol/generated/peer.js';
 import type { Message } from '../../../../src/raft/messages.ts';
 import { specOf, startHost, introduce } from '../../../support/host-rig.ts';
 import { simulatedWorld, sleep } from '../../../support/worlds.ts';
@@ -73,6 +74,25 @@ describe('a peer that is missing from the cluster metadata', () => {
       unknownPeers.stop();
     };
     await simulation.run(work());
+  });
+
+  test('may send a recovery query, but no other request, while the metadata has no leader', () => {
+    const { ForwardRequest } = flotilla.peer.v1;
+    const mayAsk = (body: Uint8Array, leader?: NodeId): boolean =>
+      unknownPeersOf(() => ({ id: GUIDE, leader })).unknownPeers.mayBring({
+        kind: 'request',
+        id: 1,
+        body,
+        payloads: [],
+      });
+    const query = ForwardRequest.encode({ timeoutMs: 1, recovery: '{}' }).finish();
+    const other = ForwardRequest.encode({ disk: {} }).finish();
+    expect(mayAsk(query)).toBe(true);
+    // A query after another request replaces it, so that request is never executed.
+    expect(ForwardRequest.decode(Buffer.concat([other, query])).disk ?? null).toBeNull();
+    expect(mayAsk(query, nodeId(1))).toBe(false);
+    for (const body of [other, Buffer.concat([query, other]), Uint8Array.of(255)])
+      expect(mayAsk(body)).toBe(false);
   });
 
   test('may send only AppendEntries, InstallSnapshot and RequestVote requests, and only for the metadata partition', () => {
