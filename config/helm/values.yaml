@@ -18,10 +18,21 @@ clusterDomain: cluster.local
 # Broker settings by their dotted names, such as "num.partitions: 6". A change restarts the brokers one at a time.
 config: {}
 
+# An upgrade is rejected while the cluster is unhealthy. Set this for an upgrade that repairs it, and unset it afterwards.
+skipHealthCheck: false
+
 backup:
   # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, for the bucket in the setting remote.storage.url.
   # Each of its keys becomes a variable of the brokers, which read it when they start.
   secret: ''
+
+# The brokers' service account, for an IAM role in place of backup.secret.
+serviceAccount:
+  create: false
+  # Empty means the name of the StatefulSet with "create", and otherwise the namespace's default account.
+  name: ''
+  # Such as eks.amazonaws.com/role-arn.
+  annotations: {}
 
 # Added to the broker's container and pod, in the format of Kubernetes.
 extraEnv: []

@@ -6,12 +6,16 @@ const { Kafka, logLevel, Partitioners } = kafkajs;
 const PAUSE_MS = 100;
 const RECORDS_PER_REQUEST = 6;
 
+/** Shared by all loads, so that a later one cannot hide the loss of an earlier record. */
+let next = 0;
+
 export class Load {
-  readonly acknowledged: string[] = [];
+  readonly acknowledged: string[];
   private isStopped = false;
   private readonly done: Promise<void>;
 
-  constructor(topic: string, config: KafkaConfig) {
+  constructor(topic: string, config: KafkaConfig, acknowledged: string[] = []) {
+    this.acknowledged = acknowledged;
     const timeouts = { connectionTimeout: 3000, requestTimeout: 10_000, retry: { retries: 2 } };
     this.done = this.produce(topic, { ...config, ...timeouts, logLevel: logLevel.NOTHING });
   }
@@ -22,7 +26,6 @@ export class Load {
   }
 
   private async produce(topic: string, config: KafkaConfig): Promise<void> {
-    let next = 0;
     while (!this.isStopped) {
       const createPartitioner = Partitioners.DefaultPartitioner;
       const producer = new Kafka(config).producer({ createPartitioner });

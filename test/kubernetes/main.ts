@@ -8,30 +8,35 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:
 import { homedir, tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { testChart } from './chart.ts';
+import { STEP_NAMES, testChart } from './chart.ts';
 import { testCompose } from './compose.ts';
 import { buildImage, download } from './image.ts';
 import { isInstalled, step } from './programs.ts';
 import { prepareSandbox, removeContainers, type Sandbox } from './sandbox.ts';
 
-const USAGE = `npm run suite -- kubernetes [--only compose|chart] [--cache DIRECTORY] [--no-build]
+const USAGE = `npm run suite -- kubernetes [--only compose|chart] [--steps LIST] [--cache DIRECTORY] [--no-build]
 
 Run it as root, with these programs on the PATH:
   apt-get install buildah podman runc netavark aardvark-dns iptables iproute2 debootstrap
-  micromamba create -p DIRECTORY -c conda-forge kubernetes-helm kubernetes-server=1.34 etcd docker-compose
+  micromamba create -p DIRECTORY -c conda-forge kubernetes-helm kubernetes-server=1.34 etcd docker-compose minio-server
 
-The cache keeps the base image and the layers of the build. --no-build reuses the last image.`;
+The cache keeps the base image and the layers of the build. --no-build reuses the last image.
+--steps selects what follows the chart's installation: ${STEP_NAMES.join()}.`;
 
 const NEEDED = 'unshare ip iptables podman buildah runc netavark debootstrap micromamba'.split(' ');
 const PARTS = {
   compose: { needs: ['docker-compose', 'aardvark-dns'], test: testCompose },
-  chart: { needs: ['helm', 'etcd', 'kube-apiserver', 'kube-controller-manager'], test: testChart },
+  chart: {
+    needs: ['helm', 'etcd', 'kube-apiserver', 'kube-controller-manager', 'minio'],
+    test: (sandbox: Sandbox) => testChart(sandbox, steps),
+  },
 };
 const LOG_LINES_SHOWN = 15;
 
 const { values: options } = parseArgs({
   options: {
     only: { type: 'string' },
+    steps: { type: 'string' },
     cache: { type: 'string', default: join(homedir(), '.cache/flotilla-kubernetes') },
     'no-build': { type: 'boolean' },
     help: { type: 'boolean' },
@@ -41,6 +46,7 @@ const { values: options } = parseArgs({
   },
 });
 const cache = resolve(options.cache);
+const steps = options.steps?.split(',') ?? STEP_NAMES;
 const parts = Object.entries(PARTS)
   .filter(([name]) => (options.only ?? name) === name)
   .map(([name, { needs, test }]) => {
@@ -50,7 +56,11 @@ const parts = Object.entries(PARTS)
 const runnable = parts.filter(({ missing }) => missing.length === 0);
 
 async function outside(): Promise<number> {
-  if (options.help === true || parts.length === 0) {
+  if (
+    options.help === true ||
+    parts.length === 0 ||
+    steps.some((name) => !STEP_NAMES.includes(name))
+  ) {
     console.log(USAGE);
     return options.help === true ? 0 : 2;
   }

@@ -19,12 +19,23 @@ interface Metadata {
   readonly name: string;
   readonly uid: string;
   readonly labels: Texts;
+  readonly annotations?: Texts;
   readonly deletionTimestamp?: string;
 }
 
-interface Volume {
+interface FileSource {
+  readonly configMap?: {
+    readonly name: string;
+    readonly items?: readonly { key: string; path: string }[];
+  };
+  readonly downwardAPI?: {
+    readonly items: readonly { path: string; fieldRef: { fieldPath: string } }[];
+  };
+}
+
+interface Volume extends FileSource {
   readonly name: string;
-  readonly configMap?: { readonly name: string };
+  readonly projected?: { readonly sources: readonly FileSource[] };
   readonly secret?: { readonly secretName: string; readonly defaultMode: number };
   readonly persistentVolumeClaim?: { readonly claimName: string };
 }
@@ -37,6 +48,7 @@ interface Container {
     readonly value?: string;
     readonly valueFrom?: { readonly fieldRef: { readonly fieldPath: string } };
   }[];
+  readonly envFrom?: readonly { readonly secretRef: { readonly name: string } }[];
   readonly volumeMounts: readonly { name: string; mountPath: string; readOnly?: boolean }[];
   readonly readinessProbe?: { readonly httpGet: { readonly path: string } };
 }
@@ -69,6 +81,7 @@ export interface RunningPod {
 }
 
 const SUBNET = '10.244.0';
+export const NODE_IP = `${SUBNET}.1`;
 const ZONES = ['a', 'b', 'c'];
 const RESTART_DELAY_MS = 20_000;
 
@@ -143,9 +156,13 @@ export class PodRunner {
     if (exit !== undefined && pod.spec.restartPolicy === 'Never') {
       return this.setStatus(pod, { phase: exit.code === 0 ? 'Succeeded' : 'Failed' });
     }
-    if (exit !== undefined && performance.now() - exit.atMs > RESTART_DELAY_MS) launch(running);
+    if (exit !== undefined && performance.now() - exit.atMs > RESTART_DELAY_MS) {
+      // A restarted container sees the current contents of its ConfigMaps and Secrets.
+      for (const volume of pod.spec.volumes) await this.materialize(pod, volume);
+      launch(running);
+    }
     const path = pod.spec.containers[0].readinessProbe?.httpGet.path;
-    const isReady = path !== undefined && (await this.probe(running, path)).startsWith('200');
+    const isReady = path === undefined || (await this.probe(running, path)).startsWith('200');
     if (isReady === running.isReady) return;
     const lastTransitionTime = new Date().toISOString();
     const conditions = [{ type: 'Ready', status: isReady ? 'True' : 'False', lastTransitionTime }];
@@ -182,7 +199,7 @@ export class PodRunner {
   private async create(pod: Pod): Promise<RunningPod> {
     const { name, uid } = pod.metadata;
     const { subdomain, securityContext, containers, volumes } = pod.spec;
-    const [{ image, command, volumeMounts }] = containers;
+    const [{ image, command, envFrom = [], volumeMounts }] = containers;
     const ip = `${SUBNET}.${(this.lastAddress += 1)}`;
     const args = ['run', '--rm', '--name', uid, '--network', 'pods', '--ip', ip, '--pull', 'never'];
     args.push('--cgroup-parent', this.sandbox.cgroup, '--no-healthcheck', '--image-volume=ignore');
@@ -199,6 +216,10 @@ export class PodRunner {
       if (source.persistentVolumeClaim) volume = directory;
       args.push('--volume', `${directory}:${mountPath}${readOnly ? ':ro' : ''}`);
     }
+    for (const { secretRef } of envFrom) {
+      for (const variable of await this.secret(secretRef.name))
+        args.push('--env', variable.join('='));
+    }
     for (const variable of environmentOf(pod)) args.push('--env', variable.join('='));
     args.push('--entrypoint', JSON.stringify(command), image);
     const host = subdomain && `${name}.${subdomain}.${NAMESPACE}.svc.cluster.local`;
@@ -211,7 +232,7 @@ export class PodRunner {
   }
 
   private async materialize({ metadata, spec }: Pod, volume: Volume): Promise<string> {
-    const { configMap, secret, persistentVolumeClaim: claim } = volume;
+    const { projected, secret, persistentVolumeClaim: claim } = volume;
     const { fsGroup } = spec.securityContext;
     const id = claim ? (await this.claim(claim.claimName)).uid : `${metadata.uid}-${volume.name}`;
     const directory = join(this.sandbox.work, 'volumes', id);
@@ -219,13 +240,32 @@ export class PodRunner {
     chownSync(directory, 0, fsGroup);
     chmodSync(directory, 0o2775);
     if (claim) return directory;
-    const resource = secret ? `secrets/${secret.secretName}` : `configmaps/${configMap!.name}`;
-    const { data } = await this.api<{ data: Texts }>('GET', resource);
-    for (const [key, value] of Object.entries(data)) {
-      const bytes = Buffer.from(value, secret ? 'base64' : 'utf8');
-      writeFileSync(join(directory, key), bytes, { mode: secret?.defaultMode ?? 0o644 });
+    const files = secret ? await this.secret(secret.secretName) : [];
+    for (const source of projected?.sources ?? [volume])
+      files.push(...(await this.filesOf(metadata, source)));
+    for (const [path, content] of files) {
+      writeFileSync(join(directory, path), content, { mode: secret?.defaultMode ?? 0o644 });
     }
     return directory;
+  }
+
+  private async secret(name: string): Promise<[string, string][]> {
+    const { data } = await this.api<{ data: Texts }>('GET', `secrets/${name}`);
+    return Object.entries(data).map(([key, value]) => [key, atob(value)]);
+  }
+
+  private async filesOf(
+    metadata: Metadata,
+    { configMap, downwardAPI }: FileSource,
+  ): Promise<[string, string][]> {
+    if (configMap === undefined) {
+      return (downwardAPI?.items ?? []).map(({ path, fieldRef }) => [
+        path,
+        fieldOf(metadata, fieldRef.fieldPath),
+      ]);
+    }
+    const { data } = await this.api<{ data: Texts }>('GET', `configmaps/${configMap.name}`);
+    return configMap.items?.map(({ key, path }) => [path, data[key]!]) ?? Object.entries(data);
   }
 
   private async terminate({ metadata: { name, uid }, spec }: Pod): Promise<void> {
@@ -240,7 +280,10 @@ export class PodRunner {
   }
 
   private publishNames(): void {
-    const lines = [...this.pods.values()].map(({ ip, host }) => (host ? `${ip} ${host}\n` : ''));
+    // The headless Service resolves to each of its pods.
+    const lines = [...this.pods.values()].map(({ name, ip, host }) =>
+      host ? `${ip} ${host} ${host.slice(name.length + 1)}\n` : '',
+    );
     writeFileSync(HOSTS_FILE, LOCALHOST_LINE + lines.join(''));
   }
 }
@@ -253,21 +296,21 @@ function launch(pod: RunningPod): void {
   });
 }
 
+function fieldOf({ name, labels, annotations }: Metadata, path: string): string {
+  if (path === 'metadata.name') return name;
+  if (path === 'status.hostIP') return NODE_IP;
+  const [, kind, key] = /^metadata\.(labels|annotations)\['(.+)'\]$/.exec(path)!;
+  return (kind === 'labels' ? labels : annotations)?.[key!] ?? '';
+}
+
 function environmentOf({ metadata, spec }: Pod): Map<string, string> {
-  const fields: Texts = {
-    'metadata.name': metadata.name,
-    'status.hostIP': `${SUBNET}.1`,
-    ...Object.fromEntries(
-      Object.entries(metadata.labels).map(([key, value]) => [`metadata.labels['${key}']`, value]),
-    ),
-  };
   const variables = new Map<string, string>();
   for (const { name, value = '', valueFrom } of spec.containers[0].env) {
     const expanded = value.replaceAll(
       /\$\((\w+)\)/g,
       (all, key: string) => variables.get(key) ?? all,
     );
-    variables.set(name, valueFrom ? (fields[valueFrom.fieldRef.fieldPath] ?? '') : expanded);
+    variables.set(name, valueFrom ? fieldOf(metadata, valueFrom.fieldRef.fieldPath) : expanded);
   }
   return variables;
 }

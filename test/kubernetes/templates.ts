@@ -5,11 +5,13 @@ import { parseAllDocuments } from 'yaml';
 
 interface Manifest {
   readonly kind: string;
+  readonly metadata: { readonly name: string; readonly annotations?: object };
   readonly spec: { readonly template: { readonly spec: Pod } };
 }
 
 interface Pod {
   readonly containers: readonly [Container];
+  readonly serviceAccountName?: string;
   readonly volumes: readonly object[];
 }
 
@@ -20,7 +22,7 @@ interface Container {
   readonly volumeMounts: readonly object[];
 }
 
-function render(values: object): { kinds: string[]; pod: Pod; broker: Container } {
+function render(values: object) {
   const text = execFileSync('helm', ['template', 'flotilla', 'config/helm', '--values', '-'], {
     input: JSON.stringify(values),
     encoding: 'utf8',
@@ -28,7 +30,8 @@ function render(values: object): { kinds: string[]; pod: Pod; broker: Container 
   });
   const manifests = parseAllDocuments(text).map((one) => one.toJS() as Manifest);
   const pod = manifests.find(({ kind }) => kind === 'StatefulSet')!.spec.template.spec;
-  return { kinds: manifests.map(({ kind }) => kind), pod, broker: pod.containers[0] };
+  const account = manifests.find(({ kind }) => kind === 'ServiceAccount')?.metadata;
+  return { account, kinds: manifests.map(({ kind }) => kind), pod, broker: pod.containers[0] };
 }
 
 export function checkTemplates(): void {
@@ -59,4 +62,17 @@ export function checkTemplates(): void {
   // A release of an older chart that is upgraded with --reuse-values lacks the value.
   assert.equal(render({ backup: null }).broker.envFrom, undefined);
   assert.throws(() => render({ extraVolumes: [{ name: 'data' }] }), /extraVolumes/);
+  checkServiceAccount();
+}
+
+function checkServiceAccount(): void {
+  const annotations = { 'eks.amazonaws.com/role-arn': 'arn:aws:iam::123456789012:role/flotilla' };
+  const accountOf = (serviceAccount: object | null) => {
+    const { pod, account } = render({ serviceAccount });
+    return [pod.serviceAccountName, account?.name, account?.annotations];
+  };
+  assert.deepEqual(accountOf({ create: true, annotations }), ['flotilla', 'flotilla', annotations]);
+  assert.deepEqual(accountOf({ name: 'existing' }), ['existing', undefined, undefined]);
+  assert.deepEqual(accountOf(null), [undefined, undefined, undefined]);
+  assert.throws(() => accountOf({ annotations }), /requires serviceAccount.create/);
 }

@@ -18,7 +18,7 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/component: broker
 {{- end }}
 
-{{/* The part of a pod spec that the brokers and the users Job share. It satisfies the "restricted" policy. */}}
+{{/* The part of a pod spec that the brokers and the Jobs share. It satisfies the "restricted" policy. */}}
 {{- define "flotilla.pod" -}}
 automountServiceAccountToken: false
 # Service links would define variables that start with FLOTILLA_.
@@ -70,6 +70,98 @@ securityContext:
 - name: FLOTILLA_KEY
   value: /etc/flotilla-tls/tls.key
 {{- end }}
+{{- end }}
+
+{{/* Empty for the namespace's default account. */}}
+{{- define "flotilla.serviceAccount" -}}
+{{- with .Values.serviceAccount }}
+  {{- if .name }}{{ .name }}{{ else if .create }}{{ include "flotilla.name" $ }}{{ end }}
+{{- end }}
+{{- end }}
+
+{{- define "flotilla.seeds" -}}
+{{- $seeds := list }}
+{{- range until (int .Values.replicas) }}
+  {{- $seeds = append $seeds (printf "%s-%d.%s:9090" (include "flotilla.name" $) . (include "flotilla.domain" $)) }}
+{{- end }}
+{{- join "," $seeds }}
+{{- end }}
+
+{{- define "flotilla.envFrom" -}}
+{{- /* After "helm upgrade --reuse-values" from an older chart, there is no "backup". */}}
+{{- with (.Values.backup).secret }}
+envFrom:
+  - secretRef: { name: {{ quote . }} }
+{{- end }}
+{{- end }}
+
+{{/* The variables of a broker, which the check Job needs too. POD_NAME must come before them. */}}
+{{- define "flotilla.brokerEnv" -}}
+{{- $host := printf "$(POD_NAME).%s" (include "flotilla.domain" .) -}}
+- name: HOST_IP
+  valueFrom: { fieldRef: { fieldPath: status.hostIP } }
+# Kubernetes 1.35 and later copy this label from the node. Without it, the broker has no rack.
+- name: ZONE
+  valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
+- name: FLOTILLA_CONFIG_ADVERTISED_HOST
+  value: {{ $host }}
+# The broker creates this subdirectory for its own user only. The root of a volume is often world-readable.
+- name: FLOTILLA_CONFIG_DATA_DIR
+  value: /var/lib/flotilla/data
+{{- if dig "limits" "memory" "" (.Values.resources | default dict) }}
+- name: MEMORY_LIMIT_MIB
+  valueFrom: { resourceFieldRef: { resource: limits.memory, divisor: 1Mi } }
+{{- end }}
+{{- with .Values.clusterId }}
+- name: FLOTILLA_CLUSTER_ID
+  value: {{ . | quote }}
+{{- end }}
+{{- include "flotilla.cliEnv" (list . $host) | nindent 0 }}
+{{- with .Values.extraEnv }}
+{{- toYaml . | nindent 0 }}
+{{- end }}
+{{- end }}
+
+{{- define "flotilla.mounts" -}}
+- { name: data, mountPath: /var/lib/flotilla }
+- { name: config, mountPath: /etc/flotilla, readOnly: true }
+{{- if .Values.tls.secret }}
+- { name: tls, mountPath: /etc/flotilla-tls, readOnly: true }
+{{- end }}
+{{- with .Values.extraVolumeMounts }}
+{{- toYaml . | nindent 0 }}
+{{- end }}
+{{- end }}
+
+{{/* The volumes other than "data" and "config". */}}
+{{- define "flotilla.volumes" -}}
+{{- with .Values.tls.secret }}
+- name: tls
+  secret: { secretName: {{ . | quote }}, defaultMode: 288 }
+{{- end }}
+{{- with .Values.extraVolumes }}
+{{- toYaml . | nindent 0 }}
+{{- end }}
+{{- end }}
+
+{{/*
+A pod carries its settings as annotations, so they are part of its revision. With a shared ConfigMap,
+a bad setting would also stop every old pod that restarts during the stuck rollout.
+*/}}
+{{- define "flotilla.files" -}}
+flotilla/broker.yaml: |
+  {{- include "flotilla.settings" . | nindent 2 }}
+flotilla/start.sh: |
+  {{- include "flotilla.start" . | nindent 2 }}
+{{- end }}
+
+{{/* Turns the annotation flotilla/NAME into the file NAME. Takes a list of names. */}}
+{{- define "flotilla.annotationFiles" -}}
+downwardAPI:
+  items:
+    {{- range . }}
+    - { path: {{ . }}, fieldRef: { fieldPath: "metadata.annotations['flotilla/{{ . }}']" } }
+    {{- end }}
 {{- end }}
 
 {{/* broker.yaml. It must not depend on replicas, or adding a broker would restart the others. */}}
@@ -141,5 +233,5 @@ export FLOTILLA_CONFIG_ADVERTISED_HTTP_LISTENERS="EXTERNAL://$host:$http_port"
 # The other half is for record buffers, which are outside the heap.
 export NODE_OPTIONS="--max-old-space-size=$((MEMORY_LIMIT_MIB / 2)) ${NODE_OPTIONS:-}"
 {{- end }}
-exec flotilla broker start --config /etc/flotilla/broker.yaml
+exec flotilla broker "${1:-start}" --config /etc/flotilla/broker.yaml
 {{- end }}

@@ -2,6 +2,9 @@
 {{- if and .Values.auth.usersSecret (not .Values.tls.secret) }}
   {{- fail "auth.usersSecret requires tls.secret, because passwords must not be sent in plaintext." }}
 {{- end }}
+{{- if and (.Values.serviceAccount).annotations (not .Values.serviceAccount.create) }}
+  {{- fail "serviceAccount.annotations requires serviceAccount.create=true. Annotate an existing account yourself." }}
+{{- end }}
 {{- with .Values.external }}
   {{- if and .enabled (not $.Values.auth.usersSecret) (not .allowUnauthenticated) }}
     {{- fail "external.enabled would expose the brokers without authentication. Set auth.usersSecret, or external.allowUnauthenticated=true." }}

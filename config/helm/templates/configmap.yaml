@@ -1,8 +1,4 @@
 {{- $name := include "flotilla.name" . }}
-{{- $seeds := list }}
-{{- range until (int .Values.replicas) }}
-  {{- $seeds = append $seeds (printf "%s-%d.%s:9090" $name . (include "flotilla.domain" $)) }}
-{{- end }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -10,7 +6,8 @@ metadata:
   labels: {{- include "flotilla.labels" . | nindent 4 }}
 data:
   # Every pod is a seed, so a cluster is founded only if all volumes are empty.
-  seeds: {{ join "," $seeds | quote }}
+  seeds: {{ include "flotilla.seeds" . | quote }}
+  # Only pods of an earlier chart read these two, until the rollout has replaced them.
   broker.yaml: |
     {{- include "flotilla.settings" . | nindent 4 }}
   start.sh: |

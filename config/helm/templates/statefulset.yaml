@@ -1,5 +1,4 @@
 {{- $name := include "flotilla.name" . }}
-{{- $host := printf "$(POD_NAME).%s" (include "flotilla.domain" .) }}
 {{- $scheme := .Values.tls.secret | empty | ternary "HTTP" "HTTPS" }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -17,12 +16,15 @@ spec:
     metadata:
       labels: {{- include "flotilla.brokerLabels" . | nindent 8 }}
       annotations:
-        checksum/config: {{ print (include "flotilla.settings" .) (include "flotilla.start" .) | sha256sum }}
+        {{- include "flotilla.files" . | nindent 8 }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
       {{- include "flotilla.pod" . | nindent 6 }}
+      {{- with include "flotilla.serviceAccount" . }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       terminationGracePeriodSeconds: 30
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ . | quote }}
@@ -44,36 +46,11 @@ spec:
           {{- else }}
           command: [sh, /etc/flotilla/start.sh]
           {{- end }}
-          {{- /* After "helm upgrade --reuse-values" from an older chart, there is no "backup". */}}
-          {{- with (.Values.backup).secret }}
-          envFrom:
-            - secretRef: { name: {{ quote . }} }
-          {{- end }}
+          {{- include "flotilla.envFrom" . | nindent 10 }}
           env:
             - name: POD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
-            - name: HOST_IP
-              valueFrom: { fieldRef: { fieldPath: status.hostIP } }
-            # Kubernetes 1.35 and later copy this label from the node. Without it, the broker has no rack.
-            - name: ZONE
-              valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }
-            - name: FLOTILLA_CONFIG_ADVERTISED_HOST
-              value: {{ $host }}
-            # The broker creates this subdirectory for its own user only. The root of a volume is often world-readable.
-            - name: FLOTILLA_CONFIG_DATA_DIR
-              value: /var/lib/flotilla/data
-            {{- if dig "limits" "memory" "" (.Values.resources | default dict) }}
-            - name: MEMORY_LIMIT_MIB
-              valueFrom: { resourceFieldRef: { resource: limits.memory, divisor: 1Mi } }
-            {{- end }}
-            {{- with .Values.clusterId }}
-            - name: FLOTILLA_CLUSTER_ID
-              value: {{ . | quote }}
-            {{- end }}
-            {{- include "flotilla.cliEnv" (list . $host) | nindent 12 }}
-            {{- with .Values.extraEnv }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
+            {{- include "flotilla.brokerEnv" . | nindent 12 }}
           ports:
             - { name: peer, containerPort: 9090 }
             - { name: kafka, containerPort: 9092 }
@@ -100,25 +77,14 @@ spec:
             timeoutSeconds: 5
           {{- end }}
           resources: {{- toYaml .Values.resources | nindent 12 }}
-          volumeMounts:
-            - { name: data, mountPath: /var/lib/flotilla }
-            - { name: config, mountPath: /etc/flotilla, readOnly: true }
-            {{- if .Values.tls.secret }}
-            - { name: tls, mountPath: /etc/flotilla-tls, readOnly: true }
-            {{- end }}
-            {{- with .Values.extraVolumeMounts }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
+          volumeMounts: {{- include "flotilla.mounts" . | nindent 12 }}
       volumes:
         - name: config
-          configMap: { name: {{ $name }} }
-        {{- with .Values.tls.secret }}
-        - name: tls
-          secret: { secretName: {{ . | quote }}, defaultMode: 288 }
-        {{- end }}
-        {{- with .Values.extraVolumes }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+          projected:
+            sources:
+              - {{- include "flotilla.annotationFiles" (list "broker.yaml" "start.sh") | nindent 16 }}
+              - configMap: { name: {{ $name }}, items: [{ key: seeds, path: seeds }] }
+        {{- include "flotilla.volumes" . | nindent 8 }}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim

@@ -41,7 +41,7 @@ test("under a memory limit, the chart gives Node's heap half, which holds the ex
   expect(read('config/helm/templates/_helpers.tpl')).toContain(
     '--max-old-space-size=$((MEMORY_LIMIT_MIB / 2))',
   );
-  expect(read('config/helm/templates/statefulset.yaml')).toMatch(
+  expect(read('config/helm/templates/_helpers.tpl')).toMatch(
     /name: MEMORY_LIMIT_MIB\s+valueFrom: .*resource: limits\.memory, divisor: 1Mi/,
   );
   expect(neededMegabytes / 2).toBeGreaterThan(1.5 * heapMegabytes);
