@@ -77,6 +77,7 @@ const EXTENDED_TESTS: ReadonlySet<string> = new Set([
   'test/e2e/local-brokers.test.ts',
   'test/e2e/operators.test.ts',
   'test/e2e/queue-commands.test.ts',
+  'test/e2e/recovery-docs.test.ts',
   'test/e2e/shop.test.ts',
   'test/e2e/silent-consumers.test.ts',
   'test/e2e/testing-cli-groups.test.ts',
