@@ -62,6 +62,25 @@ test('--at undoes a trim, and --dry-run shows that first', async () => {
   }
 });
 
+test('the undo command of a trim works although the clock of the CLI is ahead', async () => {
+  await cluster.createTopic('events');
+  await run('produce events', 'tea\nmilk\n');
+  await untilArchived('events', 0, 2);
+  const skew = `const { now } = Date;
+    globalThis.Date = class extends Date {
+      static now = () => now() + 3_600_000;
+      constructor(time = Date.now()) { super(time); }
+    };`;
+  const env = {
+    FLOTILLA_BROKERS: cluster.urls[0]!,
+    NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(skew)}`,
+  };
+  const { stderr } = await flotilla('topic trim events --before 1 --yes'.split(' '), { env });
+  await untilArchived('events', 1, 2);
+  await flotilla(/restore --from .*/.exec(stderr)![0].split(' '), { env });
+  expect(await valuesOf('events-before')).toContain('tea\nmilk\n');
+});
+
 test('--skip-damaged finishes a restore that a missing object has stopped', async () => {
   await cluster.createTopic('mails');
   await run('produce mails', 'first\n');

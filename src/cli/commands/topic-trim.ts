@@ -137,8 +137,11 @@ async function undoAdvice(broker: BrokerApi, name: string, isExcluded: boolean):
     return 'Only a backup can undo this; check it with: npx flotilla archive status';
   const [url] = loads.flatMap((load) => ('own' in load && load.own.archive?.url) || []);
   if (url === undefined) return 'This cannot be undone: the cluster has no backup.';
+  // The archive dates the trim by the brokers' median clock. A later time would not undo it.
+  const times = loads.flatMap((load) => ('own' in load && load.own.timeMs) || []);
+  const nowMs = times.toSorted((a, b) => a - b)[(times.length - 1) >> 1] ?? Date.now();
   const topics = `--topic ${shellOperand(name)} --as ${shellOperand(`${name}-before`)}`;
-  return `The backup keeps the records that it has uploaded for remote.delete.delay.ms, a day by default. To get them back: npx flotilla restore --from ${shellOperand(url)} ${topics} --at ${new Date().toISOString()}`;
+  return `The backup keeps the records that it has uploaded for remote.delete.delay.ms, a day by default. To get them back: npx flotilla restore --from ${shellOperand(url)} ${topics} --at ${new Date(nowMs).toISOString()}`;
 }
 
 /** Transaction markers and compacted records also take up offsets, so this is an upper bound. */
