@@ -133,6 +133,7 @@ async function putDirectoryBack(
   world: ArchiveWorld,
   configs: Record<string, string>,
   count: number,
+  undoneTrim?: number,
 ) {
   const { cluster, bucket } = world;
   const disk = world.simulation.disk(hostOf(1));
@@ -153,6 +154,8 @@ async function putDirectoryBack(
   await copyDirectory(data, copy);
   await write(20, 'undone');
   await world.caughtUp('orders');
+  if (undoneTrim !== undefined)
+    await world.broker.deleteRecords({ ...ORDERS, beforeOffset: undoneTrim });
   await cluster.stopBroker(1);
   await removeDirectory(data);
   await copyDirectory(copy, data);
@@ -203,6 +206,29 @@ test.each([
     });
   }),
 );
+
+test.each([7, 60])(
+  'a repair archives all %i new records, although a lost trim had their offsets',
+  (count) =>
+    withArchive({}, async (world) => {
+      await putDirectoryBack(world, TIERED, count, 93);
+      await world.broker.ask(repairArchive, { ...ORDERS, mode: 'repair' });
+      await world.sleep(5000);
+      for (const rows of [await world.read('orders'), await world.archived('orders')])
+        expect(rows.filter(([offset]) => offset >= 80)).toHaveLength(count);
+    }),
+);
+
+test('a bucket that denies deletes still has its missing objects replaced', () =>
+  withArchive({ settings: { 'remote.delete.delay.ms': 0 } }, async (world) => {
+    const keys = await archive(world, {});
+    world.bucket.faultOf = (method) => (method === 'delete' ? 'fail' : undefined);
+    await world.broker.deleteRecords({ ...ORDERS, beforeOffset: 20 });
+    await world.sleep(5000);
+    world.bucket.objects.delete(keys.at(-2)!);
+    await world.sleep(15_000);
+    expect(await world.archived('orders')).toHaveLength(60);
+  }));
 
 test('the plan of a reset says which records only the archive has', () =>
   withArchive({}, async (world) => {

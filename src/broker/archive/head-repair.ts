@@ -36,12 +36,16 @@ export async function repairHead(
   const { offset, kept } = await findCut(base.head, modules);
   await update.truncate(offset, replica.termAt(position(offset, 0)) ?? 0);
   const builder = new ObjectBuilder(context.limits.blockBytes);
-  for (const batch of kept) builder.add(batch);
+  // The head's start may come from a DeleteRecords that the log does not know. It must not hide the
+  // records that the log has at those offsets now.
+  if (offset <= start || update.entries.length + kept.length === 0) {
+    update.clear(replica.log.logStartOffset, 'repair');
+  } else {
+    for (const batch of kept) builder.add(batch);
+  }
   const bytes = bytesOf(entries) - bytesOf(update.entries) - builder.bytes;
   if (!validateOnly) {
     if (builder.bytes > 0) await update.upload(builder);
-    // The head's start may come from a DeleteRecords that the log does not know.
-    if (update.entries.length === 0) update.clear(replica.log.logStartOffset, 'repair');
     await head.commit(update);
   }
   return { kind: 'cut', from: Math.max(start, offset), to: end, bytes };

@@ -51,6 +51,8 @@ export class PartitionUploader {
   private readonly modules: RoundModules;
   /** A sweep that still has garbage to delete. */
   private unfinishedSweep: Sweep | undefined;
+  private sweepStartedMs = 0;
+  private deleteFailures = 0;
   private failures = 0;
   // The due times of the next retry, the next upload and the next cleanup of orphaned objects, on
   // the monotonic clock.
@@ -215,14 +217,23 @@ export class PartitionUploader {
     const { clock, config, limits, logger } = context;
     const sweep = (this.unfinishedSweep ??= await this.startSweep());
     const { garbage } = sweep;
+    const partition = replica.options.name;
     let objects = 0;
     try {
       for (; garbage.length > 0 && objects < SWEEP_DELETES_MAX; objects += 1) {
         await head.stored.deleteObject(garbage[0]!);
         garbage.shift();
+        this.deleteFailures = 0;
       }
+    } catch (error) {
+      // A bucket that denies deletes must not slow down the uploads, or end the search for missing
+      // objects.
+      context.failed('archive-cleanup-failed', error, partition);
+      this.sweepAtMs = clock.monotonic() + retryDelayMs(this.deleteFailures++, context);
+      if (clock.monotonic() - this.sweepStartedMs >= limits.sweepIntervalMs)
+        this.unfinishedSweep = undefined;
+      return;
     } finally {
-      const partition = replica.options.name;
       if (objects > 0) logger.info('archive-objects-deleted', { partition, objects });
     }
     if (garbage.length > 0) return;
@@ -236,6 +247,7 @@ export class PartitionUploader {
 
   private async startSweep(): Promise<Sweep> {
     const { replica, head, context } = this;
+    this.sweepStartedMs = context.clock.monotonic();
     const base = await head.load();
     const isHeld = heldTopicIds(context).includes(replica.options.id.topicId);
     const sweep = await head.unlessOutdated(base.head, () =>
