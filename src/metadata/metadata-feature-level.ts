@@ -69,6 +69,9 @@ export const CONDITIONAL_APPEND_LEVEL = 8;
  */
 export const ARCHIVE_LEVEL = 9;
 
+/** From this level on, every broker takes part in the archive's transaction cuts. */
+export const TRANSACTION_CUT_LEVEL = 10;
+
 const FORMAT_6_LEVEL = 10;
 
 /**

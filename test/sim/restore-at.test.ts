@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest';
 import { resetArchive } from '../../src/broker/admin-operation-registry.ts';
 import { previewRestore } from '../../src/cli/restore/restore-preview.ts';
+import { hostOf } from '../../src/sim/cluster.ts';
 import {
   DELETE_DELAY_MS,
   TIERED,
@@ -125,4 +126,34 @@ test('a dry run lists offsets, groups and missing objects, and changes nothing',
     expect([image.topic('copy'), image.entries('restoring').size]).toEqual([undefined, 0]);
     await previewRestore(await world.restoreJob(), {});
     expect(world.warnings.join()).toContain('would fail. The topic orders already exists');
+  }));
+
+test('--at works although the clock of the controller was a week ahead', () =>
+  withArchive({ brokers: 3 }, async (world) => {
+    await world.create('orders');
+    await world.fill('orders', 5);
+    const { controller } = await world.broker.describeCluster();
+    const skew = world.simulation.skewOf(hostOf(controller!));
+    for (const days of [7, -7]) {
+      skew.wallMs += days * 86_400_000;
+      await world.sleep(32_000);
+    }
+    await world.restore({ topic: 'orders', as: 'copy', atMs: Math.floor(world.nowMs) });
+    expect(await world.read('copy')).toHaveLength(5);
+  }));
+
+test('an interrupted restore with --at resumes although the delete delay has passed', () =>
+  withArchive({}, async (world) => {
+    await world.create('orders');
+    await world.fill('orders', 60);
+    await world.caughtUp('orders');
+    const request = { topic: 'orders', as: 'copy', atMs: Math.floor(world.nowMs) };
+    await MISTAKES['trim']!(world);
+    const interrupted = world.restore(request, (call) =>
+      world.image.topic('copy') ? Promise.reject(new Error('killed')) : world.use(call),
+    );
+    await expect(interrupted).rejects.toThrow('killed');
+    await world.sleep(2 * DELETE_DELAY_MS);
+    await world.restore(request);
+    expect(await world.read('copy')).toHaveLength(60);
   }));

@@ -164,6 +164,40 @@ test('a catalog of an older version restores with a warning about transactions',
   });
 });
 
+test('a restore warns that it goes back, although no partition is behind, to find a cut', async () => {
+  const bucket = await withArchive({ settings }, (world) =>
+    transferDuring(world, () => world.sleep(7000).then(() => copyOf(world.bucket))),
+  );
+  for (const key of bucket
+    .keys()
+    .filter((one) => one.includes('/catalog/'))
+    .slice(-8)) {
+    const object = bucket.objects.get(key)!;
+    const bytes = encodeCatalog({ ...decodeCatalog(object.bytes), transactions: null });
+    bucket.objects.set(key, { ...object, bytes });
+  }
+  await withArchive({ bucket, seed: 2 }, async (world) => {
+    await world.restore();
+    expect(world.warnings.join()).toMatch(/no transaction cut.*--newest-offsets/);
+    expect(world.warnings.join()).toContain('ann goes back');
+    expect(world.warnings.join()).toContain('A compacted topic keeps the later transactions');
+  });
+});
+
+test('health reports disks that are too slow for a transaction cut', () =>
+  withArchive({ settings: { 'remote.upload.interval.ms': 5000 } }, (world) =>
+    transferDuring(world, async () => {
+      const disk = world.simulation.disk(hostOf(1));
+      const isReported = async () =>
+        (await world.broker.clusterHealth()).reasons.join().includes('transaction cut');
+      await world.sleep(2000);
+      disk.syncDelayMs = 2000;
+      await world.until('it is reported', isReported);
+      disk.syncDelayMs = 0;
+      await world.until('it is over', async () => !(await isReported()));
+    }),
+  ));
+
 test('a partition that is far behind rewinds the groups with a warning, unless told not to', async () => {
   const bucket = await withArchive({ settings }, (world) =>
     transferDuring(world, async () => {

@@ -11,6 +11,7 @@ import { messageOf } from '../../base/error-message.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
 import { showDuration } from '../../base/format-units.ts';
 import { isRestoring } from '../../metadata/archive-owner-and-restore-status.ts';
+import { TRANSACTION_CUT_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { partitionKey } from '../../model/topic-partition.ts';
 import type { RemoteLog } from '../../partition/remote-log.ts';
@@ -63,6 +64,8 @@ interface ControllerTerm {
   readonly sinceMs: number;
   readonly catalogs: PeriodicTask;
   readonly cleanup: PeriodicTask;
+  /** How many catalogs in a row have no transaction cut. */
+  uncutCatalogs: number;
   newest?: { readonly timeMs: number; readonly writtenAtMs: number };
 }
 
@@ -75,6 +78,8 @@ const LOG_EVERY_MS = 60_000;
  */
 const INTERVALS_BEHIND_MAX = 3;
 const LAG_MS_MIN = 60_000;
+/** Half of the number that a restore passes over to find a transaction cut. */
+const UNCUT_CATALOGS_MAX = 6;
 
 export class Archiver implements ArchiveHost {
   private readonly context: ArchiveContext;
@@ -227,6 +232,11 @@ export class Archiver implements ArchiveHost {
         command: `npx flotilla archive check --from ${shellOperand(url)}`,
       };
     }
+    const { uncutCatalogs = 0 } = this.controller ?? {};
+    if (uncutCatalogs >= UNCUT_CATALOGS_MAX) {
+      const text = `has recorded no transaction cut in ${uncutCatalogs} catalogs, so a restore may lose transactions or parts of them: commits are too slow, or a coordinator is unavailable`;
+      return { text, command };
+    }
     if (catalogAgeMs <= lagMsMax) return undefined;
     const why = this.controller?.catalogs.problem ?? 'the bucket does not respond';
     return {
@@ -259,8 +269,10 @@ export class Archiver implements ArchiveHost {
     );
     void this.followerRefresh.runIfDue(() => this.refreshFollowerHeads(replicas));
     void controller?.catalogs.runIfDue(async () => {
-      const timeMs = await writeCatalog(context, bucket, controller.newest?.timeMs);
+      const { timeMs, hasCut } = await writeCatalog(context, bucket, controller.newest?.timeMs);
       controller.newest = { timeMs, writtenAtMs: context.clock.monotonic() };
+      const isCutMissing = !hasCut && context.image().level >= TRANSACTION_CUT_LEVEL;
+      controller.uncutCatalogs = isCutMissing ? controller.uncutCatalogs + 1 : 0;
     });
     void controller?.cleanup.runIfDue(async () => {
       await deleteOldCatalogs(context);
@@ -337,6 +349,7 @@ export class Archiver implements ArchiveHost {
     const { config, limits, clock } = context;
     return (this.controller = {
       term,
+      uncutCatalogs: 0,
       sinceMs: clock.monotonic(),
       catalogs: new PeriodicTask('archive-catalog-failed', config.remoteUploadIntervalMs, context),
       cleanup: new PeriodicTask('archive-cleanup-failed', limits.cleanupIntervalMs, context),

@@ -35,7 +35,7 @@ export class DeleteDelay {
     this.modules = modules;
   }
 
-  /** The time to record for a drop. Falls back to this broker's clock. */
+  /** The time to record for a drop or a catalog. Falls back to this broker's clock. */
   async now(): Promise<number> {
     const { clock } = this.modules;
     const agreed = await withTimeout(clock, TIME_WAIT_MS, this.agreement(), () => undefined);

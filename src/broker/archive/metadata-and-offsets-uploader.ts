@@ -31,8 +31,8 @@ export async function writeCatalog(
   context: ArchiveContext,
   bucket: Pick<BucketCheck, 'requireOwner'>,
   previousMs: number | undefined,
-): Promise<number> {
-  const { store, clusterId, clock } = context;
+): Promise<{ readonly timeMs: number; readonly hasCut: boolean }> {
+  const { store, clusterId } = context;
   await bucket.requireOwner();
   const newestMs = previousMs ?? (await listCatalogs(store, clusterId)).at(-1)?.timeMs ?? 0;
   await context.metadataCaughtUp();
@@ -43,7 +43,8 @@ export async function writeCatalog(
   // first, and a topic was deleted right after it. The deletion also removes the topic's committed
   // offsets, so the catalog would contain the topic but not its offsets.
   await context.metadataCaughtUp();
-  const timeMs = Math.max(Math.floor(clock.now()), newestMs + 1);
+  // Not this broker's clock: after one catalog from the future, all later ones would be dated after it.
+  const timeMs = Math.max(await context.deleteDelay.now(), newestMs + 1);
   const image = MetadataImage.fromSnapshot(context.image().snapshot());
   // Read the log end offsets last. A consumer may produce output records and then commit its input
   // offset. If the catalog has that commit, its log end offsets must also cover those output
@@ -60,7 +61,7 @@ export async function writeCatalog(
   await store.put(catalogKey(clusterId, timeMs), [
     encodeCatalog({ image, groups, ends, transactions, defaults, deleteDelayMs }),
   ]);
-  return timeMs;
+  return { timeMs, hasCut: transactions !== null };
 }
 
 /** `recorder` is undefined if the cluster has no transactions, or if no cut could be recorded. */

@@ -133,7 +133,7 @@ async function choosePoint(
   const point = resumed ?? (await findRestorePoint(job, plan, request.usesNewestOffsets === true));
   if (isFinished) return point;
   warnOfRestorePoint(job, plan, point);
-  if (point.heldBackBy.length > 0) {
+  if (point.isRewound) {
     warnOfRewinds(job, planGroups(plan.topics, plan.newest, point.catalog));
   }
   return point;

@@ -48,7 +48,7 @@ const REQUESTS_AT_ONCE = 16;
 
 export async function planRestore(job: RestoreJob, request: RestoreRequest): Promise<RestorePlan> {
   const { atMs } = request;
-  if (atMs !== undefined) await requireRestorableTime(job, atMs);
+  if (atMs !== undefined) await requireRestorableTime(job, atMs, request.as ?? request.topic);
   const selection = await selectTopics(job, request);
   if (request.topic !== undefined) await warnOfEarlierTopics(job, selection);
   const { newest, catalogs, archived } = selection;

@@ -19,6 +19,8 @@ export interface RestorePoint {
   readonly timeMs: number;
   /** False if the restore cannot tell which transactions are complete, and so keeps all of them. */
   readonly hasCut: boolean;
+  /** True if the catalog is older than the one that a healthy archive would supply. */
+  readonly isRewound: boolean;
   /** The partitions that are far behind, and have forced an older catalog. */
   readonly heldBackBy: readonly string[];
   /** The partitions that lack records of this catalog. */
@@ -46,8 +48,9 @@ export async function findRestorePoint(
     // An older catalog can replace a damaged one, because its offsets only repeat more records.
     if (catalog === undefined) continue;
     const incomplete = partitionsBehind(catalog, plan);
-    const heldBackBy = at > HEALTHY_LAG_CATALOGS && !ignoresLag ? lagging : [];
-    oldest = { catalog, timeMs: ref.timeMs, hasCut: false, heldBackBy, incomplete };
+    const isRewound = at > HEALTHY_LAG_CATALOGS && !ignoresLag;
+    const heldBackBy = isRewound ? lagging : [];
+    oldest = { catalog, timeMs: ref.timeMs, hasCut: false, isRewound, heldBackBy, incomplete };
     if (!incomplete.every((name) => ignored.has(name))) continue;
     if (catalog.transactions) return { ...oldest, hasCut: true };
     uncut.push(oldest);
@@ -67,7 +70,7 @@ export async function readRestorePoint(
   const catalog = await readCatalog(job, plan, ref);
   if (catalog === undefined) return undefined;
   const incomplete = partitionsBehind(catalog, plan);
-  return { catalog, timeMs, hasCut: true, heldBackBy: [], incomplete };
+  return { catalog, timeMs, hasCut: true, isRewound: false, heldBackBy: [], incomplete };
 }
 
 /** Undefined if the restore keeps all transactions of the partition. */
@@ -96,13 +99,23 @@ export function usesTransactions({ image }: Catalog): boolean {
 export function warnOfRestorePoint(
   { warn }: RestoreJob,
   { newest, topics }: RestorePlan,
-  { catalog, timeMs, hasCut, heldBackBy, incomplete }: RestorePoint,
+  { catalog, timeMs, hasCut, isRewound, heldBackBy, incomplete }: RestorePoint,
 ): void {
   const hasTransactions = usesTransactions(newest);
-  if (heldBackBy.length > 0) {
+  if (isRewound) {
     const what = hasTransactions && hasCut ? 'group offsets and transactions' : 'group offsets';
+    const [why, condition] =
+      heldBackBy.length > 0
+        ? [
+            `The archive of ${showSome(heldBackBy)} is behind`,
+            'nothing depends on the missing records',
+          ]
+        : [
+            'The newer catalogs are damaged or have no transaction cut',
+            'partial transactions are acceptable',
+          ];
     warn(
-      `The archive of ${showSome(heldBackBy)} is behind, so the ${what} go back to ${new Date(timeMs).toISOString()}. If nothing depends on the missing records, restore with --newest-offsets instead.`,
+      `${why}, so the ${what} go back to ${new Date(timeMs).toISOString()}. If ${condition}, restore with --newest-offsets instead.`,
     );
     const isCompacted = ({ archived }: ArchivedTopic): boolean =>
       /compact/.test(

@@ -52,7 +52,7 @@ export async function previewRestore(
   const point = await findRestorePoint(job, plan, request.usesNewestOffsets === true);
   const groups = planGroups(plan.topics, plan.newest, point.catalog);
   warnOfRestorePoint(job, plan, point);
-  if (point.heldBackBy.length > 0) warnOfRewinds(job, groups);
+  if (point.isRewound) warnOfRewinds(job, groups);
   const all = [...plan.topics, ...(plan.schedule === undefined ? [] : [plan.schedule])].flatMap(
     (topic) => topic.archived.partitions.map((_, partition) => ({ topic, partition })),
   );

@@ -1,9 +1,11 @@
 /** `restore --at`: which times an archive can restore, and what a partition had at such a time. */
+import type { Catalog } from '../../archive/metadata-and-offsets-backup-format.ts';
 import type { Head } from '../../archive/partition-manifest.ts';
 import {
   ArchiveDamage,
   type StoredPartition,
 } from '../../archive/read-and-write-archived-partitions.ts';
+import { restoreMarkOf, RESTORING } from '../../metadata/archive-owner-and-restore-status.ts';
 import { maxTimestampAt } from '../../record/batch-header.ts';
 import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
 import { CliError } from '../cli-error.ts';
@@ -13,6 +15,7 @@ import type { RestoreJob } from './restore-context.ts';
 export async function requireRestorableTime(
   { source, warn, now }: RestoreJob,
   atMs: number,
+  targetTopic: string | undefined,
 ): Promise<void> {
   const catalogs = await source.catalogs();
   const newestMs = catalogs[0]!.timeMs;
@@ -23,6 +26,7 @@ export async function requireRestorableTime(
     if (catalog.deleteDelayMs === undefined) {
       warn('An older version wrote the archive, so it has not kept the records that were deleted.');
     }
+    if (targetTopic !== undefined && isHeld(catalog, source.clusterId, atMs, targetTopic)) break;
     // A catalog can outlive the deleted records of its time, because they expire separately.
     firstMs = Math.max(firstMs, newestMs - (catalog.deleteDelayMs ?? Infinity));
     break;
@@ -34,6 +38,12 @@ export async function requireRestorableTime(
     atMs < firstMs ? `The archive does not reach back to ${at}.` : `${at} is in the future.`,
     `choose a time between ${first} and now; the newest archived state is from ${newest}.`,
   );
+}
+
+/** A cluster keeps the history from which it has begun to restore the topic `name`. */
+function isHeld({ image }: Catalog, clusterId: string, atMs: number, name: string): boolean {
+  const [cluster, , time] = restoreMarkOf(image, RESTORING, name)?.source.split('/') ?? [];
+  return cluster === clusterId && Number(time) === atMs;
 }
 
 /** A record's timestamp can precede its append by this much. */
