@@ -3,7 +3,9 @@
  * draining broker is selected only if there are too few active brokers.
  */
 import type { BrokerConfig } from '../config/resolved-config.ts';
+import { BrokerError } from '../model/errors.ts';
 import type { MetadataContext } from './controller-handler-types.ts';
+import { isFenced } from './fenced-brokers.ts';
 import type { MetadataImage } from './image.ts';
 import type { PartitionReplicas, PlacementOptions } from './replica-placement.ts';
 
@@ -14,7 +16,8 @@ export function candidatesFor(
 ): Pick<PlacementOptions, 'brokers' | 'unreachable' | 'rackOf' | 'cluster'> {
   const { brokers } = image;
   const active = brokers.filter(({ nodeId }) => image.brokerState(nodeId) === 'active');
-  const chosen = active.length >= replicationFactor ? active : brokers;
+  const chosen =
+    active.length >= replicationFactor ? active : withFewestFenced(replicationFactor, image);
   const draining = brokers.filter((broker) => !active.includes(broker));
   return {
     brokers: chosen.map(({ nodeId, directoryId }) => ({ nodeId, directoryId })),
@@ -22,6 +25,22 @@ export function candidatesFor(
     rackOf: (id) => image.broker(id)?.rack,
     cluster: image.allTargets(),
   };
+}
+
+/** Fenced brokers never vote, so a new partition needs a majority without them to elect a leader. */
+function withFewestFenced(
+  replicationFactor: number,
+  image: MetadataImage,
+): MetadataImage['brokers'] {
+  const fenced = image.brokers.filter(({ nodeId }) => isFenced(image, nodeId));
+  const others = image.brokers.filter((broker) => !fenced.includes(broker));
+  if (fenced.length > 0 && others.length <= replicationFactor / 2) {
+    throw new BrokerError(
+      'INVALID_REPLICATION_FACTOR',
+      `A new partition with ${replicationFactor} replicas would have no majority; first replace the lost brokers (${fenced.map(({ nodeId }) => nodeId).join(', ')}).`,
+    );
+  }
+  return [...others, ...fenced].slice(0, Math.max(replicationFactor, others.length));
 }
 
 /**

@@ -4,6 +4,6 @@
 import { expect, test } from 'vitest';
 import { runRecoveryScenario } from '../support/recovery-scenario.ts';
 
-test.each([5, 6, 8])('the cluster matches the model after the actions of seed %i', async (seed) => {
+test.each([5, 7, 8])('the cluster matches the model after the actions of seed %i', async (seed) => {
   expect(await runRecoveryScenario(seed)).not.toBe('');
 });

@@ -1,5 +1,4 @@
 /** A simulated cluster that archives to a bucket in memory, with tiny objects and short intervals. */
-import type { BrokerApi } from '../../src/api/broker-api.ts';
 import type { Head } from '../../src/archive/partition-manifest.ts';
 import { partitionPrefix } from '../../src/archive/object-key-layout.ts';
 import { StoredPartition } from '../../src/archive/read-and-write-archived-partitions.ts';
@@ -11,16 +10,19 @@ import { ArchiveSource } from '../../src/cli/restore/archive-reader.ts';
 import type { RestoreJob } from '../../src/cli/restore/restore-context.ts';
 import { restore } from '../../src/cli/restore/restore-cluster-from-archive.ts';
 import type { RestoreRequest } from '../../src/cli/restore/restore-plan.ts';
-import { connect } from '../../src/client/connection/connect-from-nodejs.ts';
+import {
+  connect,
+  type FlotillaConnection,
+} from '../../src/client/connection/connect-from-nodejs.ts';
 import type { MetadataImage } from '../../src/metadata/image.ts';
-import { BrokerError } from '../../src/model/errors.ts';
 import type { PartitionId } from '../../src/model/topic-partition.ts';
-import { iterateRecords } from '../../src/record/iterate-records.ts';
 import { hostOf, type SimClusterOptions } from '../../src/sim/cluster.ts';
 import { WEB_SOCKET_PORT } from '../../src/sim/simulated-client-listeners.ts';
-import { endOffsetOf } from '../../src/storage/reading/find-record-by-timestamp.ts';
 import { MemoryBucket } from './memory-bucket.ts';
+import { RetryingClient, rowsOf, type Row } from './retrying-client.ts';
 import { inWorld, keyedBatchOf, pause, type World } from './sim-broker.ts';
+
+export { fetchAt, type Row } from './retrying-client.ts';
 
 const LIMITS = {
   objectBytes: 1500,
@@ -56,9 +58,6 @@ const SETTINGS = {
   'transaction.state.log.num.partitions': 1,
 };
 
-/** `[offset, key, value]` */
-export type Row = readonly [number, string | null, string | null];
-
 interface Options extends Partial<SimClusterOptions> {
   readonly seed?: number;
   readonly bucket?: MemoryBucket;
@@ -93,7 +92,7 @@ export function withArchive<T>(
   );
 }
 
-export class ArchiveWorld implements World {
+export class ArchiveWorld extends RetryingClient implements World {
   readonly simulation: World['simulation'];
   readonly cluster: World['cluster'];
   readonly bucket: MemoryBucket;
@@ -101,6 +100,7 @@ export class ArchiveWorld implements World {
   readonly warnings: string[] = [];
 
   constructor({ simulation, cluster }: World, bucket: MemoryBucket, logLines: readonly string[]) {
+    super();
     this.simulation = simulation;
     this.cluster = cluster;
     this.bucket = bucket;
@@ -119,32 +119,9 @@ export class ArchiveWorld implements World {
     return pause(this.simulation, ms);
   }
 
-  /** Retries after transient errors. */
-  readonly use: RestoreJob['use'] = async (call) => {
-    for (let attempt = 1; ; attempt += 1) {
-      const { nodes } = this.cluster;
-      try {
-        return await call(nodes[attempt % nodes.length]!.broker);
-      } catch (error) {
-        if (!(error instanceof BrokerError) || !error.retriable || attempt === 100) throw error;
-      }
-      await this.sleep(100);
-    }
-  };
-
-  async until(what: string, isTrue: () => boolean | Promise<boolean>): Promise<void> {
-    for (let waitedMs = 0; !(await isTrue()); waitedMs += 250) {
-      if (waitedMs > 120_000) throw new Error(`Timed out waiting until ${what}.`);
-      await this.sleep(250);
-    }
-  }
-
-  async create(
-    name: string,
-    configs: Record<string, string> = {},
-    partitionCount = 1,
-  ): Promise<void> {
-    await this.use((broker) => broker.createTopic({ name, partitionCount, configs }));
+  protected brokerFor(attempt: number): LocalBroker {
+    const { nodes } = this.cluster;
+    return nodes[attempt % nodes.length]!.broker;
   }
 
   async write(
@@ -161,23 +138,6 @@ export class ArchiveWorld implements World {
   async fill(topic: string, count: number, partition = 0): Promise<void> {
     for (let n = 0; n < count; n += 1)
       await this.write(topic, null, `${n}`.padEnd(100, '.'), partition);
-  }
-
-  async offset(topic: string, kind: 'earliest' | 'latest', partition = 0): Promise<number> {
-    return (await this.use((broker) => broker.listOffsets({ topic, partition, at: { kind } })))
-      .offset!;
-  }
-
-  /** Everything that a read-committed consumer gets from a partition. */
-  async read(topic: string, partition = 0): Promise<Row[]> {
-    const rows: Row[] = [];
-    const end = await this.offset(topic, 'latest', partition);
-    for (let next = await this.offset(topic, 'earliest', partition); next < end;) {
-      const { batches } = await this.use((broker) => fetchAt(broker, topic, next, partition));
-      rows.push(...rowsOf(batches, next));
-      next = endOffsetOf(batches.at(-1)!);
-    }
-    return rows;
   }
 
   private async idsOf(topic: string): Promise<[clusterId: string, id: PartitionId]> {
@@ -227,17 +187,18 @@ export class ArchiveWorld implements World {
     return Math.min(...ofTopic.map(({ log }) => log.logStartOffset));
   }
 
+  connect(id: number): Promise<FlotillaConnection> {
+    const address = { host: hostOf(id), port: WEB_SOCKET_PORT };
+    return connect(`ws://${address.host}:${address.port}`, {
+      clock: this.simulation.clock('cli'),
+      createSocket: () => this.simulation.network.node('cli').connect(address),
+    });
+  }
+
   /** Like `use`, but over a WebSocket session, so that the gateway's limits apply as they do for the CLI. */
   readonly useGateway: RestoreJob['use'] = (call) =>
     this.use(async (broker) => {
-      const address = {
-        host: hostOf((await broker.describeCluster()).nodeId),
-        port: WEB_SOCKET_PORT,
-      };
-      const connection = await connect(`ws://${address.host}:${address.port}`, {
-        clock: this.simulation.clock('cli'),
-        createSocket: () => this.simulation.network.node('cli').connect(address),
-      });
+      const connection = await this.connect((await broker.describeCluster()).nodeId);
       try {
         return await call(connection);
       } finally {
@@ -257,17 +218,6 @@ export class ArchiveWorld implements World {
   }
 }
 
-export function fetchAt(broker: BrokerApi, topic: string, offset: number, partition = 0) {
-  return broker.fetch({
-    topic,
-    partition,
-    offset,
-    bytesMin: 1,
-    bytesMax: 1 << 20,
-    waitMsMax: 0,
-  });
-}
-
 export async function archivedRows(stored: StoredPartition, atMs = Infinity): Promise<Row[]> {
   const { start, entries } = await stored.readHeadAt(atMs);
   const rows: Row[] = [];
@@ -275,14 +225,6 @@ export async function archivedRows(stored: StoredPartition, atMs = Infinity): Pr
     rows.push(...rowsOf(await stored.readObject(object), start));
   }
   return rows;
-}
-
-function rowsOf(batches: readonly Uint8Array[], from: number): Row[] {
-  const text = (bytes: Uint8Array | null) => bytes && new TextDecoder().decode(bytes);
-  return batches
-    .flatMap((batch) => [...iterateRecords(batch)])
-    .filter(({ offset }) => offset >= from)
-    .map(({ offset, key, value }) => [offset, text(key), text(value)]);
 }
 
 /** The state that a reader of a compacted topic ends up with. */

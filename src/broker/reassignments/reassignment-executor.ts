@@ -5,6 +5,7 @@
  * matches, the leader reports that to the controller.
  */
 import { messageOf } from '../../base/error-message.ts';
+import { isFenced } from '../../metadata/fenced-brokers.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { ReachedTarget } from '../../metadata/broker-and-reassignment-requests.ts';
 import type { PartitionMove } from '../../metadata/broker-and-topic-types.ts';
@@ -16,6 +17,7 @@ import { nextMembership } from '../../partition/next-membership-change.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
+import { isSameReplica } from '../../raft/quorum.ts';
 import { CopyThrottle, type Copy } from './replication-throttle.ts';
 
 export interface PartitionMovesModules {
@@ -123,10 +125,11 @@ export class PartitionMoves {
     for (const { id, move } of this.moves()) {
       const replica = this.modules.host.replica(partitionKey(id));
       if (replica?.isServing !== true) continue;
-      if (hasTargetVoters(replica, move)) reached.push(reachedTarget(id, move));
+      const target = targetVoters(replica, move, this.modules.image());
+      if (hasTargetVoters(replica, target)) reached.push(reachedTarget(id, move));
       else {
         if (copying < COPIED_AT_ONCE) {
-          const next = nextStep(replica, move);
+          const next = nextStep(replica, target);
           isDue ||= next !== undefined;
           if (next !== undefined && mayAct) {
             replica.step({ kind: 'membership-proposed', membership: next });
@@ -174,10 +177,24 @@ export class PartitionMoves {
 }
 
 /**
+ * A fenced broker stays in the replica list until it is replaced, and can never catch up. A move
+ * does not wait for it, unless the move would also remove a voter.
+ */
+function targetVoters(
+  { raft }: Replica,
+  { target }: PartitionMove,
+  image: MetadataImage,
+): readonly ReplicaId[] {
+  const unfenced = target.filter(({ nodeId }) => !isFenced(image, nodeId));
+  const stays = (voter: ReplicaId): boolean => unfenced.some((one) => isSameReplica(one, voter));
+  return raft.configuration.voters.every(stays) ? unfenced : target;
+}
+
+/**
  * Returns the next Raft membership on the way to the move's target replicas, or undefined while
  * that change is blocked.
  */
-function nextStep({ raft }: Replica, { target }: PartitionMove): Membership | undefined {
+function nextStep({ raft }: Replica, target: readonly ReplicaId[]): Membership | undefined {
   const { voters, learners } = raft.configuration;
   const keepsUp = (learner: ReplicaId): boolean => {
     const others = learners.filter((one) => one !== learner);
@@ -189,7 +206,7 @@ function nextStep({ raft }: Replica, { target }: PartitionMove): Membership | un
   return raft.membershipBlocker(membership) === undefined ? membership : undefined;
 }
 
-function hasTargetVoters({ raft }: Replica, { target }: PartitionMove): boolean {
+function hasTargetVoters({ raft }: Replica, target: readonly ReplicaId[]): boolean {
   return raft.membershipBlocker({ voters: target, learners: [] }) === 'unchanged';
 }
 
