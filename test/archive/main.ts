@@ -1,7 +1,8 @@
 /**
  * `npm run suite -- archive` runs the object store contract tests against a real S3 server (MinIO),
  * and then tests restoring a cluster from its archive. If MinIO is not installed, the contract
- * tests are skipped and the archive is kept in a local directory.
+ * tests are skipped and the archive is kept in a local directory. `--drill 2000` runs only the
+ * recovery drill, with 2 GB.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -18,13 +19,21 @@ import { commandLine } from '../support/command-line.ts';
 import { INSTALL_MINIO, SECRET_KEY, startMinio, type Minio } from '../support/minio.ts';
 import { runRecoveryScenario } from '../support/recovery-scenario.ts';
 import { runDrill, type Bucket } from './drill.ts';
+import { runRecoveryDrill } from './recovery-drill.ts';
 
 const { values } = commandLine({
   usage:
-    'npm run suite -- archive [--only CLIENT,...] | --seeds FIRST..LAST | --recovery FIRST..LAST',
+    'npm run suite -- archive [--only CLIENT,...] | --drill MEGABYTES | --seeds FIRST..LAST | --recovery FIRST..LAST',
   takesNames: false,
-  options: { only: { type: 'string' }, seeds: { type: 'string' }, recovery: { type: 'string' } },
+  options: {
+    drill: { type: 'string' },
+    only: { type: 'string' },
+    seeds: { type: 'string' },
+    recovery: { type: 'string' },
+  },
 });
+const drillBytes = 1e6 * Number(values.drill ?? 40);
+assert.ok(drillBytes >= 1e7, '--drill takes a number of megabytes, at least 10.');
 const results = new Results((line) => console.log(line));
 
 async function simulate(
@@ -64,9 +73,9 @@ async function checkStartup(minio: Minio, directory: string): Promise<void> {
   }
 }
 
-function bucketOf(minio: Minio | undefined, directory: string): Bucket {
+function bucketOf(minio: Minio | undefined, directory: string, name = 'drill'): Bucket {
   const url =
-    minio === undefined ? pathToFileURL(join(directory, 'bucket')).href : `${minio.url}/drill`;
+    minio === undefined ? pathToFileURL(join(directory, name)).href : `${minio.url}/${name}`;
   if (minio === undefined)
     return { settings: { 'remote.storage.url': url }, options: ['--from', url] };
   const { endpoint, credentialsFile } = minio;
@@ -85,12 +94,13 @@ async function drill(): Promise<void> {
   try {
     await using minio = await startMinio(directory);
     if (minio === undefined) results.skip(`MinIO: not on this machine (${INSTALL_MINIO})`);
-    else {
+    else if (values.drill === undefined) {
       await checkContract(minio);
       await checkStartup(minio, directory);
     }
     const clients = (values.only ?? 'flotilla,kafkajs,confluent,java').split(',');
-    await runDrill(bucketOf(minio, directory), clients, results);
+    if (values.drill === undefined) await runDrill(bucketOf(minio, directory), clients, results);
+    await runRecoveryDrill(bucketOf(minio, directory, 'recovery'), drillBytes, results);
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }

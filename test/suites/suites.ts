@@ -88,8 +88,8 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   },
   archive: {
     finds:
-      'records that a backup or restore loses, on real brokers and MinIO (or --seeds, --recovery)',
-    takes: '1 min',
+      'records that a backup or restore loses, on real brokers and MinIO (or --drill, --seeds, --recovery)',
+    takes: '3 min',
     command: script('test/archive/main.ts'),
   },
   extended: {

@@ -129,7 +129,8 @@ async function step({ client, stream, model, random }: Workload): Promise<void> 
   await append(client, 'jobs', null, `${n}`);
   await finishJob(client, model.worked);
   model.worked += 1;
-  await client.sleep(60);
+  // A long run slows down, so that one request can list all of its reminders.
+  await client.sleep(Math.max(60, 2 * n));
 }
 
 /** A worker of the queue fetches the job and accepts it. */
