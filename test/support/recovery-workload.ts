@@ -89,7 +89,9 @@ export async function burst(workload: Workload, during: () => Promise<void>): Pr
   };
   const tellers = TELLERS.map((teller) => runTeller(client, teller, random, () => isOver));
   const tasks = [write(), stop(), ...tellers];
-  await Promise.all(tasks).finally(() => Promise.allSettled(tasks));
+  // No task may outlive a failed burst.
+  await Promise.allSettled(tasks);
+  await Promise.all(tasks);
 }
 
 /** Uses each feature once. Every request is safe to repeat, so the model stays exact. */
