@@ -1,4 +1,4 @@
-/** `npm run bench`: compares Flotilla with Apache Kafka, or with another build. See docs/reference/benchmarks.md. */
+/** `npm run bench`: compares Flotilla with Apache Kafka and NATS, or with another build. See docs/reference/benchmarks.md. */
 import { Command, InvalidArgumentError } from 'commander';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -10,8 +10,20 @@ import { interruption } from '../src/cli/shutdown-signals.ts';
 import { renderError } from '../src/cli/output/render-error.ts';
 import { ROOT } from '../test/support/built-command.ts';
 import { addAvailabilityCommand } from './availability/command.ts';
-import { installPeers, kafkaVersion, missingKafka } from './peers/install.ts';
-import { assertPublishableSetup, publish, ROUNDS_MIN } from './published/publish.ts';
+import {
+  BASELINE,
+  FLOTILLA,
+  NODE_LOADS,
+  NODE_MAJOR,
+  NODE_ROWS,
+  PEERS,
+  type NodeLoad,
+  type NodeResults,
+} from './node/plan.ts';
+import { NodeProcesses } from './node/testbed.ts';
+import { installedVersion, installPeers, kafkaVersion, missingKafka } from './peers/install.ts';
+import { renderNodeMarkdown } from './published/node-table.ts';
+import { assertPublishableSetup, publish } from './published/publish.ts';
 import { renderMarkdown } from './published/table.ts';
 import {
   FORMAT,
@@ -21,8 +33,8 @@ import {
   saveResults,
   type Results,
 } from './run/results.ts';
-import { ROWS, selectRows, type Row } from './run/rows.ts';
-import { loadsToMeasure, remainingPairs, Suite } from './run/suite.ts';
+import { matches, ROWS, selectRows, type Row } from './run/rows.ts';
+import { isFinished, loadsToMeasure, Suite } from './run/suite.ts';
 import { withTestbed } from './run/testbed.ts';
 import { missingForCloud } from './systems/cloud.ts';
 
@@ -40,17 +52,18 @@ interface Flags {
   readonly continue?: string | true;
   readonly report?: string | true;
   readonly write?: true;
+  readonly force?: true;
 }
 
 const log = (line: string): void => console.error(line);
 
 const command = new Command('npm run bench --')
-  .description('Compares Flotilla with Apache Kafka on this machine.')
+  .description('Compares Flotilla with Apache Kafka and NATS on this machine.')
   .option('--rows <names>', 'comma-separated rows; a trailing * matches a prefix', (text) =>
     text.split(','),
   )
   .option('--seconds <s>', 'duration of each measurement', parseAmount(1, 600), 4)
-  .option('--rounds <n>', 'measurements per row and system', parseInteger(1, 100), ROUNDS_MIN)
+  .option('--rounds <n>', 'measurements per row and system', parseInteger(1, 100), 5)
   .option('--warmup <s>', 'longest warm-up per system; 0 skips it', parseAmount(0, 7200), 900)
   .option('--minutes <n>', 'start no measurement after this time', parseAmount(1, 6000), 75)
   .option('--build <main.js>', 'measure this build instead of the checkout', parseBuild)
@@ -62,10 +75,8 @@ const command = new Command('npm run bench --')
   .option('--install', 'download the systems that Flotilla is compared with')
   .option('--continue [file]', 'resume an interrupted run (default: the latest)')
   .option('--report [file]', 'print the table of a run without measuring (default: the latest)')
-  .option(
-    '--write',
-    'write the table into docs/reference/benchmarks.md and the chart into the README',
-  )
+  .option('--write', 'write the results into docs/reference/benchmarks.md and the README')
+  .option('--force', 'with --write, accept a short, incomplete, cold or disturbed run')
   .configureOutput({ outputError: () => undefined })
   .exitOverride()
   .enablePositionalOptions()
@@ -86,14 +97,17 @@ async function act(flags: Flags): Promise<void> {
   if (flags.list) return list();
   const results =
     flags.report === undefined ? await measure(flags) : readResults(pathOf(flags.report));
-  console.log(`\n${renderMarkdown(results)}`);
-  if (remainingPairs(results).length > 0) process.exitCode = 1;
-  if (flags.write) publish(results, ROOT);
+  if (results.node) console.log(`\n${renderNodeMarkdown(results, results.node)}`);
+  if (results.settings.rows.length > 0) console.log(`\n${renderMarkdown(results)}`);
+  if (!isFinished(results)) process.exitCode = 1;
+  if (flags.write) publish(results, ROOT, flags.force);
 }
 
 function list(): void {
   const skipped = skippedOf(ROWS);
   const width = Math.max(...ROWS.map(({ name }) => name.length));
+  for (const { load, title } of NODE_ROWS)
+    console.log(`${`node-${load}`.padEnd(width)}  From Node: ${title}`);
   for (const { name, group, title } of ROWS) {
     const note = skipped[name] === undefined ? '' : ` (skipped: ${skipped[name]})`;
     console.log(`${name.padEnd(width)}  ${group}: ${title}${note}`);
@@ -107,9 +121,9 @@ async function measure(flags: Flags): Promise<Results> {
   if (missing !== undefined) throw new CliError(missing);
   const path = flags.continue === undefined ? newResultsPath() : pathOf(flags.continue);
   const results = await (flags.continue === undefined ? newResults(flags) : resume(path));
-  if (flags.write) assertPublishableSetup(results);
+  if (flags.write) assertPublishableSetup(results, flags.force);
   for (const [row, reason] of Object.entries(results.skipped)) log(`Skipping ${row}: ${reason}`);
-  if (remainingPairs(results).length === 0) return results;
+  if (isFinished(results)) return results;
   saveResults(path, results);
   log(`Starting the brokers. Results are saved in ${path}`);
   const signal = interruption();
@@ -124,6 +138,7 @@ async function measure(flags: Flags): Promise<Results> {
           { ...results, ...cloud },
           {
             testbed,
+            nodeTestbed: new NodeProcesses(testbed),
             signal,
             warmUpSecondsMax: flags.warmup,
             minutesMax: flags.minutes,
@@ -144,7 +159,13 @@ async function measure(flags: Flags): Promise<Results> {
 
 async function newResults(flags: Flags): Promise<Results> {
   const { rounds, seconds, build, against, cpuProf: profileDirectory } = flags;
-  const selected = selectRows(flags.rows);
+  const nodeLoadsOf = (name: string): NodeLoad[] =>
+    NODE_LOADS.filter((load) => matches({ name: `node-${load}` }, name));
+  const selected = selectRows(
+    flags.rows?.filter((name) => name === '*' || nodeLoadsOf(name).length === 0),
+  );
+  const skipped = skippedOf(selected);
+  const node = planNode([...new Set((flags.rows ?? ['*']).flatMap(nodeLoadsOf))], flags, skipped);
   const rows = selected.map(({ name }) => name);
   return {
     format: FORMAT,
@@ -154,11 +175,34 @@ async function newResults(flags: Flags): Promise<Results> {
       ours: 'Flotilla',
       theirs: against === undefined ? `Kafka ${kafkaVersion()}` : 'Baseline',
     },
-    skipped: skippedOf(selected),
+    skipped,
+    ...(node && { node }),
     warmUps: [],
     measurements: [],
     failures: [],
   };
+}
+
+/** Adds what cannot run to `skipped`. */
+function planNode(
+  loads: NodeLoad[],
+  { against }: Flags,
+  skipped: Record<string, string>,
+): NodeResults | undefined {
+  if (loads.length === 0) return undefined;
+  if (Number.parseInt(process.versions.node, 10) < NODE_MAJOR) {
+    skipped['node-*'] = `It requires Node ${NODE_MAJOR}.`;
+    return undefined;
+  }
+  const versions = new Set<string>();
+  const peers = (against === undefined ? PEERS : [BASELINE]).filter(({ library }) => {
+    if (library === 'flotilla') return true;
+    const version = installedVersion(library);
+    if (version === undefined) skipped[library] = 'It is not installed.';
+    else versions.add(version);
+    return version !== undefined;
+  });
+  return { loads, stacks: [FLOTILLA, ...peers], versions: [...versions], measurements: [] };
 }
 
 async function resume(path: string): Promise<Results> {

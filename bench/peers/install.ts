@@ -1,9 +1,10 @@
 /** `npm run bench -- --install`: downloads the systems that Flotilla is compared with into the user's cache directory. */
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { fromMaven, runSteps, type Step } from '../../test/interop/install.ts';
+import type { Library } from '../node/plan.ts';
 
 const CACHE = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'flotilla-bench');
 const JAVA_CLASS_PATH = join(CACHE, 'kafka.class-path');
@@ -17,35 +18,60 @@ const DURABLE_STREAMS = join(CACHE, 'durable-streams');
 
 const POM = fileURLToPath(new URL('kafka/pom.xml', import.meta.url));
 
+const NATS_VERSION = '2.14.5';
+export const NATS_SERVER = join(CACHE, 'nats', 'nats-server');
+
+type PeerLibrary = Exclude<Library, 'flotilla'>;
+
+const LIBRARIES: Readonly<Record<PeerLibrary, { name: string; version: string; prefix: string }>> =
+  {
+    kafkajs: { name: 'kafkajs', version: '2.2.4', prefix: 'clients' },
+    platformatic: { name: '@platformatic/kafka', version: '2.15.0', prefix: 'clients' },
+    nats: { name: '@nats-io/jetstream', version: '3.4.0', prefix: 'clients' },
+    // It has native code, so a failure to install it must not affect the others.
+    confluent: { name: '@confluentinc/kafka-javascript', version: '1.9.0', prefix: 'confluent' },
+  };
+
 const STEPS: readonly Step[] = [
   fromMaven('Apache Kafka', POM, JAVA_CLASS_PATH),
   {
-    what: `BullMQ ${BULLMQ_VERSION}`,
-    command: 'npm',
-    args: [
-      'install',
-      '--prefix',
-      BULLMQ,
-      '--no-audit',
-      '--no-fund',
-      `bullmq@${BULLMQ_VERSION}`,
-      `ioredis@${IOREDIS_VERSION}`,
-    ],
+    what: `nats-server ${NATS_VERSION}`,
+    command: 'go',
+    args: ['install', `github.com/nats-io/nats-server/v2@v${NATS_VERSION}`],
+    env: { GOBIN: dirname(NATS_SERVER), CGO_ENABLED: '0' },
   },
-  {
-    what: `The reference server of Durable Streams ${DURABLE_STREAMS_VERSION}`,
-    command: 'npm',
-    args: [
-      'install',
-      '--prefix',
-      DURABLE_STREAMS,
-      '--no-audit',
-      '--no-fund',
-      '--ignore-scripts',
-      `@durable-streams/server@${DURABLE_STREAMS_VERSION}`,
-    ],
-  },
+  fromNpm(join(CACHE, LIBRARIES.nats.prefix), [
+    `@nats-io/transport-node@${LIBRARIES.nats.version}`,
+  ]),
+  ...Object.values(LIBRARIES).map(({ name, version, prefix }) =>
+    fromNpm(join(CACHE, prefix), [`${name}@${version}`]),
+  ),
+  fromNpm(BULLMQ, [`bullmq@${BULLMQ_VERSION}`, `ioredis@${IOREDIS_VERSION}`]),
+  fromNpm(
+    DURABLE_STREAMS,
+    [`@durable-streams/server@${DURABLE_STREAMS_VERSION}`],
+    '--ignore-scripts',
+  ),
 ];
+
+function fromNpm(prefix: string, packages: readonly string[], ...flags: string[]): Step {
+  const args = ['install', '--prefix', prefix, '--no-audit', '--no-fund', ...flags, ...packages];
+  return { what: packages.join(' and '), command: 'npm', args };
+}
+
+/** Returns a file from which `require` finds the library. */
+export function libraryRoot(library: PeerLibrary): string {
+  return join(CACHE, LIBRARIES[library].prefix, 'package.json');
+}
+
+/** Returns the name and version of the library, or undefined if it or its server is missing. */
+export function installedVersion(library: PeerLibrary): string | undefined {
+  const { name, prefix } = LIBRARIES[library];
+  const path = join(CACHE, prefix, 'node_modules', name, 'package.json');
+  if (!existsSync(path) || (library === 'nats' && !existsSync(NATS_SERVER))) return undefined;
+  const { version } = JSON.parse(readFileSync(path, 'utf8')) as { version: string };
+  return `${library === 'nats' ? `NATS ${NATS_VERSION} with ` : ''}\`${name}\` ${version}`;
+}
 
 export async function installPeers(tell: (line: string) => void): Promise<void> {
   mkdirSync(CACHE, { recursive: true });

@@ -69,13 +69,14 @@ ${parts.join('\n')}
 `;
 }
 
-function renderHeader({ names, machine }: Results): string[] {
+function renderHeader({ names, machine, warmUps }: Results): string[] {
+  const brokers = warmUps.every(({ isWarm }) => isWarm) ? 'warm brokers' : 'brokers';
   const syncMs = formatNumber(machine.fdatasync.p50Ms);
   const legend: Record<Side, string> = {
     ours: `${names.ours} syncs every record before it acknowledges it. A sync takes ${syncMs} ms on this disk.`,
     theirs: `${names.theirs} does not sync: it acknowledges from the page cache, which is its default.`,
   };
-  const setup = `Three warm brokers each, three replicas, acks=all, and the same Java client, all on one machine with ${machine.cores} cores (${machine.cpu}).`;
+  const setup = `Three ${brokers} each, three replicas, acks=all, and the same Java client, all on one machine with ${machine.cores} cores (${machine.cpu}).`;
   return [
     ...SIDES.flatMap((side, i) => [
       `<rect class="${side}" x="${MARGIN}" y="${14 + 20 * i}" width="13" height="13" rx="2"/>`,

@@ -1,6 +1,6 @@
 /** Numbers and units, as the table, the chart and the progress lines show them. */
 import type { Sample } from '../run/results.ts';
-import type { Figure } from '../run/rows.ts';
+import type { Figure, Figures } from '../run/rows.ts';
 import { compilerShare } from '../run/warm-up.ts';
 
 export const UNITS: Readonly<Record<Figure, string>> = {
@@ -31,16 +31,18 @@ export function formatPercent(share: number): string {
   return `${(share * 100).toFixed(1)} %`;
 }
 
-export function formatSample({ figures, cpu }: Sample): string {
+export function formatFigures(figures: Figures): string {
   const { recordsPerSecond, megabytesPerSecond = 0, p50Ms = 0, p99Ms } = figures;
   const tail = p99Ms === undefined ? '' : `, p99 ${formatNumber(p99Ms)} ms`;
-  const result =
-    recordsPerSecond === undefined
-      ? `p50 ${formatNumber(p50Ms)} ms${tail}`
-      : `${formatNumber(recordsPerSecond)} records/s, ${formatNumber(megabytesPerSecond)} MB/s`;
+  return recordsPerSecond === undefined
+    ? `p50 ${formatNumber(p50Ms)} ms${tail}`
+    : `${formatNumber(recordsPerSecond)} records/s, ${formatNumber(megabytesPerSecond)} MB/s`;
+}
+
+export function formatSample({ figures, cpu }: Sample): string {
   const percent = (ms: number): number => Math.round((ms * 100) / cpu.elapsedMs);
   return (
-    `${result}; JIT ${formatPercent(compilerShare([cpu]))}; % of a core: brokers ${percent(cpu.brokersMs)}, ` +
+    `${formatFigures(figures)}; JIT ${formatPercent(compilerShare([cpu]))}; % of a core: brokers ${percent(cpu.brokersMs)}, ` +
     `client ${percent(cpu.clientMs)}, idle system ${percent(cpu.idleSystemMs)}, others ${percent(cpu.othersMs)}, steal ${percent(cpu.stolenMs)}`
   );
 }

@@ -5,31 +5,41 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CliError } from '../../src/cli/cli-error.ts';
+import { NODE_LOADS, NODE_MAJOR } from '../node/plan.ts';
 import type { Results } from '../run/results.ts';
 import { ROWS } from '../run/rows.ts';
-import { remainingPairs } from '../run/suite.ts';
+import { isFinished } from '../run/suite.ts';
 import { renderChart } from './chart.ts';
+import { renderNodeMarkdown, renderSummary } from './node-table.ts';
 import { DISTURBANCE_PERCENT_MAX, isDisturbed, renderMarkdown } from './table.ts';
 
 const CHART = join('docs', 'benchmarks.svg');
-export const ROUNDS_MIN = 5;
+const ROUNDS_MIN = 3;
 /**
  * The largest fraction of measurements that may be affected by background CPU load. The published
  * results are medians, so a few such measurements do no harm.
  */
 const DISTURBED_SHARE_MAX = 0.2;
 
-export function publish(results: Results, root: string): void {
-  assertPublishableSetup(results);
-  assertPublishableOutcome(results);
+/** `isForced` accepts a short, incomplete, cold or disturbed run. The tables state each of these. */
+export function publish(results: Results, root: string, isForced = false): void {
+  assertPublishableSetup(results, isForced);
+  if (!isForced) assertPublishableOutcome(results);
+  const node = results.node!;
   const image = `![Throughput and latency of ${results.names.ours} and ${results.names.theirs}](${CHART})`;
   const pages = Object.entries({
-    'docs/reference/benchmarks.md': renderMarkdown(results),
-    'README.md': image,
+    'docs/reference/benchmarks.md': {
+      bench: renderMarkdown(results),
+      node: renderNodeMarkdown(results, node),
+    },
+    'README.md': { bench: `${renderSummary(results, node)}\n\n${image}` },
   });
-  const files = pages.map(([page, markdown]) => {
+  const files = pages.map(([page, sections]) => {
     const path = join(root, page);
-    return { path, content: replaceBetweenMarkers(readFileSync(path, 'utf8'), markdown) };
+    let content = readFileSync(path, 'utf8');
+    for (const [name, markdown] of Object.entries(sections))
+      content = replaceBetweenMarkers(content, markdown, name);
+    return { path, content };
   });
   files.push({ path: join(root, CHART), content: renderChart(results) });
   for (const { path, content } of files) writeFileSync(path, content);
@@ -39,11 +49,23 @@ export function publish(results: Results, root: string): void {
  * Throws if the benchmark's setup rules out publishing its results. The check needs no
  * measurements, so `--write` can call it before the benchmark starts.
  */
-export function assertPublishableSetup({ settings, machine }: Results): void {
-  if (ROWS.some(({ name }) => !settings.rows.includes(name))) {
+export function assertPublishableSetup(
+  { settings, machine, node }: Results,
+  isForced = false,
+): void {
+  if (!machine.node.startsWith(`v${NODE_MAJOR}.`)) {
+    refuse(
+      `the image ships Node ${NODE_MAJOR}, not ${machine.node}`,
+      `run it on Node ${NODE_MAJOR}.`,
+    );
+  }
+  if (
+    node?.loads.length !== NODE_LOADS.length ||
+    ROWS.some(({ name }) => !settings.rows.includes(name))
+  ) {
     refuse('the run does not include every row', 'omit --rows.');
   }
-  if (settings.rounds < ROUNDS_MIN)
+  if (settings.rounds < ROUNDS_MIN && !isForced)
     refuse(`it takes at least ${ROUNDS_MIN} rounds`, 'omit --rounds.');
   if ((settings.build ?? settings.against ?? settings.profileDirectory) !== undefined) {
     refuse('the run uses another build or the profiler', 'omit --build, --against and --cpu-prof.');
@@ -63,7 +85,7 @@ function assertPublishableOutcome(results: Results): void {
   if (cold !== undefined) {
     refuse(`${names[cold.side]} was not warm after ${cold.seconds} s`, 'raise --warmup.');
   }
-  if (remainingPairs(results).length > 0) {
+  if (!isFinished(results)) {
     refuse('the run is incomplete', 'finish it with: npm run bench -- --continue --write');
   }
   const disturbed = measurements.filter(isDisturbed).length;

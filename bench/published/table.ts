@@ -37,6 +37,10 @@ export function renderTable(results: Results): string {
     group = row.group;
     lines.push([row.title, ...cellsOf(row, results)]);
   }
+  return markdownTable(lines);
+}
+
+export function markdownTable(lines: readonly (readonly string[])[]): string {
   return lines.map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }
 
@@ -61,7 +65,11 @@ export function countRounds(rounds: number): string {
   return `${rounds} ${rounds === 1 ? 'round' : 'rounds'}`;
 }
 
-function describeRun({ machine, settings, cloudRoundTripMs }: Results): string {
+export function describeRun({
+  machine,
+  settings,
+  cloudRoundTripMs,
+}: Pick<Results, 'machine' | 'settings' | 'cloudRoundTripMs'>): string {
   const { measuredAt, commit = 'unknown', cores, cpu, memoryGiB, node, fdatasync } = machine;
   return [
     `Measured on ${measuredAt.slice(0, 10)} at commit \`${commit}\`, on ${cores} cores (${cpu}) with ${memoryGiB} GiB and Node ${node}.`,

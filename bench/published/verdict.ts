@@ -21,7 +21,7 @@ export interface Verdict {
   readonly winner: Side | 'tie';
 }
 
-export function isLatency({ figure }: Row): boolean {
+export function isLatency({ figure }: Pick<Row, 'figure'>): boolean {
   return figure === 'p50Ms' || figure === 'p99Ms';
 }
 
@@ -44,12 +44,16 @@ export function judge(row: Row, { measurements }: Results): Verdict | undefined 
   return { row, rounds: pairs.length, ours, theirs, ratio, winner: winnerOf(row, ours, theirs) };
 }
 
-function winnerOf(row: Row, ours: Spread, theirs: Spread): Verdict['winner'] {
+export function winnerOf(
+  row: Pick<Row, 'figure'>,
+  ours: Spread,
+  theirs: Spread,
+): Verdict['winner'] {
   if (ours.min > theirs.max) return isLatency(row) ? 'theirs' : 'ours';
   if (ours.max < theirs.min) return isLatency(row) ? 'ours' : 'theirs';
   return 'tie';
 }
 
-function spreadOf(values: readonly number[]): Spread {
+export function spreadOf(values: readonly number[]): Spread {
   return { median: median(values), min: Math.min(...values), max: Math.max(...values) };
 }

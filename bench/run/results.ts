@@ -11,6 +11,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { MachineReport } from '../../src/cli/bench/machine-info.ts';
 import { CliError } from '../../src/cli/cli-error.ts';
+import type { NodeResults } from '../node/plan.ts';
 import type { Figures } from './rows.ts';
 
 /** `ours` is Flotilla. `theirs` is Kafka, or the build that `--against` names. */
@@ -80,6 +81,8 @@ export interface Results {
   /** One per system for each time that the run was started or continued. */
   readonly warmUps: readonly WarmUp[];
   readonly measurements: readonly Measurement[];
+  /** Absent if the run does not include the Node comparison. */
+  readonly node?: NodeResults;
   readonly failures: readonly string[];
 }
 

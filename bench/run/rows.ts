@@ -108,7 +108,7 @@ export const ROWS: readonly Row[] = [
   latency('p50', 0),
   latency('p99', 0),
   subscribers('subscribers', 'Delivery to 1,000 fetchers, p50', {}),
-  subscribers('subscribers-sessions', 'The same with fetch sessions', { sessions: 1 }),
+  subscribers('subscribers-sessions', 'Delivery to 1,000 fetch sessions, p50', { sessions: 1 }),
   // These rows add the network and disk latency of a cloud. Their latency tests keep Kafka's
   // default linger of 5 ms. Kafka handles one request per connection at a time, so with no linger
   // the requests would queue up at this send rate.
@@ -128,7 +128,7 @@ export function selectRows(names: readonly string[] | undefined): readonly Row[]
   return ROWS.filter((row) => names.some((name) => matches(row, name)));
 }
 
-function matches(row: Row, name: string): boolean {
+export function matches(row: Pick<Row, 'name'>, name: string): boolean {
   return name.endsWith('*') ? row.name.startsWith(name.slice(0, -1)) : row.name === name;
 }
 

@@ -2,7 +2,8 @@
  * Runs the benchmark: warms up Kafka and Flotilla, and then measures both in several rounds. The
  * results are saved after every measurement.
  */
-import { CliError } from '../../src/cli/cli-error.ts';
+import { Comparison, type NodeTestbed } from '../node/comparison.ts';
+import { isComplete } from '../node/plan.ts';
 import { formatPercent, formatSample } from '../published/format.ts';
 import type { Results, Sample, Side } from './results.ts';
 import { loadsOf, selectRows, type Load } from './rows.ts';
@@ -24,6 +25,7 @@ export interface Testbed {
 
 export interface SuiteOptions {
   readonly testbed: Testbed;
+  readonly nodeTestbed?: NodeTestbed;
   readonly warmUpSecondsMax: number;
   readonly minutesMax: number;
   readonly signal: AbortSignal;
@@ -59,6 +61,11 @@ export function remainingPairs(results: Results): Pair[] {
   return pairs;
 }
 
+export function isFinished(results: Results): boolean {
+  const { node, settings } = results;
+  return remainingPairs(results).length === 0 && (!node || isComplete(node, settings.rounds));
+}
+
 export class Suite {
   private results: Results;
   private readonly options: SuiteOptions;
@@ -72,6 +79,7 @@ export class Suite {
     const { minutesMax, nowMs, log } = this.options;
     const deadlineMs = nowMs() + minutesMax * 60_000;
     for (const side of WARM_UP_ORDER) await this.warmUp(side);
+    await this.compareNodeClients(() => nowMs() > deadlineMs);
     for (const pair of remainingPairs(this.results)) {
       if (nowMs() > deadlineMs) {
         log(`Stopped after ${minutesMax} minutes. Finish the run with --continue.`);
@@ -82,17 +90,34 @@ export class Suite {
     return this.results;
   }
 
+  private async compareNodeClients(isOver: () => boolean): Promise<void> {
+    const { nodeTestbed, warmUpSecondsMax, log } = this.options;
+    const { node, settings } = this.results;
+    if (node === undefined || nodeTestbed === undefined) return;
+    await new Comparison(node, {
+      testbed: nodeTestbed,
+      rounds: settings.rounds,
+      isWarmedUp: warmUpSecondsMax > 0,
+      isOver,
+      save: (latest) => this.update({ node: latest }),
+      failed: (what, error) => this.failed(what, error),
+      log,
+    }).run();
+  }
+
   private async warmUp(side: Side): Promise<void> {
     const { testbed, warmUpSecondsMax, nowMs, log } = this.options;
     const name = this.results.names[side];
+    const loads = loadsToMeasure(this.results);
     const outcome = await warmUp({
-      loads: loadsToMeasure(this.results),
+      // The brokers need a warm-up even if only the Node comparison runs.
+      loads: loads.length > 0 ? loads : loadsOf(selectRows(['produce-tail'])),
       secondsMax: warmUpSecondsMax,
       nowMs,
       run: async (load) => {
         const what = `${load.name}, warm-up of ${name}`;
         const sample = await this.withRetry(what, () => testbed.run(side, load, 'warm-up'));
-        if (sample === undefined) throw new CliError(`${name} cannot run the load ${load.name}.`);
+        if (sample === undefined) return undefined;
         log(`warm-up, ${load.name}, ${name}: ${formatSample(sample)}`);
         return sample.cpu;
       },
@@ -121,19 +146,23 @@ export class Suite {
    * is saved in the benchmark results, even if a retry succeeds.
    */
   private async withRetry<T>(what: string, work: () => Promise<T>): Promise<T | undefined> {
-    const { testbed, signal, log } = this.options;
     for (let attempt = 1; attempt <= ATTEMPTS; attempt += 1) {
       try {
         return await work();
       } catch (error) {
-        if (signal.aborted) throw error;
-        testbed.assertRunning();
-        const failure = `${what}: ${(error as Error).message}`;
-        this.update({ failures: [...this.results.failures, failure] });
-        log(`FAILED: ${failure}`);
+        this.failed(what, error);
       }
     }
     return undefined;
+  }
+
+  private failed(what: string, error: unknown): void {
+    const { testbed, signal, log } = this.options;
+    if (signal.aborted) throw error;
+    testbed.assertRunning();
+    const failure = `${what}: ${(error as Error).message}`;
+    this.update({ failures: [...this.results.failures, failure] });
+    log(`FAILED: ${failure}`);
   }
 
   private update(change: Partial<Results>): void {

@@ -69,8 +69,8 @@ export async function withTestbed<T>(
   }
 }
 
-class ProcessTestbed implements Testbed {
-  private readonly parts: Parts;
+export class ProcessTestbed implements Testbed {
+  readonly parts: Parts;
   /**
    * The names of the topics that the consume benchmarks read, keyed by system and load. Each topic
    * is filled once and reused by later runs.
@@ -180,10 +180,14 @@ class ProcessTestbed implements Testbed {
     };
   }
 
-  private async createTopic(side: Side, { partitions }: ClientOptions): Promise<string> {
+  async createTopic(side: Side, { partitions, flush }: ClientOptions): Promise<string> {
     this.topicCount += 1;
     const topic = `bench${this.topicCount}`;
-    await this.send(side, 'create', { topic, partitions: partitions! });
+    await this.send(side, 'create', {
+      topic,
+      partitions: partitions!,
+      ...(flush !== undefined && { flush }),
+    });
     return topic;
   }
 
@@ -199,7 +203,7 @@ class ProcessTestbed implements Testbed {
   }
 
   /** Resolves when the files are gone and the file system has nothing left to write back. */
-  private async deleteTopic(side: Side, topic: string): Promise<void> {
+  async deleteTopic(side: Side, topic: string): Promise<void> {
     await this.send(side, 'delete', { topic });
     const hasFiles = (directory: string): boolean =>
       readdirSync(directory).some((name) => name.startsWith(`${topic}-`));
@@ -211,7 +215,7 @@ class ProcessTestbed implements Testbed {
     await this.flushFileSystem();
   }
 
-  private async flushFileSystem(): Promise<void> {
+  async flushFileSystem(): Promise<void> {
     await promisify(execFile)('sync', ['--file-system', this.parts.directory]);
   }
 

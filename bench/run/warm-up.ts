@@ -23,7 +23,8 @@ export function compilerShare(samples: readonly CpuUse[]): number {
 export interface WarmUpOptions {
   readonly loads: readonly Load[];
   readonly secondsMax: number;
-  readonly run: (load: Load) => Promise<CpuUse>;
+  /** Resolves with undefined if the load failed. */
+  readonly run: (load: Load) => Promise<CpuUse | undefined>;
   readonly nowMs: () => number;
 }
 
@@ -41,7 +42,7 @@ export async function warmUp(options: WarmUpOptions): Promise<Omit<WarmUp, 'side
   let recent: CpuUse[] = [];
   for (let turn = 0; !state.isWarm && state.seconds < secondsMax; turn += 1) {
     const cpu = await run(loads[turn % loads.length]!);
-    recent = [...recent, cpu].slice(-needed);
+    if (cpu !== undefined) recent = [...recent, cpu].slice(-needed);
     const share = compilerShare(recent);
     state = {
       seconds: Math.round((nowMs() - startMs) / 1000),

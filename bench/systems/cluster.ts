@@ -2,6 +2,8 @@
 export interface Cluster extends AsyncDisposable {
   /** `host:port,host:port,...` */
   readonly servers: string;
+  /** The WebSocket URLs, which only Flotilla has. */
+  readonly urls?: readonly string[];
   readonly dataDirectories: readonly string[];
   pids(): number[];
   /** The CPU time that the brokers' JIT compilers have used so far. */

@@ -22,6 +22,7 @@ export async function startFlotilla(
   const pids = (): number[] => cluster.nodeIds.flatMap((nodeId) => cluster.pidOf(nodeId) ?? []);
   return {
     servers: cluster.kafkaAddresses.join(','),
+    urls: cluster.urls,
     dataDirectories: cluster.places.map(({ dataPath }) => dataPath),
     pids,
     compilersMs: () => compiler.read(pids()),

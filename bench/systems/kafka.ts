@@ -38,6 +38,9 @@ const TUNED_CONFIG = {
   'replica.socket.receive.buffer.bytes': -1,
   // The default of 1,000 is too few for 1,000 fetchers and the followers.
   'max.incremental.fetch.session.cache.slots': 4000,
+  // Each measurement starts a new group. Idle partitions would slow down every replica fetch.
+  'group.initial.rebalance.delay.ms': 0,
+  'offsets.topic.num.partitions': 3,
   // A deleted topic must be gone before the next measurement starts.
   'log.segment.delete.delay.ms': 100,
   'log.initial.task.delay.ms': 100,

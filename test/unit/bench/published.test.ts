@@ -110,16 +110,30 @@ describe('publishing benchmark results', () => {
     expect(read(chart)).toBe(renderChart(good));
   });
 
+  it('states what is missing from a run that is published by force', () => {
+    const root = copyPages();
+    publish(
+      { ...good, node: { ...good.node!, measurements: good.node!.measurements.slice(1) } },
+      root,
+      true,
+    );
+    expect(readFileSync(join(root, 'docs/reference/benchmarks.md'), 'utf8')).toContain(
+      '| Flotilla | yes | 1 (1 to 1, 4 rounds) |',
+    );
+  });
+
   const withCpu = (change: object) =>
     good.measurements.map((one) => ({ ...one, cpu: { ...CPU, ...change } }));
 
   it.each<[string, Partial<Results>]>([
     ['every row', { settings: { ...good.settings, rows: ['produce-1'] } }],
-    ['at least 5 rounds', { settings: { ...good.settings, rounds: 4 } }],
+    ['at least 3 rounds', { settings: { ...good.settings, rounds: 2 } }],
     ['another build', { settings: { ...good.settings, against: 'main.js' } }],
     ['one commit', { machine: { ...good.machine, commit: 'abc123 with changes' } }],
     ['Kafka 4.4.0 was not warm', { warmUps: [{ side: 'theirs', seconds: 900, isWarm: false }] }],
     ['incomplete', { measurements: good.measurements.slice(1) }],
+    ['incomplete', { node: { ...good.node!, measurements: [] } }],
+    ['the image ships Node', { machine: { ...good.machine, node: 'v20.19.0' } }],
     ['other programs', { measurements: withCpu({ othersMs: 300 }) }],
     ['the idle system', { measurements: withCpu({ idleSystemMs: 300 }) }],
   ])('is rejected for unsuitable results, with a reason that contains "%s"', (reason, change) => {

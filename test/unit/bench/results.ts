@@ -1,3 +1,10 @@
+import {
+  FLOTILLA,
+  NODE_LOADS,
+  NODE_MAJOR,
+  PEERS,
+  type NodeResults,
+} from '../../../bench/node/plan.ts';
 import { FORMAT, type CpuUse, type Measurement, type Results } from '../../../bench/run/results.ts';
 import { loadsOf, ROWS } from '../../../bench/run/rows.ts';
 import { MACHINE } from './machine-report.ts';
@@ -20,7 +27,7 @@ export function resultsOf(
   return {
     format: FORMAT,
     settings: { rows, rounds, seconds: 4 },
-    machine: { ...MACHINE, commit: 'abc123' },
+    machine: { ...MACHINE, commit: 'abc123', node: `v${NODE_MAJOR}.0.0` },
     names: { ours: 'Flotilla', theirs: 'Kafka 4.4.0' },
     skipped: {},
     warmUps: [],
@@ -50,6 +57,18 @@ export function measured(
   );
 }
 
+/** Every figure of a stack is its position in the table, counting from 1. */
+function nodeResults(): NodeResults {
+  const stacks = [FLOTILLA, ...PEERS];
+  const measurements = stacks.flatMap(({ library, server }, i) => {
+    const figures = { recordsPerSecond: i + 1, p50Ms: i + 1, p99Ms: i + 1 };
+    return NODE_LOADS.flatMap((load) =>
+      [1, 2, 3, 4, 5].map((round) => ({ round, load, library, server, figures })),
+    );
+  });
+  return { loads: NODE_LOADS, stacks, versions: [], measurements };
+}
+
 export function publishableResults(): Results {
   const measurements = loadsOf(ROWS).flatMap(({ name }) =>
     measured(name, [20, 21, 22, 23, 24], [10, 11, 12, 13, 14]),
@@ -60,6 +79,7 @@ export function publishableResults(): Results {
       5,
       measurements,
     ),
+    node: nodeResults(),
     warmUps: [
       { side: 'theirs', seconds: 400, isWarm: true, compilerShare: 0.04 },
       { side: 'ours', seconds: 90, isWarm: true, compilerShare: 0.03 },

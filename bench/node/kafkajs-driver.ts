@@ -1,0 +1,67 @@
+/** The three libraries that have the API of kafkajs. */
+import { createRequire } from 'node:module';
+import type * as KafkaJS from 'kafkajs';
+import type { Driver, Job } from './driver.ts';
+
+interface Confluent {
+  readonly Kafka: new (config: object) => {
+    producer(config: object): KafkaJS.Producer;
+    consumer(config: object): KafkaJS.Consumer;
+  };
+}
+
+export function kafkajsDriver(job: Job): Driver {
+  const { topic, library } = job;
+  const kafka = clientOf(job);
+  return {
+    async producer() {
+      const producer = kafka.producer();
+      await producer.connect();
+      return {
+        send: (messages) => producer.send({ topic, messages }),
+        close: () => producer.disconnect(),
+      };
+    },
+    async consumer(groupId, handle) {
+      const consumer = kafka.consumer({ groupId });
+      await consumer.connect();
+      await consumer.subscribe({
+        topics: [topic],
+        ...(library !== 'confluent' && { fromBeginning: true }),
+      });
+      await consumer.run({ eachMessage: async ({ message }) => handle(message.value!) });
+      return { close: () => consumer.disconnect() };
+    },
+  };
+}
+
+function clientOf({
+  library,
+  from,
+  servers,
+  command,
+}: Job): Pick<KafkaJS.Kafka, 'producer' | 'consumer'> {
+  const require = createRequire(from);
+  const config = { brokers: servers, logLevel: 0 };
+  if (library === 'flotilla')
+    return new (require('flotilla/client') as typeof KafkaJS).Kafka(config);
+  if (library === 'kafkajs') {
+    const kafka = new (require('kafkajs') as typeof KafkaJS).Kafka(config);
+    return {
+      producer: () => kafka.producer(),
+      // kafkajs waits for the fetches of all brokers, and for 5 s by default.
+      consumer: ({ groupId }) => kafka.consumer({ groupId, maxWaitTimeInMs: 100 }),
+    };
+  }
+  const { Kafka } = (require('@confluentinc/kafka-javascript') as { KafkaJS: Confluent }).KafkaJS;
+  const kafka = new Kafka({ kafkaJS: config });
+  return {
+    producer: () => kafka.producer({ acks: -1, 'linger.ms': command === 'latency' ? 1 : 5 }),
+    consumer: ({ groupId }) =>
+      kafka.consumer({
+        kafkaJS: { groupId, fromBeginning: true, maxWaitTimeInMs: 100 },
+        // By default, librdkafka stops fetching for a second whenever its queue is full.
+        'fetch.queue.backoff.ms': 10,
+      }),
+  };
+}

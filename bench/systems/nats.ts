@@ -1,0 +1,38 @@
+/** Three NATS servers with JetStream on files. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { freePorts, HOST } from '../../test/support/free-ports.ts';
+import { NATS_SERVER } from '../peers/install.ts';
+import type { ClusterOptions } from './cluster.ts';
+import { ServerProcess } from './server-process.ts';
+
+export interface NatsCluster extends AsyncDisposable {
+  readonly servers: string[];
+}
+
+/** The servers may not be ready yet when this resolves. */
+export async function startNats(
+  { directory, wrapper }: ClusterOptions,
+  name: 'nats' | 'nats-synced',
+): Promise<NatsCluster> {
+  const addresses = (await freePorts(6)).map((port) => `${HOST}:${port}`);
+  const [servers, routes] = [addresses.slice(0, 3), addresses.slice(3)];
+  const processes = servers.map((listen, i) => {
+    const data = join(directory, `${name}-${i}`);
+    const config = {
+      server_name: String(i),
+      listen,
+      jetstream: { store_dir: data, ...(name === 'nats-synced' && { sync_interval: 'always' }) },
+      cluster: { name, listen: routes[i], routes: routes.map((route) => `nats://${route}`) },
+    };
+    writeFileSync(`${data}.conf`, JSON.stringify(config, undefined, 2));
+    const command = [...wrapper, NATS_SERVER, '--config', `${data}.conf`];
+    return new ServerProcess(`NATS server ${i}`, command, `${data}.log`);
+  });
+  return {
+    servers,
+    async [Symbol.asyncDispose]() {
+      await Promise.all(processes.map((server) => server.kill9()));
+    },
+  };
+}

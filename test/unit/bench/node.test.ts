@@ -1,0 +1,70 @@
+// Goal: the Node comparison survives a failing peer, and its summary names the best peers and the
+// losses. Method: a fake testbed and fake results.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { Comparison } from '../../../bench/node/comparison.ts';
+import { FLOTILLA, NODE_MAJOR, PEERS, type NodeResults } from '../../../bench/node/plan.ts';
+import { renderSummary } from '../../../bench/published/node-table.ts';
+import { ROOT } from '../../support/built-command.ts';
+import { publishableResults } from './results.ts';
+
+async function compare(start: NodeResults, failing?: string) {
+  let results = start;
+  const calls: string[] = [];
+  const nothing = (): Promise<void> => Promise.resolve();
+  await new Comparison(start, {
+    testbed: {
+      start: nothing,
+      stop: nothing,
+      deleteTopic: nothing,
+      createTopic: () => Promise.resolve('topic'),
+      run({ server }) {
+        calls.push(server);
+        return server === failing ? Promise.reject(new Error('timeout')) : Promise.resolve({});
+      },
+    },
+    rounds: 2,
+    isWarmedUp: true,
+    isOver: () => false,
+    save: (latest) => (results = latest),
+    failed: () => undefined,
+    log: () => undefined,
+  }).run();
+  return { results, calls: calls.join(' ') };
+}
+
+const PLAN: NodeResults = {
+  loads: ['single'],
+  stacks: [FLOTILLA, PEERS[0]!],
+  versions: [],
+  measurements: [],
+};
+
+it('discards the warm-up, and alternates the order', async () => {
+  const { results, calls } = await compare(PLAN);
+  expect(calls).toBe('ours theirs ours theirs theirs ours');
+  expect(results.measurements).toHaveLength(4);
+});
+
+it('gives up on a peer after two failures, and measures only that peer when it continues', async () => {
+  const { results, calls } = await compare(PLAN, 'theirs');
+  expect(calls).toBe('ours theirs theirs ours ours');
+  expect((await compare(results)).calls).toBe('theirs theirs theirs');
+});
+
+it.each([
+  '| Batched sends | 1 records/s | 5 records/s (NATS) | 8 records/s (NATS) |',
+  '| End-to-end p50 | 1 ms | 2 ms (Kafka, Platformatic) | 6 ms (Kafka, Platformatic) |',
+  'Flotilla loses at: concurrent single sends; batched sends; consuming with commits.',
+  'delivery to 1,000 fetchers',
+])('the summary contains %s', (part) => {
+  const results = publishableResults();
+  expect(renderSummary(results, results.node!)).toContain(part);
+});
+
+it('is published from the Node version of the image', () => {
+  expect(readFileSync(join(ROOT, 'config/docker/Dockerfile'), 'utf8')).toContain(
+    `FROM node:${NODE_MAJOR}-`,
+  );
+});
