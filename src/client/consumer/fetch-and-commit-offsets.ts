@@ -22,6 +22,8 @@ import type { Positions } from './processed-and-committed-offsets.ts';
  * repeated after a crash.
  */
 const COMMIT_INTERVAL_MS = 1000;
+/** At the end of a log, a commit after every batch would double the number of synced writes. */
+const COMMIT_PACE_MS = 100;
 /**
  * How long a consumer waits for its final commit in a rebalance. A stopping consumer has a shorter
  * limit (shutdown-deadline.ts).
@@ -97,13 +99,15 @@ export class GroupOffsets {
     { commit, failed }: Pick<CommitterOptions, 'commit' | 'failed'>,
   ): Committer {
     // The default applies only to `undefined`. As in kafkajs, `autoCommit: null` means false.
-    const { autoCommit = true } = this.options.run;
+    const { autoCommit = true, autoCommitInterval } = this.options.run;
+    const isExplicit = (autoCommitInterval ?? this.threshold) !== undefined;
     return new Committer({
       clock: this.options.context.platform.clock,
       positions,
       isAutomatic: autoCommit,
       intervalMs: this.intervalMs,
       threshold: this.threshold,
+      paceMs: isExplicit ? 0 : COMMIT_PACE_MS,
       commit: (offsets) =>
         commit(offsets).catch((error: unknown) => {
           // The commit metadata lists the records that are already processed, and may exceed the

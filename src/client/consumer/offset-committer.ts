@@ -17,6 +17,8 @@ export interface CommitterOptions {
   readonly isAutomatic: boolean;
   readonly intervalMs: number | undefined;
   readonly threshold: number | undefined;
+  /** The minimum time from one commit to the next background commit. */
+  readonly paceMs: number;
   readonly commit: (offsets: readonly OffsetToCommit[]) => Promise<void>;
   /** Called when an automatic commit fails permanently. */
   readonly failed: (error: unknown) => void;
@@ -28,6 +30,8 @@ export class Committer {
   private queued: Promise<void> | undefined;
   private lastCommitMs: number;
   private timer: Timer | undefined;
+  private pacedUntilMs = -Infinity;
+  private paceTimer: Timer | undefined;
   private isClosed = false;
 
   constructor(options: CommitterOptions) {
@@ -53,7 +57,14 @@ export class Committer {
 
   /** Schedules a background commit. */
   soon(): void {
-    if (this.options.isAutomatic) this.all().catch(this.options.failed);
+    const { isAutomatic, clock, failed } = this.options;
+    if (!isAutomatic || this.isClosed || this.paceTimer) return;
+    const waitMs = Math.ceil(this.pacedUntilMs - clock.monotonic());
+    if (waitMs <= 0) return void this.all().catch(failed);
+    this.paceTimer = clock.setTimer(waitMs, () => {
+      this.paceTimer = undefined;
+      this.soon();
+    });
   }
 
   /**
@@ -94,6 +105,7 @@ export class Committer {
   close(): void {
     this.isClosed = true;
     this.timer?.cancel();
+    this.paceTimer?.cancel();
   }
 
   /**
@@ -107,9 +119,10 @@ export class Committer {
   }
 
   private async send(): Promise<void> {
-    const { clock, positions, commit } = this.options;
+    const { clock, positions, commit, paceMs } = this.options;
     const offsets = this.isClosed ? [] : positions.toCommit();
     if (offsets.length > 0) {
+      this.pacedUntilMs = clock.monotonic() + paceMs;
       await commit(offsets);
       positions.committed(offsets);
     }

@@ -275,7 +275,7 @@ export interface ConsumerRunConfig {
   partitionsConsumedConcurrently?: number;
   /**
    * Commit after each batch, and within a batch according to `autoCommitInterval` and
-   * `autoCommitThreshold`.
+   * `autoCommitThreshold`. If neither is set, commits are at least 100 ms apart.
    * @default true
    */
   autoCommit?: boolean;
