@@ -1,6 +1,7 @@
 /** What the client core needs from its environment: Node, a browser, or a simulation. */
 import type { Clock } from '../platform/clock.ts';
 import type { Random } from '../platform/random.ts';
+import type { LeaderRoutes } from './cluster/leader-routes.ts';
 import type { CreateSocket } from './connection/open-connection.ts';
 import type { Bytes } from './types/bytes.ts';
 import type { logCreator } from './types/config.ts';
@@ -10,6 +11,8 @@ export interface ClientPlatform {
   readonly random: Random;
   readonly createSocket: CreateSocket;
   readonly logCreator: logCreator;
+  /** Browsers omit it, so they keep one connection and do not load its code. */
+  readonly LeaderRoutes?: typeof LeaderRoutes | undefined;
   /**
    * Converts bytes to the type that the application receives (a Buffer in Node), without copying
    * them.

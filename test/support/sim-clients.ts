@@ -1,5 +1,6 @@
 /** Connects the production client to simulated brokers. */
 import type { BrokerApi } from '../../src/api/broker-api.ts';
+import { LeaderRoutes } from '../../src/client/cluster/leader-routes.ts';
 import { Kafka } from '../../src/client/kafka.ts';
 import type { KafkaConfig } from '../../src/client/types/config.ts';
 import type { Connection } from '../../src/platform/network.ts';
@@ -28,7 +29,7 @@ interface ClientOptions {
   readonly host?: string;
   /** Collects the client's connections. */
   readonly sockets?: Set<Connection>;
-  /** Makes the sockets hide partial frames, as a browser's do. */
+  /** As in a browser, the client keeps one connection, and its sockets hide partial frames. */
   readonly isBrowser?: boolean;
   readonly config?: Partial<KafkaConfig>;
 }
@@ -53,6 +54,7 @@ export function clientIn(
       clock: simulation.clock(host),
       random: simulation.random(host),
       createSocket,
+      LeaderRoutes: isBrowser ? undefined : LeaderRoutes,
       logCreator: () => () => undefined,
       toBytes: (bytes) => Buffer.from(bytes),
     },

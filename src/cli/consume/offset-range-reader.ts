@@ -136,9 +136,9 @@ export class RangeReader extends TopicReader {
         this.outages.delete(partition);
         listener.started(end, offset);
       },
-      received: (count) => {
+      received: (count, leaderEpoch) => {
         this.outages.delete(partition);
-        listener.received(count);
+        listener.received(count, leaderEpoch);
       },
       refused: (error, startedMs) => {
         const sinceMs = this.outages.get(partition)?.sinceMs ?? startedMs;

@@ -1,7 +1,8 @@
 /**
- * Manages a client's connection to the cluster. The client has one connection at a time, to a
+ * Manages a client's connection to the cluster. The client has one main connection, to a
  * randomly chosen broker. Any broker accepts any request, so if that connection is lost or goes
- * silent, the client connects to another broker.
+ * silent, the client connects to another broker. Busy partitions may get a direct connection to
+ * their leader as well (leader-routes.ts).
  *
  *   closed -- connect --> connecting --> connected -- lost or draining --> connecting ... ; disconnect --> closed
  *
@@ -11,6 +12,7 @@
 import type { TopicDescription } from '../../api/broker-api.ts';
 import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 import { BrokerError } from '../../model/errors.ts';
+import type { TopicPartition } from '../../model/topic-partition.ts';
 import { sleep, withTimeout } from '../../platform/sleep-timeout-backoff.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
@@ -40,6 +42,7 @@ import { isLoginRejected } from '../login/is-authentication-error.ts';
 import { BrokerList } from './broker-address-list.ts';
 import { InFlight } from './in-flight-request-counter.ts';
 import { type ApiName, RequestObserver, type RequestListeners } from './request-event-emitter.ts';
+import type { LeaderRoutes } from './leader-routes.ts';
 import { returnToPreferred } from './preferred-broker.ts';
 import { SilentBrokerFailover } from './silent-broker-failover.ts';
 import { StatusFeed } from './connection-status.ts';
@@ -75,6 +78,8 @@ interface ConnectionListener {
   readonly connected: (connection: FlotillaConnection) => void;
   /** Called when the brokers no longer accept this client's login. */
   readonly refused: (error: Error) => void;
+  /** Called when the result of `connectionFor` has changed for one partition. */
+  readonly rerouted?: (tp: TopicPartition) => void;
 }
 
 /**
@@ -114,6 +119,8 @@ const CLOSE_MS_MAX = 500;
 export class Cluster {
   readonly topics: TopicCache;
   readonly options: ClusterOptions;
+  /** Undefined in a browser. */
+  routes: LeaderRoutes | undefined;
   private readonly brokers: BrokerList;
   private readonly observer: RequestObserver;
   private readonly failover: SilentBrokerFailover;
@@ -193,6 +200,15 @@ export class Cluster {
       // `this.lifetime` for this check, because it might already belong to a later `connect` call.
       if (lifetime.signal.aborted) void connection.close();
       throwIfAborted(lifetime.signal);
+      this.routes =
+        platform.LeaderRoutes &&
+        new platform.LeaderRoutes({
+          clock: platform.clock,
+          logger: this.options.logger,
+          main: () => this.current,
+          open: (url) => this.open(lifetime.signal, [url]),
+          rerouted: (tp) => this.listeners.forEach(({ rerouted }) => rerouted?.(tp)),
+        });
       this.adopt(connection);
     } catch (error) {
       if (this.lifetime === lifetime) {
@@ -220,7 +236,8 @@ export class Cluster {
     lifetime.abort(error);
     this.settleRound((round) => round.reject(error));
     const { clock } = this.options.platform;
-    if (current) await withTimeout(clock, CLOSE_MS_MAX, current.close(), () => undefined);
+    const closed = Promise.all([current?.close(), this.routes?.close()]);
+    if (current) await withTimeout(clock, CLOSE_MS_MAX, closed, () => undefined);
     this.feed.push({ kind: 'closed' });
   }
 
@@ -239,6 +256,11 @@ export class Cluster {
    */
   currentConnection(): FlotillaConnection | undefined {
     return this.current;
+  }
+
+  /** Like `currentConnection`, but prefers a direct connection to the partition's leader. */
+  connectionFor(tp: TopicPartition): FlotillaConnection | undefined {
+    return this.routes?.get(tp) ?? this.current;
   }
 
   /**
@@ -331,7 +353,7 @@ export class Cluster {
       const error = toKafkaJSError(cause, connection.url);
       if (connection === this.current) {
         this.failed(connection, error, about === undefined ? { startedMs } : { startedMs, about });
-      }
+      } else if (isRetriable(error)) this.routes?.failed(connection);
       throw error;
     }
   }
@@ -436,7 +458,7 @@ export class Cluster {
     // be slow. Stop waiting for that code as soon as the signal aborts.
     const urls =
       only ?? (await unlessAborted(this.brokers.urls(platform.clock.monotonic()), signal));
-    this.preferred ??= urls[0];
+    if (!only) this.preferred ??= urls[0];
     const login = hasLogin(this.options.login)
       ? await unlessAborted(this.prepareLogin(), signal)
       : undefined;
@@ -448,7 +470,7 @@ export class Cluster {
     // time.
     const roundMsMax = this.roundMs + NEXT_BROKER_MS * (urls.length - 1);
     const timer = platform.clock.setTimer(roundMsMax, () => {
-      this.roundMs = Math.max(this.roundMs, Math.min(this.roundMs * 2, ROUND_MS_MAX));
+      if (!only) this.roundMs = Math.max(this.roundMs, Math.min(this.roundMs * 2, ROUND_MS_MAX));
       giveUp();
     });
     try {

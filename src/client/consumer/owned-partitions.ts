@@ -103,10 +103,11 @@ export class Consumption {
     this.options = options;
     const share = this.creditBytes(partitions.length);
     for (const partition of partitions) this.open(partition, share);
+    const attach = (tp: TopicPartition): void =>
+      this.workers.get(tp)?.attach(context.cluster.connectionFor(tp));
     this.unlisten = context.cluster.onConnection({
-      connected: (link) => {
-        for (const worker of this.workers.values()) worker.attach(link);
-      },
+      connected: () => this.partitions.forEach(attach),
+      rerouted: attach,
       refused: options.failed,
     });
   }
@@ -119,7 +120,7 @@ export class Consumption {
   add(partitions: readonly PartitionStart[]): void {
     const share = this.creditBytes(this.workers.size + partitions.length);
     for (const partition of partitions) {
-      this.open(partition, share).attach(this.context.cluster.currentConnection());
+      this.open(partition, share).attach(this.context.cluster.connectionFor(partition.tp));
     }
   }
 
@@ -268,7 +269,7 @@ export class Consumption {
     const { context, options } = this;
     const { emitter, logger, platform, cluster } = context;
     const about = showTopicPartition(tp);
-    const nodeId = (): number => cluster.currentConnection()?.hello.nodeId ?? -1;
+    const nodeId = (): number => cluster.connectionFor(tp)?.hello.nodeId ?? -1;
     let waitingSinceMs = platform.clock.monotonic();
     return new PartitionFeed(
       {
@@ -289,7 +290,8 @@ export class Consumption {
           emitter.emit('consumer.fetch_start', { nodeId: nodeId() });
           if (end !== undefined && this.positions.startAt(tp, end, at)) options.progressed();
         },
-        received: (numberOfBatches) => {
+        received: (numberOfBatches, leaderEpoch) => {
+          cluster.routes?.succeeded(tp, leaderEpoch);
           cluster.pushed(about);
           const nowMs = platform.clock.monotonic();
           const duration = Math.round(nowMs - waitingSinceMs);
@@ -303,7 +305,9 @@ export class Consumption {
         },
         refused: (error, startedMs) => {
           logger.debug('The broker cannot serve the partition', { ...tp, error: error.message });
-          cluster.refused(error, { startedMs, about });
+          const direct = cluster.routes?.get(tp);
+          if (direct) cluster.routes?.failed(direct);
+          else cluster.refused(error, { startedMs, about });
           if (error.errorName === 'UNKNOWN_TOPIC_OR_PARTITION') options.metadataIsStale(tp.topic);
         },
         failed: (error) => options.failed(asKafkaJSError(error)),

@@ -82,7 +82,7 @@ export interface FeedListener {
    * Called for each response from the broker. A response without batches only confirms that the
    * connected broker can still reach the partition leader.
    */
-  received(batchesCount: number): void;
+  received(batchesCount: number, leaderEpoch: Term): void;
   gap(gap: Gap): void;
   /**
    * Called when the broker has been unable to serve the partition since `sinceMs`. Either this
@@ -116,6 +116,12 @@ type State =
   | { readonly kind: 'subscribed'; readonly link: FeedLink; readonly subscription: Subscription }
   | { readonly kind: 'waiting'; readonly link: FeedLink; readonly timer: Timer }
   | { readonly kind: 'closed' };
+
+/**
+ * A client may notice a leader's crash before its broker does, which then forwards the subscription
+ * in vain. The next attempt waits at that broker for the election, so it needs little backoff.
+ */
+const FIRST_LOSS_MS = 20;
 
 export class PartitionFeed {
   private readonly options: FeedOptions;
@@ -298,7 +304,7 @@ export class PartitionFeed {
     if (!this.follow(info.continuity, state.link)) return;
     for (const bytes of batches) this.hold(bytes);
     this.giveCredit();
-    this.listener.received(batches.length);
+    this.listener.received(batches.length, info.leaderEpoch);
     if (this.isReadable) this.listener.readable();
   }
 
@@ -385,7 +391,11 @@ export class PartitionFeed {
     }
     if (!error.retriable) return this.fail(error);
     this.retries += 1;
-    const delayMs = this.options.backOffMs(this.retries);
+    const isFirstLoss = this.retries === 1 && error.errorName === 'NETWORK_EXCEPTION';
+    const delayMs = Math.min(
+      this.options.backOffMs(this.retries),
+      isFirstLoss ? FIRST_LOSS_MS : Infinity,
+    );
     const timer = this.options.clock.setTimer(delayMs, () => this.subscribe(link));
     this.state = { kind: 'waiting', link, timer };
     // Network errors are not reported to the listener, because the subscription recovers from them

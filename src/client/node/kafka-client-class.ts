@@ -23,7 +23,12 @@ export class Kafka extends IsomorphicKafka {
   private readonly spans: Spans | undefined;
 
   constructor(config: KafkaConfig) {
-    super(withCertificates(config), nodePlatform);
+    super(
+      withCertificates(config),
+      config.connectToLeaders === false
+        ? { ...nodePlatform, LeaderRoutes: undefined }
+        : nodePlatform,
+    );
     wantNativeChecksum();
     this.spans = config.tracing === false ? undefined : new Spans(this.context.clientId);
   }

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { uniformInteger } from '../../base/uniform-random-integer.ts';
+import { LeaderRoutes } from '../cluster/leader-routes.ts';
 import { consoleLog } from '../default-json-logger.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
 import { systemClock } from '../system-clock.ts';
@@ -15,6 +16,7 @@ export const nodePlatform: ClientPlatform = {
     bytes: (length) => new Uint8Array(randomBytes(length)),
   },
   createSocket: socketsWith(),
+  LeaderRoutes,
   logCreator: consoleLog,
   toBytes: ({ buffer, byteOffset, length }) => Buffer.from(buffer, byteOffset, length),
 };

@@ -120,6 +120,11 @@ export class PartitionQueue {
   /** The last failure since a batch was written. */
   private lastError: Error | undefined;
   private isScheduled = false;
+  /**
+   * False after the first batch without a sequence number. A change of route could duplicate such a
+   * batch, or overtake it if it has acks=0.
+   */
+  private mayGoDirect = true;
 
   constructor(topic: string, partition: number, options: PartitionQueueOptions) {
     this.topic = topic;
@@ -137,6 +142,7 @@ export class PartitionQueue {
 
   add(records: readonly NewRecord[], options: SendOptions, owner: SliceOwner): void {
     invariant(this.state !== 'closed', 'a closed queue accepts no records');
+    this.mayGoDirect &&= options.isIdempotent;
     this.queue.add(records, options, owner);
     if (this.isScheduled) return;
     this.isScheduled = true;
@@ -206,7 +212,7 @@ export class PartitionQueue {
   private readInput(): void {
     this.watchDeadline();
     while (this.state === 'sending' && this.canSendHead()) {
-      const connection = this.options.cluster.currentConnection();
+      const connection = this.route();
       if (this.unanswered > 0 && connection !== this.connection) return;
       const batch = this.queue.shift()!;
       this.sent.push(batch);
@@ -219,6 +225,11 @@ export class PartitionQueue {
       if (connection === undefined || !isReady) return void this.work();
       this.transmit(batch, connection);
     }
+  }
+
+  private route(): FlotillaConnection | undefined {
+    const { cluster } = this.options;
+    return this.mayGoDirect ? cluster.connectionFor(this) : cluster.currentConnection();
   }
 
   private canSendHead(): boolean {
@@ -291,6 +302,8 @@ export class PartitionQueue {
     this.sent.splice(this.sent.indexOf(batch), 1);
     this.backoff = this.newBackoff();
     this.lastError = undefined;
+    if (receipt && this.mayGoDirect)
+      this.options.cluster.routes?.succeeded(this, receipt.leaderEpoch);
     this.settle(batch, { kind: 'written', receipt });
   }
 
@@ -373,7 +386,7 @@ export class PartitionQueue {
         if (compression === 0 || batch.bytes !== undefined) continue;
         batch.bytes = await compress(compression, batch.finish());
       }
-      return cluster.currentConnection() ?? connection;
+      return this.route() ?? connection;
     } catch (error) {
       this.noteFailure(first, error as Error);
       return undefined;
@@ -384,8 +397,9 @@ export class PartitionQueue {
     const { cluster, refreshTopic } = this.options;
     const { clock } = cluster.options.platform;
     // Skip the backoff after the first lost connection, because reconnecting is already enough of a
-    // delay.
-    const isFirstLoss = classify.isLostConnection(error) && failedAttempts <= 1;
+    // delay. A leader's crash can cause two losses: on the direct route, then on the forwarded one.
+    const isFirstLoss =
+      classify.isLostConnection(error) && failedAttempts <= (cluster.routes ? 2 : 1);
     if (!isFirstLoss) await sleep(clock, this.backoff.next(), this.lifetime.signal);
     const type = classify.typeOf(error);
     if (type === 'UNKNOWN_TOPIC_OR_PARTITION') await refreshTopic(this.topic);

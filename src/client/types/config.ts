@@ -60,6 +60,12 @@ export interface KafkaConfig extends LoginOptions {
    */
   probeIntervalMs?: number;
   /**
+   * In Node, a busy producer or consumer also connects to the leaders of its partitions. `false`
+   * keeps it on one connection.
+   * @default true
+   */
+  connectToLeaders?: boolean;
+  /**
    * A function that creates the client's WebSockets, for applications that need a custom
    * implementation. It is called with the URL and an abort signal.
    */

@@ -2,6 +2,7 @@
  * Applications that use the production client (src/client) over the brokers' real WebSocket
  * sessions: idempotent producers, and consumer group members that join, leave and die.
  */
+import { LeaderRoutes } from '../../client/cluster/leader-routes.ts';
 import { KafkaJSError } from '../../client/errors.ts';
 import { Kafka } from '../../client/kafka.ts';
 import type { Bytes } from '../../client/types/bytes.ts';
@@ -51,6 +52,7 @@ export class Application {
           this.sockets.add(socket);
           return socket;
         },
+        LeaderRoutes,
         logCreator: () => () => undefined,
         toBytes: (bytes) => bytes as Bytes,
       },
