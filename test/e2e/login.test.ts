@@ -56,6 +56,23 @@ it('flotilla/client produces and consumes after a SASL login', async () => {
   await Promise.all([producer.disconnect(), consumer.disconnect()]);
 });
 
+it('a busy producer also logs in at the other leader, unless connectToLeaders is false', async () => {
+  await cluster.createTopic('busy', 20);
+  const messages = Array.from({ length: 20 }, (_, partition) => ({ partition, value: 'x' }));
+  const clients = [true, false].map((connectToLeaders) => {
+    const producer = new Kafka({ brokers: [urls[0]!], sasl: SASL, connectToLeaders }).producer();
+    const brokers = new Set<string>();
+    producer.on('producer.network.request', ({ payload }) => void brokers.add(payload.broker));
+    return { producer, brokers };
+  });
+  for (const { producer } of clients) await producer.connect();
+  for (let directSends = 0; directSends < 10; directSends += clients[0]!.brokers.size - 1) {
+    for (const { producer } of clients) await producer.send({ topic: 'busy', messages });
+  }
+  expect(clients.map(({ brokers }) => [...brokers])).toEqual([urls, [urls[0]]]);
+  for (const { producer } of clients) await producer.disconnect();
+});
+
 it('kafkajs logs in with SASL and produces to every broker when its connections are tunneled over WebSocket', async () => {
   const kafka = new Kafkajs({
     brokers: ['flotilla:9092'],
