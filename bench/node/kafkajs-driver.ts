@@ -39,7 +39,6 @@ function clientOf({
   library,
   from,
   servers,
-  command,
 }: Job): Pick<KafkaJS.Kafka, 'producer' | 'consumer'> {
   const require = createRequire(from);
   const config = { brokers: servers, logLevel: 0 };
@@ -56,7 +55,8 @@ function clientOf({
   const { Kafka } = (require('@confluentinc/kafka-javascript') as { KafkaJS: Confluent }).KafkaJS;
   const kafka = new Kafka({ kafkaJS: config });
   return {
-    producer: () => kafka.producer({ acks: -1, 'linger.ms': command === 'latency' ? 1 : 5 }),
+    // With less than the default linger of 5 ms, requests can queue up at 1,000 records/s.
+    producer: () => kafka.producer({ acks: -1 }),
     consumer: ({ groupId }) =>
       kafka.consumer({
         kafkaJS: { groupId, fromBeginning: true, maxWaitTimeInMs: 100 },

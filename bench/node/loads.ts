@@ -15,6 +15,7 @@ const KEYS = Array.from({ length: 1000 }, (_, i) => Buffer.from(`key-${i}`));
 const BATCHED_SENDS = 4;
 const FILLED_RECORDS = 200_000;
 const RAMP_MS = 400;
+const RAMP_RECORDS = 10_000;
 
 let sequence = 0;
 
@@ -83,17 +84,17 @@ async function fill(driver: Driver): Promise<void> {
   await producer.close();
 }
 
-/** The time starts with the first record, so joining the group does not count. */
+/** The time starts after `RAMP_RECORDS`, so joining the group and a slow start do not count. */
 async function consume(driver: Driver, measureMs: number): Promise<Figures> {
-  let records = 0;
+  let records = -RAMP_RECORDS;
   let startMs = 0;
   let figures: Figures | undefined;
   const consumer = await driver.consumer(randomUUID(), () => {
     if (records === 0) startMs = performance.now();
     records += 1;
-    if (records % BATCH_RECORDS !== 0) return;
+    if (records <= 0 || records % BATCH_RECORDS !== 0) return;
     const ms = performance.now() - startMs;
-    if (records === FILLED_RECORDS || ms >= measureMs) figures ??= rate(records, ms);
+    if (records === FILLED_RECORDS - RAMP_RECORDS || ms >= measureMs) figures ??= rate(records, ms);
   });
   await until(() => figures !== undefined);
   await consumer.close();

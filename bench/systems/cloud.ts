@@ -23,6 +23,8 @@ const SOURCES = fileURLToPath(new URL('../peers/cloud/', import.meta.url));
  */
 const NETWORK_SETUP = `
   ip link set lo mtu 65535 up
+  # With no IPv4 address but 127.0.0.1, glibc resolves none for librdkafka (AI_ADDRCONFIG).
+  ip address add 127.0.0.2/8 dev lo
   ip link set delay0 mtu 65535 txqueuelen 10000 up
   for device in all delay0; do
     echo 1 > /proc/sys/net/ipv4/conf/$device/route_localnet
