@@ -35,11 +35,7 @@ export function kafkajsDriver(job: Job): Driver {
   };
 }
 
-function clientOf({
-  library,
-  from,
-  servers,
-}: Job): Pick<KafkaJS.Kafka, 'producer' | 'consumer'> {
+function clientOf({ library, from, servers }: Job): Pick<KafkaJS.Kafka, 'producer' | 'consumer'> {
   const require = createRequire(from);
   const config = { brokers: servers, logLevel: 0 };
   if (library === 'flotilla')
@@ -62,6 +58,8 @@ function clientOf({
         kafkaJS: { groupId, fromBeginning: true, maxWaitTimeInMs: 100 },
         // By default, librdkafka stops fetching for a second whenever its queue is full.
         'fetch.queue.backoff.ms': 10,
+        // Otherwise the library starts by taking one record at a time from librdkafka.
+        'js.consumer.max.batch.size': -1,
       }),
   };
 }
