@@ -156,7 +156,7 @@ export class Cluster {
   /** When `current` was established. */
   private connectedMs = -Infinity;
   private readonly brokerHealth = new BrokerHealth();
-  private readonly inFlight = new InFlight();
+  readonly inFlight = new InFlight();
 
   constructor(options: ClusterOptions) {
     this.options = options;

@@ -38,6 +38,13 @@ export class InFlight {
     }
   }
 
+  /** The number of Produce requests on all connections. */
+  get produces(): number {
+    let count = 0;
+    for (const { produces } of this.connections.values()) count += produces;
+    return count;
+  }
+
   hasProduces(connection: FlotillaConnection): boolean {
     return (this.connections.get(connection)?.produces ?? 0) > 0;
   }

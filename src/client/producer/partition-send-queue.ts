@@ -131,7 +131,12 @@ export class PartitionQueue {
     this.partition = partition;
     this.options = options;
     const { clock } = options.cluster.options.platform;
-    this.queue = new BatchQueue(partition, { ...options, clock, inFlight: () => this.sent.length });
+    this.queue = new BatchQueue(partition, {
+      ...options,
+      clock,
+      inFlight: () => this.sent.length,
+      inFlightTotal: () => options.cluster.inFlight.produces,
+    });
     this.sequencer = new Sequencer(options.identify);
     this.backoff = this.newBackoff();
   }

@@ -17,6 +17,8 @@ export interface BatchQueueOptions {
   readonly deadlineMs?: number;
   /** The number of this partition's batches that have no response yet. */
   readonly inFlight: () => number;
+  /** The same for all of the producer's partitions. */
+  readonly inFlightTotal: () => number;
   readonly spares?: SpareBuffers;
 }
 
@@ -36,6 +38,12 @@ const PIPELINED_BYTES = 16 * 1024;
  */
 const FIRST_BATCHES = 3;
 const FIRST_BATCH_BYTES = 64 * 1024;
+/**
+ * With more requests in flight than one partition may have, other partitions keep the brokers busy.
+ * Small batches then only cost CPU time, so `BUSY_BATCH_BYTES` replaces both sizes above.
+ */
+const BUSY_REQUESTS = 6;
+const BUSY_BATCH_BYTES = 256 * 1024;
 
 export function bytesMaxOf(records: readonly NewRecord[]): number {
   let bytes = 0;
@@ -128,8 +136,13 @@ export class BatchQueue {
     const isFull = this.batches.length > 1 || head.sizeBytes >= head.bytesMax;
     if (isFull || this.isFlushing) return 0;
     const { lingerMs, clock } = this.options;
-    if (lingerMs === 0) return isIdle || head.sizeBytes >= PIPELINED_BYTES ? 0 : undefined;
+    if (lingerMs === 0)
+      return isIdle || head.sizeBytes >= this.unlessBusy(PIPELINED_BYTES) ? 0 : undefined;
     return Math.max(Math.ceil(head.openedAt + lingerMs - clock.monotonic()), 0);
+  }
+
+  private unlessBusy(bytes: number): number {
+    return this.options.inFlightTotal() < BUSY_REQUESTS ? bytes : BUSY_BATCH_BYTES;
   }
 
   /** Lowers the batch size after the topic has rejected a batch as too large. */
@@ -144,7 +157,10 @@ export class BatchQueue {
   private open(options: SendOptions, records: readonly NewRecord[], first: number): OutboxBatch {
     const { clock, lingerMs, inFlight, spares } = this.options;
     const isFirst = lingerMs === 0 && inFlight() + this.batches.length < FIRST_BATCHES;
-    const bytesMax = Math.min(this.batchBytesMax, isFirst ? FIRST_BATCH_BYTES : Infinity);
+    const bytesMax = Math.min(
+      this.batchBytesMax,
+      isFirst ? this.unlessBusy(FIRST_BATCH_BYTES) : Infinity,
+    );
     let bytes = 0;
     // Stop adding up record sizes once they exceed half of `bytesMax`, because the buffer is then
     // allocated at the full `bytesMax` anyway.
