@@ -12,8 +12,14 @@ interface Waiting {
   onIdle: (() => void) | undefined;
 }
 
+/** One more than a single partition may have in flight. */
+const BUSY_PRODUCES = 6;
+
 export class InFlight {
   private readonly connections = new Map<FlotillaConnection, Waiting>();
+  private produces = 0;
+  /** The number of Produce requests sent since `BUSY_PRODUCES` were in flight. */
+  private sinceBusy = Infinity;
 
   /**
    * Counts `call` as in flight on the connection until it settles. `call` is invoked synchronously.
@@ -27,10 +33,15 @@ export class InFlight {
     this.connections.set(connection, waiting);
     const kind = api === 'Produce' ? 'produces' : 'others';
     waiting[kind] += 1;
+    if (kind === 'produces') {
+      this.produces += 1;
+      this.sinceBusy = this.produces < BUSY_PRODUCES ? this.sinceBusy + 1 : 0;
+    }
     try {
       return await call();
     } finally {
       waiting[kind] -= 1;
+      if (kind === 'produces') this.produces -= 1;
       if (waiting.produces + waiting.others === 0) {
         this.connections.delete(connection);
         waiting.onIdle?.();
@@ -38,11 +49,9 @@ export class InFlight {
     }
   }
 
-  /** The number of Produce requests on all connections. */
-  get produces(): number {
-    let count = 0;
-    for (const { produces } of this.connections.values()) count += produces;
-    return count;
+  /** True if many Produce requests were in flight recently. It outlasts the gaps between bursts. */
+  get isBusy(): boolean {
+    return this.sinceBusy < 2 * BUSY_PRODUCES;
   }
 
   hasProduces(connection: FlotillaConnection): boolean {

@@ -135,7 +135,7 @@ export class PartitionQueue {
       ...options,
       clock,
       inFlight: () => this.sent.length,
-      inFlightTotal: () => options.cluster.inFlight.produces,
+      isBusy: () => options.cluster.inFlight.isBusy,
     });
     this.sequencer = new Sequencer(options.identify);
     this.backoff = this.newBackoff();

@@ -17,8 +17,8 @@ export interface BatchQueueOptions {
   readonly deadlineMs?: number;
   /** The number of this partition's batches that have no response yet. */
   readonly inFlight: () => number;
-  /** The same for all of the producer's partitions. */
-  readonly inFlightTotal: () => number;
+  /** True if other partitions keep the brokers busy. */
+  readonly isBusy: () => boolean;
   readonly spares?: SpareBuffers;
 }
 
@@ -38,11 +38,7 @@ const PIPELINED_BYTES = 16 * 1024;
  */
 const FIRST_BATCHES = 3;
 const FIRST_BATCH_BYTES = 64 * 1024;
-/**
- * With more requests in flight than one partition may have, other partitions keep the brokers busy.
- * Small batches then only cost CPU time, so `BUSY_BATCH_BYTES` replaces both sizes above.
- */
-const BUSY_REQUESTS = 6;
+/** Replaces both sizes above while the brokers are busy anyway, when small batches only cost CPU. */
 const BUSY_BATCH_BYTES = 256 * 1024;
 
 export function bytesMaxOf(records: readonly NewRecord[]): number {
@@ -142,7 +138,7 @@ export class BatchQueue {
   }
 
   private unlessBusy(bytes: number): number {
-    return this.options.inFlightTotal() < BUSY_REQUESTS ? bytes : BUSY_BATCH_BYTES;
+    return this.options.isBusy() ? BUSY_BATCH_BYTES : bytes;
   }
 
   /** Lowers the batch size after the topic has rejected a batch as too large. */

@@ -12,7 +12,7 @@ const OWNER = { ended: () => undefined };
 function makeQueue(inFlight = () => 0): { queue: BatchQueue; add: (count: number) => void } {
   const clock = { now: () => 0, monotonic: () => 0, setTimer: () => ({ cancel: () => undefined }) };
   const queue = new BatchQueue(0, {
-    inFlightTotal: () => 0,
+    isBusy: () => false,
     clock,
     lingerMs: 0,
     batchBytes: 256 * KIB,
