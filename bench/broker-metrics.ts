@@ -5,10 +5,14 @@ import type { ClusterProcesses } from '../test/support/cluster-processes.ts';
 export async function metricsOf(
   cluster: ClusterProcesses,
   nodeId: number,
-): Promise<(name: string) => number> {
+): Promise<(name: string, ifAbsent?: number) => number> {
   const { httpPort } = cluster.place(nodeId);
   const text = await (await fetch(`http://127.0.0.1:${httpPort}/metrics`)).text();
-  return (name) => Number(new RegExp(`^${name}(?:\\{.*\\})? (\\S+)$`, 'm').exec(text)![1]);
+  return (name, ifAbsent) => {
+    const value = new RegExp(`^${name}(?:\\{.*\\})? (\\S+)$`, 'm').exec(text)?.[1] ?? ifAbsent;
+    if (value === undefined) throw new Error(`Broker ${nodeId} does not report ${name}.`);
+    return Number(value);
+  };
 }
 
 /** The sum of a metric over all brokers. */

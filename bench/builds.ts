@@ -1,5 +1,5 @@
 /**
- * Compares how much broker CPU time several builds need for the same work:
+ * Compares the speed, CPU time and memory of several builds under the same loads:
  * `npx tsx bench/builds.ts OLD/dist/command/main.js NEW/dist/command/main.js [--rounds 5]
  * [--seconds 2] [--loads small,read]`
  *
@@ -8,7 +8,9 @@
  * sensitive to such load than throughput is.
  */
 import { Command } from 'commander';
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { nodeModules } from '../src/cli/bench/run-bench-subcommands.ts';
 import { benchConsume } from '../src/cli/bench/consume-benchmark.ts';
@@ -17,6 +19,9 @@ import { median } from '../src/cli/bench/throughput-latency-summary.ts';
 import { runBench } from '../src/cli/bench/run-benchmark.ts';
 import { interruption } from '../src/cli/shutdown-signals.ts';
 import { ClusterProcesses, type ClusterOptions } from '../test/support/cluster-processes.ts';
+import { metricsOf } from './broker-metrics.ts';
+import { JavaClient } from './run/java-client.ts';
+import { selectRows, type Row } from './run/rows.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
@@ -28,6 +33,8 @@ const TICK_MICROS = 10_000;
 const WAIT_MS_MAX = 300_000;
 
 const signal = interruption();
+let javaClient: Promise<JavaClient> | undefined;
+let topicCount = 0;
 
 interface Flags {
   readonly rounds: number;
@@ -37,11 +44,9 @@ interface Flags {
   readonly partitions: number;
 }
 
-/**
- * Runs one workload, and returns the total CPU time of the brokers in microseconds. The time is per
- * batch for produce workloads, per MiB for read workloads, and per second for the idle workload.
- */
-type Measure = (cluster: ClusterProcesses, flags: Flags) => Promise<number>;
+/** The figures of one run, by name. */
+type Sample = Readonly<Record<string, number>>;
+type Measure = (cluster: ClusterProcesses, flags: Flags) => Promise<Sample>;
 
 interface Load {
   readonly name: string;
@@ -59,9 +64,9 @@ const LOADS: Readonly<Record<string, Load>> = {
     name: '1 KiB, one record per batch, 100 partitions',
     measure: producing({ batchBytes: 1, inFlight: 256, partitionCount: 100 }),
   },
-  read: { name: 'reading 16 KiB batches, per MiB', measure: reading(16 * KIB) },
-  'read-large': { name: 'reading 1 MiB batches, per MiB', measure: reading(MIB) },
-  idle: { name: 'idle partitions, per second', measure: idle },
+  read: { name: 'reading 16 KiB batches', measure: reading(16 * KIB) },
+  'read-large': { name: 'reading 1 MiB batches', measure: reading(MIB) },
+  idle: { name: 'idle partitions', measure: idle },
 };
 
 const program = new Command('builds')
@@ -70,9 +75,14 @@ const program = new Command('builds')
   .option('--seconds <s>', 'duration of each run', Number, 2)
   .option('--warm <s>', 'duration of the warm-up with the first load, while V8 compiles', Number, 0)
   .option('--partitions <n>', 'number of partitions for the `idle` load', Number, 1000)
-  .option('--loads <names>', `of ${Object.keys(LOADS).join(', ')}`, 'small,medium,large,read')
+  .option(
+    '--loads <names>',
+    `of ${Object.keys(LOADS).join(', ')}, or rows of npm run bench`,
+    'small,medium,large,read',
+  )
   .parse();
 
+const directory = mkdtempSync(join(tmpdir(), 'flotilla-builds-'));
 await main(program.args, program.opts<Flags>());
 process.exit();
 
@@ -85,7 +95,9 @@ function options(main: string): ClusterOptions {
 }
 
 async function main(builds: readonly string[], flags: Flags): Promise<void> {
-  const chosen = flags.loads.split(',').map((key) => LOADS[key]!);
+  const chosen = flags.loads
+    .split(',')
+    .map((key) => LOADS[key] ?? kafkaLoad(selectRows([key])[0]!));
   const clusters: ClusterProcesses[] = [];
   try {
     for (const build of builds) clusters.push(await ClusterProcesses.start(options(build)));
@@ -93,11 +105,14 @@ async function main(builds: readonly string[], flags: Flags): Promise<void> {
       await Promise.all(clusters.map((one) => one.createTopic('idle', flags.partitions)));
     }
     const measured = await measureAll(clusters, chosen, flags);
-    console.log('| broker CPU | build | us | relative to the previous build | rounds |');
-    console.log('| --- | --: | --: | --: | --- |');
+    console.log('Medians, with the ratio to the previous build and its range over the rounds.\n');
+    console.log(`| load | figure |${builds.map((_, at) => ` build ${at + 1} |`).join('')}`);
+    console.log(`| --- | --- |${' --: |'.repeat(builds.length)}`);
     for (const [at, { name }] of chosen.entries()) console.log(renderRows(name, measured[at]!));
   } finally {
     for (const cluster of clusters) await cluster.stop();
+    (await javaClient)?.[Symbol.dispose]();
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 
@@ -106,8 +121,8 @@ async function measureAll(
   clusters: readonly ClusterProcesses[],
   loads: readonly Load[],
   flags: Flags,
-): Promise<number[][][]> {
-  const measured = loads.map(() => clusters.map((): number[] => []));
+): Promise<Sample[][][]> {
+  const measured = loads.map(() => clusters.map((): Sample[] => []));
   for (const cluster of flags.warm > 0 ? clusters : []) {
     await loads[0]!.measure(cluster, { ...flags, seconds: flags.warm });
   }
@@ -123,14 +138,64 @@ async function measureAll(
   return measured;
 }
 
-function renderRows(name: string, builds: readonly (readonly number[])[]): string {
-  const rows = builds.map((rounds, at) => {
-    const ratios = builds[at - 1]?.map((before, round) => rounds[round]! / before) ?? [];
-    const spread = ratios.map((ratio) => ratio.toFixed(2)).join(', ');
-    const ratio = at === 0 ? '' : median(ratios).toFixed(2);
-    return `| ${[name, at + 1, median(rounds).toFixed(0), ratio, spread].join(' | ')} |`;
+/** Adds the brokers' full collections per GB that clients wrote or read, and their memory. */
+async function withMemory(cluster: ClusterProcesses, run: () => Promise<Sample>): Promise<Sample> {
+  const before = await usageOf(cluster);
+  const sample = await run();
+  const after = await usageOf(cluster);
+  const megabytes = Math.max(after.written - before.written, after.read - before.read) / 1e6;
+  const memory = { 'resident MB per broker': after.resident / cluster.nodeIds.length / 1e6 };
+  if (megabytes === 0) return { ...sample, ...memory };
+  return {
+    ...sample,
+    'CPU ms per MB': ((after.cpuSeconds - before.cpuSeconds) * 1000) / megabytes,
+    'full collections per GB': ((after.collections - before.collections) * 1000) / megabytes,
+    ...memory,
+  };
+}
+
+async function usageOf(cluster: ClusterProcesses) {
+  const brokers = await Promise.all(cluster.nodeIds.map((id) => metricsOf(cluster, id)));
+  const total = (name: string): number => brokers.reduce((sum, metric) => sum + metric(name, 0), 0);
+  return {
+    written: total('flotilla_log_appended_bytes_total'),
+    read: total('flotilla_log_fetched_bytes_total'),
+    cpuSeconds: total('process_cpu_seconds_total'),
+    resident: total('process_resident_memory_bytes'),
+    collections: total('nodejs_gc_duration_seconds_count\\{kind="major".*\\}'),
+  };
+}
+
+function renderRows(name: string, builds: readonly (readonly Sample[])[]): string {
+  const rows = Object.keys(builds[0]![0]!).map((figure) => {
+    const cells = builds.map((samples, at) => {
+      const values = samples.map((sample) => sample[figure]!);
+      const value = median(values).toFixed(1);
+      const ratios = builds[at - 1]?.map((before, round) => values[round]! / before[figure]!);
+      if (ratios === undefined || !ratios.every(Number.isFinite)) return value;
+      const range = [Math.min(...ratios), Math.max(...ratios)].map((one) => one.toFixed(2));
+      return `${value} (${median(ratios).toFixed(2)}; ${range.join(' to ')})`;
+    });
+    return `| ${[name, figure, ...cells].join(' | ')} |`;
   });
   return rows.join('\n');
+}
+
+/** Runs a row of `npm run bench` with its Java client. */
+function kafkaLoad({ title, figure, load }: Row): Load {
+  const measure: Measure = async (cluster, { seconds }) => {
+    const client = await (javaClient ??= JavaClient.start(directory, []));
+    const topic = { servers: cluster.kafkaAddresses.join(','), topic: `load${(topicCount += 1)}` };
+    await client.send('create', { ...topic, partitions: load.options['partitions']! });
+    if (load.command === 'consume') await client.send('fill', { ...topic, ...load.options });
+    const options = { ...topic, ...load.options, rampMs: 500, measureMs: seconds * 1000 };
+    const sample = await withMemory(cluster, async () => ({
+      [figure]: known((await client.send(load.command, options))[figure]),
+    }));
+    await client.send('delete', topic);
+    return sample;
+  };
+  return { name: title, measure };
 }
 
 function producing(load: {
@@ -138,47 +203,51 @@ function producing(load: {
   readonly inFlight?: number;
   readonly partitionCount?: number;
 }): Measure {
-  return async ({ urls }, { seconds }) => {
-    const options = {
-      urls,
-      acks: -1,
-      recordBytes: KIB,
-      partitionCount: 1,
-      ...load,
-      connections: 1,
-      warmupMs: seconds * 250,
-      durationMs: seconds * 1000,
-      ceilMs: 0,
-      durability: 'fsync',
-      signal,
-    } as const;
-    const report = await runBench('produce', openProduceSender, options, await quietModules());
-    return known(report.brokers).cpuMicrosPerBatch;
-  };
+  return (cluster, { seconds }) =>
+    withMemory(cluster, async () => {
+      const options = {
+        urls: cluster.urls,
+        acks: -1,
+        recordBytes: KIB,
+        partitionCount: 1,
+        ...load,
+        connections: 1,
+        warmupMs: seconds * 250,
+        durationMs: seconds * 1000,
+        ceilMs: 0,
+        durability: 'fsync',
+        signal,
+      } as const;
+      const report = await runBench('produce', openProduceSender, options, await quietModules());
+      return { 'CPU us per batch': known(report.brokers).cpuMicrosPerBatch };
+    });
 }
 
 function reading(batchBytes: number): Measure {
-  return async ({ urls }, { seconds }) => {
-    const options = {
-      urls,
-      records: READ_BYTES / KIB,
-      recordBytes: KIB,
-      batchBytes,
-      durationMs: seconds * 1000,
-      partitionCount: 1,
-      connections: 1,
-      signal,
-    };
-    const { brokers, elapsedMs, bytes } = await benchConsume(options, await quietModules());
-    return (known(brokers).cpuPercent * 10 * elapsedMs) / (bytes / MIB);
-  };
+  return (cluster, { seconds }) =>
+    withMemory(cluster, async () => {
+      const options = {
+        urls: cluster.urls,
+        records: READ_BYTES / KIB,
+        recordBytes: KIB,
+        batchBytes,
+        durationMs: seconds * 1000,
+        partitionCount: 1,
+        connections: 1,
+        signal,
+      };
+      const { brokers, elapsedMs, bytes } = await benchConsume(options, await quietModules());
+      return {
+        'CPU us per MiB read': (known(brokers).cpuPercent * 10 * elapsedMs) / (bytes / MIB),
+      };
+    });
 }
 
-async function idle(cluster: ClusterProcesses, { seconds }: Flags): Promise<number> {
+async function idle(cluster: ClusterProcesses, { seconds }: Flags): Promise<Sample> {
   await sleep(SETTLE_MS);
   const start = processMicros(cluster);
   await sleep(seconds * 1000);
-  return (processMicros(cluster) - start) / seconds;
+  return { 'CPU us per second': (processMicros(cluster) - start) / seconds };
 }
 
 /**
@@ -206,6 +275,6 @@ async function quietModules() {
 }
 
 function known<T>(figure: T | undefined): T {
-  if (figure === undefined) throw new Error('the brokers do not report their CPU time');
+  if (figure === undefined) throw new Error('a figure was not reported');
   return figure;
 }
