@@ -344,7 +344,10 @@ async function execute(
       to: position(...positionFromWire(to)),
     };
     const entries = await operations.entries(id, stretch);
-    return encode({ entries: { prev: entries.map(({ prev }) => prev) } }, entries.map(entryBytes));
+    return encode(
+      { entries: { prev: entries.map(({ prev }) => prev) } },
+      entries.map((entry) => entryBytes(entry)),
+    );
   }
   if (request.leaderProxy) return encode({ leaderProxy: {} });
   const reply = await operations.question(request);

@@ -2,6 +2,7 @@
  * The options of a host (the component that runs all of a broker's replicas), and the specification
  * of each partition that it runs.
  */
+import type { SlabPoolOptions } from '../storage/memory/slab-pool.ts';
 import type { Uuid } from '../model/branded-id-and-offset-types.ts';
 import type { Configuration, ReplicaId } from '../model/log-entry.ts';
 import type { PartitionId } from '../model/topic-partition.ts';
@@ -74,6 +75,8 @@ export interface HostLimits {
    */
   readonly tailCacheBytes: number;
   readonly cacheBytesMax: number;
+  /** The memory that holds the batches of those caches, the journal and the write queues. */
+  readonly slabs: SlabPoolOptions;
   /** The memory for the indexes of closed segments, of all partitions together. */
   readonly indexCacheBytesMax: number;
   /**

@@ -8,6 +8,7 @@ import type { Clock } from '../platform/clock.ts';
 import { DiskFault, type Disk } from '../platform/disk.ts';
 import type { Logger } from '../platform/logger.ts';
 import type { Random } from '../platform/random.ts';
+import { SlabPool } from '../storage/memory/slab-pool.ts';
 import { CacheBudget } from '../storage/reading/log-cache-memory-limit.ts';
 import { FlushScheduler } from '../storage/disk/flush-scheduler.ts';
 import { JOURNAL, Journal } from '../storage/journal/shared-write-ahead-journal.ts';
@@ -72,6 +73,7 @@ const READ_FILES_MAX = 256;
 
 export class ReplicaLogs {
   readonly journal: Journal;
+  private readonly pool: SlabPool;
   private readonly options: HostOptions;
   private readonly modules: ReplicaLogsModules;
   private readonly flush: FlushScheduler;
@@ -90,6 +92,7 @@ export class ReplicaLogs {
     this.flush = flush;
     this.journal = journal;
     this.cacheBudget = new CacheBudget(options.limits.cacheBytesMax);
+    this.pool = new SlabPool(options.limits.slabs);
     this.indexCache = new CacheBudget(options.limits.indexCacheBytesMax);
     this.readHandles = new ReadHandles(modules.disk, READ_FILES_MAX);
   }
@@ -122,6 +125,14 @@ export class ReplicaLogs {
   releaseIdleCaches(): void {
     this.cacheBudget.releaseIdle();
     this.indexCache.releaseIdle();
+    this.pool.releaseIdle();
+  }
+
+  /** Call this after all logs are closed. */
+  async close(): Promise<void> {
+    await this.journal.close();
+    const { references } = this.pool;
+    if (references > 0) this.modules.logger.error('slabs-not-released', { references });
   }
 
   /**
@@ -217,6 +228,7 @@ export class ReplicaLogs {
       readHandles: this.readHandles,
       ...(isMetadataPartition ? {} : { reserve }),
       cacheBudget: this.cacheBudget,
+      pool: this.pool,
       indexCache: this.indexCache,
       isClosedToOlder,
       logger,

@@ -87,6 +87,8 @@ const FIRST_NEW_PORT = 20_000;
  * simulated disks are in memory.
  */
 const RESERVE_BYTES = 256 * 1024;
+/** Small slabs, so that a run reuses them often, and sometimes fills the pool. */
+const SLABS = { slabBytes: 8192, bytesMax: 1024 * 1024, overwritesReleased: true };
 
 export class SimCluster {
   /** All brokers, including those that joined later. */
@@ -147,7 +149,9 @@ export class SimCluster {
         config.remoteStorageUrl === undefined ? undefined : this.options.archiveOf?.(id),
     };
     await refuseCopies(DATA_DIRECTORY, meta, modules);
-    const node = await BrokerNode.start(config, meta, modules, this.options.limits);
+    const { limits } = this.options;
+    const host = { slabs: SLABS, ...limits?.host };
+    const node = await BrokerNode.start(config, meta, modules, { ...limits, host });
     node.register({
       host: config.advertisedHost ?? name,
       httpPort: WEB_SOCKET_PORT,

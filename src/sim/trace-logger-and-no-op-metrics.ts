@@ -30,7 +30,8 @@ export function traceLogger(
 
 /**
  * A broker survives a bug in the code of a client connection (platform/connection-guard.ts), but a
- * simulated run must still report it. This logger turns such an error into an unhandled rejection.
+ * simulated run must still report it. This logger turns such an error into an unhandled rejection,
+ * and does the same for pooled memory that a stopped broker has not released.
  */
 export function strictLogger(logger: Logger): Logger {
   return {
@@ -38,6 +39,7 @@ export function strictLogger(logger: Logger): Logger {
     error: (event, fields) => {
       logger.error(event, fields);
       if (event === 'connection-failed') void Promise.reject(fields?.['error']);
+      if (event === 'slabs-not-released') void Promise.reject(new Error(event));
     },
     child: (more) => strictLogger(logger.child(more)),
   };

@@ -12,6 +12,7 @@ import { cutEntries } from '../model/compaction-gap-entry.ts';
 import { invariant } from '../base/invariant.ts';
 import { earlier, isBefore, type Position } from '../model/log-position.ts';
 import type { LogStart } from './log-checkpoint-and-marker-files.ts';
+import { PooledEntry } from './memory/pooled-entry.ts';
 
 export interface DirectoryWork {
   /**
@@ -36,6 +37,7 @@ export type LogChange =
 const MARKER_BYTES = 80;
 
 export function entryBytesOf(entry: LogEntry): number {
+  if (entry instanceof PooledEntry) return entry.pooled.length;
   return entry.kind === 'batch' ? entry.bytes.length : MARKER_BYTES;
 }
 

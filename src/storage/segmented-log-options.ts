@@ -8,6 +8,7 @@ import type { CacheBudget } from './reading/log-cache-memory-limit.ts';
 import type { FlushScheduler } from './disk/flush-scheduler.ts';
 import type { Journal } from './journal/shared-write-ahead-journal.ts';
 import type { LogSettings } from './log.ts';
+import type { SlabPool } from './memory/slab-pool.ts';
 import type { ReadHandles } from './reading/file-handle-cache.ts';
 import type { SpaceReserve } from './disk/free-space-waiter.ts';
 
@@ -31,6 +32,8 @@ export interface SegmentedLogOptions {
   readonly tailCacheBytes?: number;
   /** The cache memory limit that all logs of a broker share. */
   readonly cacheBudget?: CacheBudget;
+  /** The memory for batches that all logs of a broker share. Without it, nothing is pooled. */
+  readonly pool?: SlabPool;
   /**
    * The memory limit for the indexes of closed segments, which all logs of a broker share. If
    * undefined, the log keeps a small cache of its own.

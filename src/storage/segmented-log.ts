@@ -37,6 +37,7 @@ import { findTimestampIn, type FoundTimestamp } from './reading/find-record-by-t
 import { encodeLogStart, RESET, type LogStart } from './log-checkpoint-and-marker-files.ts';
 import { LogReader } from './reading/segment-file-reader.ts';
 import { LogView } from './reading/memory-and-disk-log-reader.ts';
+import { SlabPool } from './memory/slab-pool.ts';
 import { LogWriter } from './log-writer.ts';
 import { LogDamage, type Log, type LogListener, type LogSettings, type Retention } from './log.ts';
 import { LogRepairer } from './recovery/repair-log-from-replica.ts';
@@ -133,10 +134,11 @@ export class SegmentedLog implements Log {
     this.checkpoint = recovered.checkpoint;
     this.outline.moveBase(this.start.base);
     this.last = later(this.files.end, this.start.base.position);
-    this.recent = new RecentEntries(this.last);
+    const pool = options.pool ?? new SlabPool({ slabBytes: 0, bytesMax: 0 });
+    this.recent = new RecentEntries(this.last, pool);
     this.loadJournaledEntries();
     const reader = new LogReader(this.files, identity);
-    this.view = new LogView(this.recent, this.files, { ...options, reader });
+    this.view = new LogView(this.recent, this.files, { ...options, reader, pool });
     this.synced = this.last;
     const runExclusive = (step: () => Promise<void>): Promise<void> =>
       this.changeLayout(() => this.space.unlessLacking(step), BEFORE_OTHERS);
@@ -226,10 +228,10 @@ export class SegmentedLog implements Log {
     void this.writer.settleInBackground().catch(report);
   }
 
-  private trackEntry(entry: LogEntry): void {
+  private trackEntry(entry: LogEntry): LogEntry {
     this.outline.add(entry);
-    this.recent.add(entry);
     this.last = entry.end;
+    return this.recent.add(entry);
   }
 
   /**
@@ -291,12 +293,12 @@ export class SegmentedLog implements Log {
 
   append(entries: readonly LogEntry[]): void {
     if (this.isClosedOrFailed || entries.length === 0) return;
-    for (const entry of entries) {
+    const pooled = entries.map((entry) => {
       invariant(isSamePosition(entry.prev, this.last), 'new entries start where the log ends');
-      this.trackEntry(entry);
       this.unsynced += entryBytesOf(entry);
-    }
-    this.queue.append(entries);
+      return this.trackEntry(entry);
+    });
+    this.queue.append(pooled);
     this.execute();
   }
 
@@ -589,8 +591,7 @@ export class SegmentedLog implements Log {
 
   /**
    * Called when more entries have been written to the log's files. If the log has no readers, the
-   * entries are evicted from memory immediately. If they stayed longer, V8 would move them to the
-   * old generation, where only a full garbage collection frees them.
+   * entries are evicted from memory immediately, which leaves the cache to the logs that have some.
    */
   private onWrittenToFiles(): void {
     if (!this.recent.hasReader(this.tailCacheBytes)) this.keepRecent(0);
@@ -652,6 +653,8 @@ export class SegmentedLog implements Log {
       await this.files.lock.released();
       this.journal?.detach();
       this.options.cacheBudget?.forget(this.cached);
+      this.recent.unpool();
+      this.view.close();
       await this.files.close();
     }
   }

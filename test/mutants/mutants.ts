@@ -8,6 +8,7 @@ import type { Mutants } from './mutant.ts';
 import { RAFT_MUTANTS } from './raft-mutants.ts';
 import { SCENARIO_MUTANTS } from './scenario-mutants.ts';
 import { SHARE_MUTANTS } from './share-mutants.ts';
+import { SLAB_MUTANTS } from './slab-mutants.ts';
 import { STORAGE_MUTANTS } from './storage-mutants.ts';
 import { STREAM_MUTANTS } from './stream-mutants.ts';
 import { TRANSACTION_MUTANTS } from './transaction-mutants.ts';
@@ -16,6 +17,7 @@ import { TRANSACTION_MUTANTS } from './transaction-mutants.ts';
 export const MUTANTS: Mutants = {
   ...RAFT_MUTANTS,
   ...STORAGE_MUTANTS,
+  ...SLAB_MUTANTS,
   ...BROKER_MUTANTS,
   ...GROUP_MUTANTS,
   ...COMPACTION_MUTANTS,

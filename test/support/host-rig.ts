@@ -77,6 +77,7 @@ export async function startHost(
         producerCheckpointBytes: 1 << 20,
         tailCacheBytes: 1 << 20,
         cacheBytesMax: 1 << 22,
+        slabs: { slabBytes: 8192, bytesMax: 1 << 22, overwritesReleased: true },
         indexCacheBytesMax: 1 << 20,
         ...limits,
       },

@@ -1,4 +1,5 @@
 /** The logs and shared journal of one broker process, on a simulated disk. */
+import assert from 'node:assert/strict';
 import type { PartitionId } from '../../src/model/topic-partition.ts';
 import type { SimDisk } from '../../src/sim/disk.ts';
 import { SimRandom } from '../../src/sim/sim-random.ts';
@@ -9,6 +10,7 @@ import { SegmentedLog } from '../../src/storage/segmented-log.ts';
 import { GROUP, SETTINGS, SILENT, type EntryMaker } from './log-entries.ts';
 import { LogRecorder } from './log-recorder.ts';
 import { BOOTSTRAP } from './log-rig.ts';
+import { testPool } from './slabs.ts';
 
 export const JOURNAL = '/data/journal';
 export const LOGS = 5;
@@ -30,6 +32,7 @@ export class Process {
   readonly disk: SimDisk;
   private readonly reserve: SpaceReserve | undefined;
   journal!: Journal;
+  pool = testPool();
 
   constructor(disk: SimDisk, reserve?: SpaceReserve) {
     this.disk = disk;
@@ -69,6 +72,7 @@ export class Process {
       flush,
       logger: SILENT,
       journal,
+      pool: this.pool,
       bootstrap: BOOTSTRAP,
       directory: `/data/log-${n}`,
       id: idOf(n),
@@ -97,6 +101,7 @@ export class Process {
   async stop(): Promise<void> {
     await Promise.all(this.logs.map((log) => log.close()));
     await this.journal.close();
+    assert.equal(this.pool.references, 0);
   }
 }
 

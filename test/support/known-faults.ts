@@ -21,6 +21,7 @@ export const KNOWN_FAULTS = {
   'disruptive-server': 'A server that was cut off returns and deposes a healthy leader.',
   'cut-off': 'A leader or client stays in an isolated part of the cluster.',
   'heartbeat-storm': 'Idle partitions keep the brokers busy.',
+  'reused-buffer': 'A pooled buffer is reused while its bytes are still needed.',
   'unsynced-acknowledgement': 'A record is acknowledged or counted before it is synced.',
   'page-cache-trusted': 'After a restart, pages that were never synced are treated as durable.',
   'failed-sync': 'A failed sync is retried or not reported.',

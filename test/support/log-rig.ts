@@ -33,6 +33,7 @@ import { CacheBudget } from '../../src/storage/reading/log-cache-memory-limit.ts
 import { SegmentedLog } from '../../src/storage/segmented-log.ts';
 import { configurationOf, EntryMaker, GROUP, SETTINGS, SILENT } from './log-entries.ts';
 import { LogRecorder } from './log-recorder.ts';
+import { testPool } from './slabs.ts';
 
 export const DIRECTORY = '/data/log';
 export const BOOTSTRAP = configurationOf(1, 2, 3);
@@ -98,7 +99,9 @@ export interface OpenOptions {
 export async function openLog(disk: Disk, options: OpenOptions = {}): Promise<SegmentedLog> {
   const flush = new FlushScheduler(2);
   const journal = (await hasDirectory(disk, JOURNAL)) ? await openJournal(disk, flush) : undefined;
+  const pool = testPool();
   const log = await SegmentedLog.open({
+    pool,
     ...(journal === undefined ? {} : { journal }),
     disk,
     clock: FAKE_CLOCK,
@@ -114,13 +117,12 @@ export async function openLog(disk: Disk, options: OpenOptions = {}): Promise<Se
     // Room for two indexes, so that most reads of closed segments have to load one.
     indexCache: options.indexCache ?? new CacheBudget(1500),
   });
-  if (journal !== undefined) {
-    const close = log.close.bind(log);
-    log.close = async () => {
-      await close();
-      await journal.close();
-    };
-  }
+  const close = log.close.bind(log);
+  log.close = async (how) => {
+    await close(how);
+    await journal?.close();
+    assert.equal(pool.references, 0);
+  };
   return log;
 }
 

@@ -28,6 +28,7 @@ import {
 } from '../../src/storage/log.ts';
 import { RecentEntries } from '../../src/storage/reading/log-tail-cache.ts';
 import { LogOutline } from '../../src/storage/raft-term-and-membership-history.ts';
+import { testPool } from './slabs.ts';
 
 export interface MemoryLogOptions {
   readonly bootstrap: Configuration;
@@ -71,7 +72,7 @@ export class MemoryLog implements Log {
     this.start = newLogStart(options.bootstrap);
     this.synced = this.start.base.position;
     this.outline = new LogOutline(this.start.base);
-    this.entries = new RecentEntries(this.start.base.position);
+    this.entries = new RecentEntries(this.start.base.position, testPool());
     this.isSyncedByHand = options.isSyncedByHand ?? false;
     this.recovered = {
       base: this.start.base,

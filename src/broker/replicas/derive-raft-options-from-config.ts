@@ -5,6 +5,10 @@ import { PEER_HEADER_BYTES_MAX } from '../../protocol/peer-frame.ts';
 import type { MetaProperties } from '../../storage/meta-properties.ts';
 import { METADATA_PARTITION } from '../metadata/metadata-partition.ts';
 
+const CACHE_BYTES = 16 * 1024 * 1024;
+/** The slab pool's allowance for batches that wait for a disk that keeps up. */
+const QUEUED_BYTES = 16 * 1024 * 1024;
+
 export function hostOptions(
   config: BrokerConfig,
   meta: MetaProperties,
@@ -42,9 +46,11 @@ export function hostOptions(
       snapshotEveryBytes: 4 * 1024 * 1024,
       producerCheckpointBytes: 64 * 1024 * 1024,
       tailCacheBytes: 4 * 1024 * 1024,
-      // The cache is small because V8 grows the heap in proportion to live data, so each cached
-      // byte can cost three bytes of process memory.
-      cacheBytesMax: 16 * 1024 * 1024,
+      cacheBytesMax: CACHE_BYTES,
+      slabs: {
+        slabBytes: 2 * 1024 * 1024,
+        bytesMax: config.journalBytes + CACHE_BYTES + QUEUED_BYTES,
+      },
       indexCacheBytesMax: 32 * 1024 * 1024,
       ...limits,
     },

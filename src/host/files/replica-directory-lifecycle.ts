@@ -109,7 +109,7 @@ export class ReplicaFiles {
   /** Call this after all logs are closed. */
   async close(): Promise<void> {
     await this.format.close();
-    await this.logs.journal.close();
+    await this.logs.close();
     await this.threadJournals?.close();
   }
 

@@ -7,6 +7,7 @@
 import { crc32cOfFew } from '../../base/crc32c.ts';
 import type { Term } from '../../model/branded-id-and-offset-types.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
+import { Lease } from '../memory/slab-pool.ts';
 import { entryBytes } from '../segments/encode-segment-write.ts';
 import { encodeSeal, SEAL_BYTES, sealHeader } from '../segments/segment-block-header.ts';
 import {
@@ -47,6 +48,7 @@ export class FrameBuilder {
    */
   private uncopied: { readonly at: number; readonly bytes: Uint8Array }[] = [];
   private uncopiedBytes = 0;
+  private readonly lease = new Lease();
   private itemsCrc = 0;
   private writtenMs = 0;
 
@@ -74,7 +76,7 @@ export class FrameBuilder {
     const before = this.bytes;
     let headersCrc = 0;
     for (const entry of entries) {
-      const bytes = entryBytes(entry);
+      const bytes = entryBytes(entry, this.lease);
       headersCrc = sealHeader(headersCrc, bytes);
       this.add(bytes);
     }
@@ -107,7 +109,7 @@ export class FrameBuilder {
 
   /**
    * Completes the frame and returns the chunks to write. Call this once per frame. The chunks
-   * remain valid until the next `begin`.
+   * remain valid until `release`.
    */
   finish({ sequence, salt, needed }: Omit<FrameHeader, 'bytes' | 'itemsCrc'>): Uint8Array[] {
     const { bytes, itemsCrc } = this;
@@ -121,6 +123,11 @@ export class FrameBuilder {
     }
     if (this.end > from) chunks.push(this.buffer.subarray(from, this.end));
     return chunks;
+  }
+
+  /** Call this when the frame's write has ended, whether or not it succeeded. */
+  release(): void {
+    this.lease.release();
   }
 
   /**

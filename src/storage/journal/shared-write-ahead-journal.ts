@@ -271,6 +271,7 @@ export class Journal implements JournalLink {
       } catch (error) {
         failure = { error };
       }
+      this.frame.release();
       // Notify each log that its write has ended. A log that has more to write queues itself again
       // during this call, so it is included in the next journal write.
       for (const write of writes) write.ended(failure);

@@ -2,11 +2,11 @@
  * Lets consumers that read a partition at about the same offset share one disk read.
  *
  * Caching starts only after a second consumer has read an offset shortly after the first, because
- * caching is expensive. Cached buffers are promoted to V8's old generation, and freeing them takes
- * a full garbage collection for about every 50 MB.
+ * each cached read is copied into the slab pool.
  */
 import type { Offset } from '../../model/branded-id-and-offset-types.ts';
 import { baseOffsetAt } from '../../record/batch-header.ts';
+import { copyAll, type PooledBytes, type SlabPool } from '../memory/slab-pool.ts';
 import type { CacheBudget, CacheMember } from './log-cache-memory-limit.ts';
 import type { ReadGate } from './read-write-lock.ts';
 import type { BatchRange } from './log-tail-cache.ts';
@@ -22,7 +22,8 @@ type Batches = readonly Uint8Array[];
 
 interface SharedRead {
   readonly range: BatchRange;
-  readonly batches: Promise<Batches>;
+  /** The read in flight, and then its cached result, which `drop` releases. */
+  batches: Promise<Batches> | readonly PooledBytes[];
   /**
    * The value of `ReadGate.generation` when this read finished. If the current value differs, the
    * segment files have changed and the cached result is stale. Undefined while the read is in
@@ -44,12 +45,15 @@ export class SharedReads {
   private historyBytes = 0;
   private readsToKeep = 0;
   private keptBytes = 0;
+  private isClosed = false;
   private readonly cached: CacheMember = { release: () => this.release() };
 
   private readonly files: Pick<ReadGate, 'generation'>;
+  private readonly pool: SlabPool;
   private readonly budget: CacheBudget | undefined;
 
-  constructor(files: Pick<ReadGate, 'generation'>, budget?: CacheBudget) {
+  constructor(files: Pick<ReadGate, 'generation'>, pool: SlabPool, budget?: CacheBudget) {
+    this.pool = pool;
     this.files = files;
     this.budget = budget;
   }
@@ -60,11 +64,18 @@ export class SharedReads {
     if (found === undefined || !this.isReusable(found, range))
       return this.readFirst(range, readDisk);
     this.readsToKeep = RECENT_READS_MAX;
-    const batches = await found.batches;
+    // Copy before any `await`, during which the read could be dropped.
+    const batches = 'then' in found.batches ? await found.batches : copyFirst(found.batches, range);
     // The cached read can be empty if compaction removed every record in its range. If the
     // requested range extends further, it might still contain batches, so read it from disk.
     if (batches.length === 0 && found.range.before < range.before) return readDisk();
     return partOf(batches, range);
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.release();
+    this.budget?.forget(this.cached);
   }
 
   private isReusable({ generation, range }: SharedRead, wanted: BatchRange): boolean {
@@ -77,14 +88,15 @@ export class SharedReads {
   private async readFirst(range: BatchRange, readDisk: () => Promise<Batches>): Promise<Batches> {
     if (this.history.some(({ from }) => from === range.from)) this.readsToKeep = RECENT_READS_MAX;
     this.drop(range.from);
-    const read: SharedRead = { range, batches: readDisk(), bytes: 0 };
+    const reading = readDisk();
+    const read: SharedRead = { range, batches: reading, bytes: 0 };
     this.reads.set(range.from, read);
     try {
-      const batches = await read.batches;
+      const batches = await reading;
       read.generation = this.files.generation;
       const bytes = batches.reduce((sum, { length }) => sum + length, 0);
       this.remember(range.from, bytes);
-      this.keep(read, bytes);
+      this.keep(read, batches, bytes);
       return batches;
     } catch (error) {
       if (this.reads.get(range.from) === read) this.reads.delete(range.from);
@@ -100,14 +112,15 @@ export class SharedReads {
     }
   }
 
-  private keep(read: SharedRead, bytes: number): void {
+  private keep(read: SharedRead, batches: Batches, bytes: number): void {
     const { from } = read.range;
     if (this.reads.get(from) !== read) return;
-    if (this.readsToKeep === 0) {
+    if (this.readsToKeep === 0 || this.isClosed) {
       this.reads.delete(from);
       return;
     }
     this.readsToKeep -= 1;
+    read.batches = batches.map((batch) => this.pool.store(batch));
     read.bytes = bytes;
     this.keptBytes += bytes;
     for (const [oldest, { generation }] of this.reads) {
@@ -118,7 +131,10 @@ export class SharedReads {
   }
 
   private drop(from: Offset): void {
-    this.keptBytes -= this.reads.get(from)?.bytes ?? 0;
+    const read = this.reads.get(from);
+    if (read === undefined) return;
+    if (!('then' in read.batches)) for (const batch of read.batches) batch.release();
+    this.keptBytes -= read.bytes;
     this.reads.delete(from);
   }
 
@@ -126,6 +142,13 @@ export class SharedReads {
     for (const [from, { generation }] of this.reads) if (generation !== undefined) this.drop(from);
     return this.keptBytes;
   }
+}
+
+/** Copies no more of a cached read than `partOf` can return. */
+function copyFirst(batches: readonly PooledBytes[], { bytesMax }: BatchRange): Batches {
+  let room = bytesMax;
+  const end = batches.findIndex(({ length }, at) => (room -= length) < 0 && at > 0);
+  return copyAll(end === -1 ? batches : batches.slice(0, end));
 }
 
 /**

@@ -5,10 +5,16 @@
  *
  * The cache can look up any entry directly, whereas the index on disk is sparse. `MemoryLog` uses
  * an instance that never evicts entries.
+ *
+ * It owns the pooled bytes of its batches, and readers get copies. Only `evict` releases them,
+ * because only entries in the log's files are sure to have left the write queue and the journal.
+ * An entry that is removed in any other way is moved out of the pool, and stays readable.
  */
 import { invariant } from '../../base/invariant.ts';
 import type { Offset } from '../../model/branded-id-and-offset-types.ts';
 import { entryBytesOf } from '../log-write-queue.ts';
+import { PooledEntry } from '../memory/pooled-entry.ts';
+import { copyAll, type PooledBytes, type SlabPool } from '../memory/slab-pool.ts';
 import { partOf } from '../../model/compaction-gap-entry.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { isAtOrBefore, isBefore, isSamePosition, type Position } from '../../model/log-position.ts';
@@ -20,17 +26,19 @@ import { isAtOrBefore, isBefore, isSamePosition, type Position } from '../../mod
  */
 const MISSED_CACHES_MAX = 16;
 /**
- * What an entry costs beyond its bytes: its objects, and its share of the frame in which it arrived.
+ * What an entry costs beyond its bytes: the objects that describe it.
  * That is several times the size of a batch with one small record.
  */
 const ENTRY_OVERHEAD_BYTES = 512;
+
+type TailEntry = Exclude<LogEntry, { kind: 'batch' }> | PooledEntry;
 
 export class RecentEntries {
   /**
    * `entries[head]` is the oldest entry that is kept. The slots before it are removed periodically,
    * in bulk.
    */
-  private entries: (LogEntry | undefined)[] = [];
+  private entries: (TailEntry | undefined)[] = [];
   /** `totals[i]` is the number of bytes up to and including `entries[i]`. */
   private totals: number[] = [];
   private head = 0;
@@ -47,8 +55,10 @@ export class RecentEntries {
    */
   private unreadBytes = 0;
   private wasRead = false;
+  private readonly pool: SlabPool;
 
-  constructor(start: Position) {
+  constructor(start: Position, pool: SlabPool) {
+    this.pool = pool;
     this.startsAt = start;
   }
 
@@ -87,16 +97,25 @@ export class RecentEntries {
     return this.unreadBytes <= cacheBytes * (this.wasRead ? MISSED_CACHES_MAX : 1);
   }
 
-  add(entry: LogEntry): void {
+  /** Returns the entry to write in place of `given`, whose buffer can then be freed. */
+  add(given: LogEntry): LogEntry {
+    const entry = given.kind === 'batch' ? new PooledEntry(given, this.pool) : given;
     const bytes = entryBytesOf(entry);
     this.totalBytes += bytes;
     this.unreadBytes += bytes;
     this.totals.push(this.totalBytes);
     this.entries.push(entry);
+    return entry;
+  }
+
+  /** Gives up all pooled memory. The entries stay readable. */
+  unpool(): void {
+    this.unpoolFrom(this.head);
   }
 
   /** Drops everything. The log now ends at `at`. */
   restart(at: Position): void {
+    this.unpool();
     this.entries = [];
     this.totals = [];
     this.head = 0;
@@ -112,6 +131,7 @@ export class RecentEntries {
     }
     const length = this.indexAfter(to);
     const split = this.entries[length];
+    this.unpoolFrom(length);
     this.entries.length = length;
     this.totals.length = length;
     this.totalBytes = this.totals.at(-1) ?? this.droppedBytes;
@@ -128,6 +148,7 @@ export class RecentEntries {
     while (this.head < this.entries.length && this.bytes > bytesMax) {
       const oldest = this.entries[this.head]!;
       if (isBefore(upTo, oldest.end)) break;
+      if (oldest.kind === 'batch') oldest.pooled.release();
       this.dropOldest(oldest);
     }
     this.compact();
@@ -139,7 +160,9 @@ export class RecentEntries {
       this.head < this.entries.length &&
       isAtOrBefore(this.entries[this.head]!.end, position)
     ) {
-      this.dropOldest(this.entries[this.head]!);
+      const oldest = this.entries[this.head]!;
+      if (oldest.kind === 'batch') oldest.pooled.unpool();
+      this.dropOldest(oldest);
     }
     if (this.head === this.entries.length && isBefore(this.startsAt, position))
       this.restart(position);
@@ -184,7 +207,7 @@ export class RecentEntries {
    */
   between(from: Position, upTo: Position): LogEntry[] {
     const behind = this.indexAfter(upTo);
-    const found = this.entries.slice(this.indexAfter(from), behind) as LogEntry[];
+    const found = copiesOf(this.entries.slice(this.indexAfter(from), behind) as TailEntry[]);
     const [first] = found;
     if (first !== undefined) found[0] = partOf(first, from, upTo) ?? first;
     const next = this.entries[behind];
@@ -201,14 +224,21 @@ export class RecentEntries {
   collectBatches(batches: Uint8Array[], wanted: BatchRange): void {
     let room = wanted.bytesMax;
     for (const batch of batches) room -= batch.length;
+    const found: PooledBytes[] = [];
     for (let i = this.indexOfOffset(wanted.from); i < this.entries.length; i += 1) {
       const entry = this.entries[i]!;
-      if (entry.prev.nextOffset >= wanted.before) return;
+      if (entry.prev.nextOffset >= wanted.before) break;
       if (entry.kind !== 'batch' || entry.end.nextOffset <= wanted.from) continue;
-      if (batches.length > 0 && entry.bytes.length > room) return;
-      room -= entry.bytes.length;
-      batches.push(entry.bytes);
+      if (batches.length + found.length > 0 && entry.pooled.length > room) break;
+      room -= entry.pooled.length;
+      found.push(entry.pooled);
     }
+    for (const batch of copyAll(found)) batches.push(batch);
+  }
+
+  private unpoolFrom(index: number): void {
+    for (const entry of this.entries.slice(index))
+      if (entry?.kind === 'batch') entry.pooled.unpool();
   }
 
   private dropOldest(oldest: LogEntry): void {
@@ -259,6 +289,18 @@ export class RecentEntries {
     }
     return low;
   }
+}
+
+function copiesOf(entries: readonly TailEntry[]): LogEntry[] {
+  const pooled: PooledBytes[] = [];
+  for (const entry of entries) if (entry.kind === 'batch') pooled.push(entry.pooled);
+  const copies = copyAll(pooled);
+  let next = 0;
+  return entries.map((entry) => {
+    if (entry.kind !== 'batch') return entry;
+    const { prev, end, term } = entry;
+    return { kind: 'batch', prev, end, term, bytes: copies[next++]! };
+  });
 }
 
 export interface BatchRange {

@@ -2,6 +2,7 @@
 import type { Offset } from '../../model/branded-id-and-offset-types.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { earlier, isAtOrBefore, isBefore, type Position } from '../../model/log-position.ts';
+import type { SlabPool } from '../memory/slab-pool.ts';
 import type { CacheBudget } from './log-cache-memory-limit.ts';
 import { endOffsetOf } from './find-record-by-timestamp.ts';
 import type { LogReader } from './segment-file-reader.ts';
@@ -12,6 +13,7 @@ import { SharedReads } from './consumer-read-cache.ts';
 
 export interface LogViewModules {
   readonly reader: LogReader;
+  readonly pool: SlabPool;
   readonly cacheBudget?: CacheBudget | undefined;
 }
 
@@ -21,11 +23,19 @@ export class LogView {
   private readonly reader: LogReader;
   private readonly shared: SharedReads;
 
-  constructor(recent: RecentEntries, files: SegmentFiles, { reader, cacheBudget }: LogViewModules) {
+  constructor(
+    recent: RecentEntries,
+    files: SegmentFiles,
+    { reader, pool, cacheBudget }: LogViewModules,
+  ) {
     this.recent = recent;
     this.files = files;
     this.reader = reader;
-    this.shared = new SharedReads(files.gate, cacheBudget);
+    this.shared = new SharedReads(files.gate, pool, cacheBudget);
+  }
+
+  close(): void {
+    this.shared.close();
   }
 
   isIndexLoaded(position: Position): boolean {

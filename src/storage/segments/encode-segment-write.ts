@@ -11,6 +11,8 @@ import type { LogEntry } from '../../model/log-entry.ts';
 import { earlier, isBefore, type Position } from '../../model/log-position.ts';
 import { maxTimestampAt } from '../../record/batch-header.ts';
 import { encodeMarker } from '../../record/raft-control-batch.ts';
+import { PooledEntry } from '../memory/pooled-entry.ts';
+import type { Lease } from '../memory/slab-pool.ts';
 import { encodeSeal, SEAL_BYTES, sealHeader } from './segment-block-header.ts';
 
 /**
@@ -59,14 +61,20 @@ export interface RunContext {
 }
 
 /**
- * Returns the bytes that represent an entry in the segment file. For a record batch, it returns the
- * batch's own bytes without copying them.
+ * Returns the bytes that represent an entry in the segment file. A pooled batch is borrowed for
+ * `lease`, or copied if there is none.
  */
-export function entryBytes(entry: LogEntry): Uint8Array {
+export function entryBytes(entry: LogEntry, lease?: Lease): Uint8Array {
+  if (lease !== undefined && entry instanceof PooledEntry) return lease.borrow(entry.pooled);
   return entry.kind === 'batch' ? entry.bytes : encodeMarker(entry);
 }
 
-export function encodeRuns(entries: readonly LogEntry[], context: RunContext): EncodedRuns {
+/** With a `lease`, the chunks are valid only until it is released. */
+export function encodeRuns(
+  entries: readonly LogEntry[],
+  context: RunContext,
+  lease?: Lease,
+): EncodedRuns {
   const chunks: Uint8Array[] = [];
   const runs: RunLocation[] = [];
   let filePosition = context.filePosition;
@@ -80,7 +88,7 @@ export function encodeRuns(entries: readonly LogEntry[], context: RunContext): E
     let maxTimestampMs = -1;
     while (next < entries.length) {
       const entry = entries[next]!;
-      const bytes = entryBytes(entry);
+      const bytes = entryBytes(entry, lease);
       const isApart = next === entries.length - 1 && context.journaledTo !== undefined;
       if (next > first && (isApart || entriesBytes + bytes.length > RUN_BYTES_MAX)) break;
       headersCrc = sealHeader(headersCrc, bytes);

@@ -22,6 +22,7 @@ import {
 } from '../recovery/finish-log-reset-or-segment-rewrite.ts';
 import { removeIfThere, replaceFile, writeWholeFile } from '../disk/checksummed-binary-file.ts';
 import { splitRun } from './split-entries-at-truncation-point.ts';
+import { Lease } from '../memory/slab-pool.ts';
 import { encodeRuns } from './encode-segment-write.ts';
 import type { FlushScheduler } from '../disk/flush-scheduler.ts';
 import { encodeIndex, encodeTimeIndex } from './index-files.ts';
@@ -302,19 +303,25 @@ export class SegmentFiles {
     const segment = this.segmentToWrite();
     const file = await this.fileToWrite(segment);
     const writtenMs = this.modules.clock.now();
-    const encoded = encodeRuns(entries, {
+    const context = {
       identity: this.options.identity,
       filePosition: segment.bytes,
       prevTerm: this.outline.lastTerm,
       synced: segment.end,
       journaledTo: this.newest && journaledTo,
       writtenMs,
-    });
+    };
     invariant(
       isSamePosition(entries[0]!.prev, segment.end),
       'a write starts where the stored log ends',
     );
-    await file.write(segment.bytes, encoded.chunks);
+    const lease = new Lease();
+    const encoded = encodeRuns(entries, context, lease);
+    try {
+      await file.write(segment.bytes, encoded.chunks);
+    } finally {
+      lease.release();
+    }
     if (this.isNameNew) await this.modules.disk.syncDirectory(this.options.directory);
     this.isNameNew = false;
     if (this.newest?.isNamed(segment.name) === false) {

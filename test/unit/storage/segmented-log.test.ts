@@ -23,6 +23,7 @@ import {
   SMALL,
   turnsOfTimers,
 } from '../../support/log-rig.ts';
+import { testPool } from '../../support/slabs.ts';
 
 async function open(
   disk: Disk,
@@ -38,6 +39,7 @@ async function open(
     settings: SETTINGS,
     flush: new FlushScheduler(2),
     logger: SILENT,
+    pool: testPool(),
     ...more,
   });
   return { log, recorder: new LogRecorder(log), maker: new EntryMaker(log.lastPosition) };

@@ -6,8 +6,7 @@
  * rejects the write and names the current leader. From v12, a write adds its partition to the
  * transaction. From v13, topics are identified by id.
  */
-import { copyIfSmallView } from '../../../base/copy-small-view-of-large-buffer.ts';
-import type { Acks } from '../../../api/broker-api.ts';
+import type { Acks, ProduceReceipt } from '../../../api/broker-api.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { TransactionClaim } from '../../../model/transaction-types.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
@@ -89,9 +88,7 @@ function rejectStaleConnection(
 async function writeTopic(topic: TopicData, writing: Writing): Promise<TopicOutcome> {
   const { at, version } = writing;
   const name = version >= IDS_FROM ? at.broker.own.topicName(topic.topicId) : topic.name;
-  const partitionResponses = topic.partitionData.map(({ index, records }) =>
-    write({ topic: name, partition: index, records: records ?? NO_BYTES }, writing),
-  );
+  const partitionResponses = topic.partitionData.map((data) => write(name, data, writing));
   return {
     name: topic.name,
     topicId: topic.topicId,
@@ -99,34 +96,43 @@ async function writeTopic(topic: TopicData, writing: Writing): Promise<TopicOutc
   };
 }
 
-interface Write {
-  /** The topic's name, or undefined if the request has an unknown topic id. */
-  readonly topic: string | undefined;
-  readonly partition: number;
-  readonly records: Uint8Array;
+/**
+ * Hands the batch to the broker, and removes it from the request. The request lives until its
+ * response is sent, and would keep the whole frame in memory although the log has its own copy.
+ */
+function startWrite(
+  topic: string,
+  data: { readonly index: number; records: Uint8Array | null },
+  { at, version, acks, timeoutMs, transaction }: Writing,
+): Promise<ProduceReceipt> {
+  if (!isAcks(acks)) throw new BrokerError('INVALID_REQUIRED_ACKS');
+  const records = data.records ?? NO_BYTES;
+  data.records = null;
+  const request = {
+    topic,
+    partition: data.index,
+    acks,
+    timeoutMs,
+    records,
+    // Some clients also send their transactional id with non-transactional records. Ignore it in
+    // that case, so that the write needs no permission for that id.
+    transaction: transaction && isInTransaction(records) ? transaction : undefined,
+    resumesSequence: true,
+  };
+  return version < HINTS_FROM ? at.retried.write(request) : at.broker.own.produce(request);
 }
 
+/** `topic` is undefined if the request has an unknown topic id. */
 async function write(
-  { topic, partition, records }: Write,
-  { at, version, acks, timeoutMs, hints, transaction }: Writing,
+  topic: string | undefined,
+  data: TopicData['partitionData'][number],
+  writing: Writing,
 ): Promise<PartitionOutcome> {
+  const { at, version, hints } = writing;
+  const { index: partition } = data;
   try {
     if (topic === undefined) throw unknownTopicId();
-    if (!isAcks(acks)) throw new BrokerError('INVALID_REQUIRED_ACKS');
-    const request = {
-      topic,
-      partition,
-      acks,
-      timeoutMs,
-      records: copyIfSmallView(records),
-      // Some clients also send their transactional id with non-transactional records. Ignore it in
-      // that case, so that the write needs no permission for that id.
-      transaction: transaction && isInTransaction(records) ? transaction : undefined,
-      resumesSequence: true,
-    };
-    const receipt = await (version < HINTS_FROM
-      ? at.retried.write(request)
-      : at.broker.own.produce(request));
+    const receipt = await startWrite(topic, data, writing);
     return {
       index: partition,
       errorCode: NO_ERROR,

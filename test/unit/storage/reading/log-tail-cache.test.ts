@@ -4,9 +4,10 @@ import { expect, test } from 'vitest';
 import { ORIGIN } from '../../../../src/model/log-position.ts';
 import { RecentEntries } from '../../../../src/storage/reading/log-tail-cache.ts';
 import { EntryMaker } from '../../../support/log-entries.ts';
+import { testPool } from '../../../support/slabs.ts';
 
 test('a cache of 100 kB keeps at most 200 small batches', () => {
-  const cache = new RecentEntries(ORIGIN);
+  const cache = new RecentEntries(ORIGIN, testPool());
   for (const entry of new EntryMaker().batches(1000)) cache.add(entry);
   cache.evict(100_000, cache.end);
   const kept = cache.between(cache.start, cache.end).length;
