@@ -11,9 +11,10 @@ export class ByteWriter {
   private view: DataView;
   private at = 0;
 
-  constructor(capacity = 256) {
-    this.buffer = new Uint8Array(capacity);
-    this.view = new DataView(this.buffer.buffer);
+  /** `initial` is the first buffer, or its size. */
+  constructor(initial: number | Uint8Array<ArrayBuffer> = 256) {
+    this.buffer = typeof initial === 'number' ? new Uint8Array(initial) : initial;
+    this.view = new DataView(this.buffer.buffer, this.buffer.byteOffset, this.buffer.length);
   }
 
   get length(): number {

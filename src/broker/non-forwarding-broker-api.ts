@@ -131,7 +131,7 @@ export interface OwnReplicas extends ShareApi {
  * KIP-320: the request fails if the client's `currentLeaderEpoch` differs from the leader's epoch.
  */
 export interface LeaderCheck {
-  readonly currentLeaderEpoch?: number;
+  readonly currentLeaderEpoch?: number | undefined;
 }
 
 export type TierOffset = 'earliest-local' | 'latest-archived' | 'earliest-unarchived';
@@ -250,11 +250,11 @@ export interface PartitionRead extends TopicPartition, LeaderCheck, Isolation {
    * If set, the read fails with UNKNOWN_TOPIC_ID unless the topic has this id. This prevents
    * reading from a topic that was re-created with the same name.
    */
-  readonly topicId?: Uuid;
+  readonly topicId?: Uuid | undefined;
   readonly offset: number;
   readonly bytesMax: number;
   /** The epoch of the last record that the reader has, used to detect a truncation. */
-  readonly lastFetchedEpoch?: number;
+  readonly lastFetchedEpoch?: number | undefined;
 }
 
 export type ReadOutcome = FetchResult | Divergence | BrokerError;

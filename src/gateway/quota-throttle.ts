@@ -36,6 +36,10 @@ export class Throttle {
     this.client = client;
   }
 
+  get hasQuotas(): boolean {
+    return this.modules.quotas?.areSet === true || this.client.principal().grants !== undefined;
+  }
+
   get isWaiting(): boolean {
     return this.timer !== undefined;
   }
@@ -47,7 +51,7 @@ export class Throttle {
   use(clientId: string, used: Used): number {
     const { clock, quotas } = this.modules;
     const { name: user, grants } = this.client.principal();
-    if (quotas === undefined || (!quotas.areSet && grants === undefined)) return 0;
+    if (quotas === undefined || !this.hasQuotas) return 0;
     const client = { user, clientId, grants };
     let waitMs = 0;
     for (const [limit, amount] of Object.entries(used) as [QuotaLimit, number][]) {
@@ -72,7 +76,7 @@ export class Throttle {
   atOnce(clientId: string, limit: QuotaLimit): number {
     const { quotas } = this.modules;
     const { name: user, grants } = this.client.principal();
-    if (quotas === undefined || (!quotas.areSet && grants === undefined)) return Infinity;
+    if (quotas === undefined || !this.hasQuotas) return Infinity;
     return quotas.atOnce({ user, clientId, grants }, limit);
   }
 

@@ -24,11 +24,11 @@ export interface Waiter {
 }
 
 /**
- * The maximum number of long polls that are woken in one turn of the event loop. Each one reads,
+ * The maximum number of long polls that are woken in one turn of the event loop. Each one
  * encodes and sends a response, so thousands at once would delay Raft messages for long enough to
  * cause an election.
  */
-export const WAKES_PER_TURN = 64;
+export const WAKES_PER_TURN = 256;
 
 export class HighWatermarkWaiters {
   private readonly waiting = new Set<Waiter>();

@@ -249,14 +249,15 @@ export class PartitionService {
   }
 
   /** One long poll over several partitions. */
-  async readPartitions(
+  readPartitions(
     request: ReadRequest,
     replicaOf: MultiPartitionReadsModules['replicaOf'],
   ): Promise<readonly ReadOutcome[]> {
     const modules = { replicaOf, clock: this.clock };
-    const outcomes = await readPartitions({ ...request, ...this.bounded(request) }, modules);
-    for (const outcome of outcomes) if (isResult(outcome)) this.count(outcome.batches);
-    return outcomes;
+    return readPartitions(this.bounded(request), modules).then((outcomes) => {
+      for (const outcome of outcomes) if (isResult(outcome)) this.count(outcome.batches);
+      return outcomes;
+    });
   }
 
   openReader(
@@ -269,7 +270,7 @@ export class PartitionService {
       move: (partition, read) => reader.move(partition, read),
       leave: (partition) => reader.leave(partition),
       read: async (limits) => {
-        const found = await reader.read({ ...limits, ...this.bounded(limits) });
+        const found = await reader.read(this.bounded(limits));
         for (const { outcome } of found) if (isResult(outcome)) this.count(outcome.batches);
         return found;
       },
@@ -277,11 +278,11 @@ export class PartitionService {
     };
   }
 
-  private bounded({ bytesMax, waitMsMax }: ReadLimits): Pick<ReadLimits, 'bytesMax' | 'waitMsMax'> {
-    return {
-      bytesMax: Math.min(Math.max(bytesMax, 0), this.limits.fetchBytesMax),
-      waitMsMax: Math.min(Math.max(waitMsMax, 0), this.limits.waitMsMax),
-    };
+  private bounded<Limits extends ReadLimits>(limits: Limits): Limits {
+    const bytesMax = Math.min(Math.max(limits.bytesMax, 0), this.limits.fetchBytesMax);
+    const waitMsMax = Math.min(Math.max(limits.waitMsMax, 0), this.limits.waitMsMax);
+    const isWithin = bytesMax === limits.bytesMax && waitMsMax === limits.waitMsMax;
+    return isWithin ? limits : { ...limits, bytesMax, waitMsMax };
   }
 
   private count(batches: readonly Uint8Array[]): void {

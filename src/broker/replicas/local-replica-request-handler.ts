@@ -259,7 +259,7 @@ export class LocalReplicas implements OwnReplicas {
   }
 
   /** Throws NOT_LEADER_OR_FOLLOWER if this broker has no replica of the partition. */
-  private find(tp: TopicPartition & { readonly topicId?: Uuid }): {
+  private find(tp: TopicPartition & { readonly topicId?: Uuid | undefined }): {
     replica: Replica;
     topicId: Uuid;
   } {

@@ -2,6 +2,9 @@
  * Reads several partitions in one long poll, either once or repeatedly. A reader only checks
  * partitions that may have changed. Once the reader has reached the end of a partition, that
  * partition costs nothing until its high watermark moves or its leader changes.
+ *
+ * Thousands of polls may wait at once, and each garbage collection copies whatever they hold. That
+ * is why this file uses flags and arrays instead of sets, and few suspended functions.
  */
 import { BrokerError } from '../../model/errors.ts';
 import { offset, type Offset } from '../../model/branded-id-and-offset-types.ts';
@@ -10,13 +13,13 @@ import {
   awaitedOffset,
   hasMoved,
   isCutShort,
-  readNow,
   sizeOf,
   stateAt,
   untilServing,
   type ReadBatches,
 } from '../../partition/read-records-below-high-watermark.ts';
 import type { Replica } from '../../partition/replica.ts';
+import { readShared } from '../../partition/shared-read.ts';
 import type { Waiter } from '../../partition/delayed-fetches.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { FetchResult } from '../../api/broker-api.ts';
@@ -46,7 +49,7 @@ export interface MultiPartitionReadsModules {
 /** The state of one long poll, that is, one call of `read`. */
 interface Poll {
   readonly limits: ReadLimits;
-  readonly visited: Set<Cursor>;
+  readonly visited: Cursor[];
   /** The size of all records that were found. */
   bytes: number;
   /**
@@ -71,6 +74,10 @@ class Cursor implements FollowedPartition, Waiter {
    */
   replica: Replica | undefined;
   after = offset(0);
+  /** True while the cursor is in its reader's `due` list. */
+  isDue = false;
+  /** True while the cursor is in the `visited` list of the current poll. */
+  isVisited = false;
   private waitsAt: Replica | undefined;
   private readonly happened: (cursor: Cursor) => void;
 
@@ -102,6 +109,13 @@ class Cursor implements FollowedPartition, Waiter {
     this.happened(this);
   }
 
+  /** The records belong to the response from now on. The next read may come much later, or never. */
+  takeOutcome(): ReadOutcome {
+    const { outcome } = this;
+    this.outcome = NOTHING_YET;
+    return outcome;
+  }
+
   stopWaiting(): void {
     this.waitsAt?.waiters.leave(this);
     this.waitsAt = undefined;
@@ -109,23 +123,27 @@ class Cursor implements FollowedPartition, Waiter {
 }
 
 /** Returns the results in the order of `request.partitions`. */
-export async function readPartitions(
+export function readPartitions(
   request: ReadRequest,
   modules: MultiPartitionReadsModules,
 ): Promise<readonly ReadOutcome[]> {
   const { partitions, first } = request;
   const reader = new MultiPartitionReads(modules);
-  const cursors: Cursor[] = [];
+  const cursors = new Array<Cursor>(partitions.length);
   for (let turn = 0; turn < partitions.length; turn += 1) {
     const at = (first + turn) % partitions.length;
     cursors[at] = reader.follow(partitions[at]!);
   }
-  try {
-    await reader.poll(request);
-  } finally {
-    reader.stop();
-  }
-  return cursors.map(({ outcome }) => outcome);
+  return reader.poll(request).then(
+    () => {
+      reader.stop();
+      return cursors.map((cursor) => cursor.takeOutcome());
+    },
+    (error: unknown) => {
+      reader.stop();
+      throw error;
+    },
+  );
 }
 
 export class MultiPartitionReads implements PersistentReader {
@@ -135,8 +153,8 @@ export class MultiPartitionReads implements PersistentReader {
    * The partitions that may have changed since the reader last checked them, in the order in which
    * they will be read.
    */
-  private readonly due = new Set<Cursor>();
-  private wake: () => void = () => undefined;
+  private due: Cursor[] = [];
+  private wake: (() => void) | undefined = undefined;
   /**
    * The version of the client's permissions that this reader last saw. It is used to detect that
    * they have changed.
@@ -144,8 +162,8 @@ export class MultiPartitionReads implements PersistentReader {
   private version: unknown;
   private isStopped = false;
   private readonly happened = (cursor: Cursor): void => {
-    this.due.add(cursor);
-    this.wake();
+    this.markDue(cursor);
+    this.wake?.();
   };
 
   constructor(modules: MultiPartitionReadsModules) {
@@ -156,45 +174,41 @@ export class MultiPartitionReads implements PersistentReader {
   follow(read: PartitionRead): Cursor {
     const cursor = new Cursor(read, this.happened);
     this.cursors.add(cursor);
-    this.due.add(cursor);
+    this.markDue(cursor);
     return cursor;
   }
 
   move(followed: FollowedPartition, read: PartitionRead): void {
     const cursor = followed as Cursor;
     cursor.read = read;
-    this.due.add(cursor);
+    this.markDue(cursor);
   }
 
   leave(followed: FollowedPartition): void {
     const cursor = followed as Cursor;
     cursor.stopWaiting();
     this.cursors.delete(cursor);
-    this.due.delete(cursor);
   }
 
-  async read(limits: ReadLimits): Promise<readonly FoundPartition[]> {
-    const checked = [...(await this.poll(limits))];
-    const found = checked.map(({ read, outcome }) => ({ read, outcome }));
-    // Drop the references to the records, which belong to the response now. The next read may come
-    // much later, or never.
-    for (const cursor of checked) cursor.outcome = NOTHING_YET;
-    return found;
+  read(limits: ReadLimits): Promise<readonly FoundPartition[]> {
+    return this.poll(limits).then((checked) =>
+      checked.map((cursor) => ({ read: cursor.read, outcome: cursor.takeOutcome() })),
+    );
   }
 
   /** Runs one long poll, and returns the cursors of the partitions that it checked. */
-  async poll(limits: ReadLimits): Promise<ReadonlySet<Cursor>> {
+  async poll(limits: ReadLimits): Promise<readonly Cursor[]> {
     const { clock } = this.modules;
     const deadlineMs = clock.monotonic() + limits.waitMsMax;
     this.refreshRights();
-    const poll: Poll = { limits, visited: new Set(), bytes: 0, isOver: this.cursors.size === 0 };
+    const poll: Poll = { limits, visited: [], bytes: 0, isOver: this.cursors.size === 0 };
     do {
       await this.check(poll);
       const leftMs = deadlineMs - clock.monotonic();
       if (isEnough(poll) || leftMs <= 0 || limits.signal.aborted || this.isStopped) break;
-      if (this.due.size === 0) await this.untilDue(leftMs, limits.signal);
+      if (this.due.length === 0) await this.untilDue(leftMs, limits.signal);
       // Repeat only if a partition needs to be checked again. Otherwise, return the results so far.
-    } while (this.due.size > 0);
+    } while (this.due.length > 0);
     for (const cursor of poll.visited) this.recheck(cursor);
     this.requeue(poll.visited);
     return poll.visited;
@@ -204,15 +218,20 @@ export class MultiPartitionReads implements PersistentReader {
     this.isStopped = true;
     for (const cursor of this.cursors) cursor.stopWaiting();
     this.cursors.clear();
-    this.due.clear();
-    this.wake();
+    this.due = [];
+    this.wake?.();
+  }
+
+  private markDue(cursor: Cursor): void {
+    if (!cursor.isDue) this.due.push(cursor);
+    cursor.isDue = true;
   }
 
   private refreshRights(): void {
     const version = this.modules.rights?.version;
     if (version === this.version) return;
     this.version = version;
-    for (const cursor of this.cursors) this.due.add(cursor);
+    for (const cursor of this.cursors) this.markDue(cursor);
   }
 
   /**
@@ -229,14 +248,15 @@ export class MultiPartitionReads implements PersistentReader {
   }
 
   private async check(poll: Poll): Promise<void> {
-    const cursors = [...this.due];
-    this.due.clear();
+    const cursors = this.due.filter((cursor) => this.cursors.has(cursor));
+    this.due = [];
     for (const cursor of cursors) {
+      cursor.isDue = false;
       // Subtract the size of the partition's earlier result, which is about to be replaced.
-      if (poll.visited.has(cursor)) poll.bytes -= bytesOf(cursor.outcome);
+      if (cursor.isVisited) poll.bytes -= bytesOf(cursor.outcome);
       this.find(cursor);
     }
-    await untilAllServe(cursors);
+    if (cursors.some(({ replica }) => replica?.isServing === false)) await untilAllServe(cursors);
     const behind = cursors.filter((cursor) => {
       const outcome = foundAtOnce(cursor);
       if (outcome !== undefined) this.found(cursor, outcome, poll);
@@ -278,7 +298,8 @@ export class MultiPartitionReads implements PersistentReader {
 
   private found(cursor: Cursor, outcome: ReadOutcome, poll: Poll): void {
     cursor.outcome = outcome;
-    poll.visited.add(cursor);
+    if (!cursor.isVisited) poll.visited.push(cursor);
+    cursor.isVisited = true;
     if (!isResult(outcome) || hasMore(cursor, outcome)) poll.isOver = true;
     else this.watch(cursor, outcome);
     poll.bytes += bytesOf(outcome);
@@ -297,32 +318,50 @@ export class MultiPartitionReads implements PersistentReader {
    * returned records go to the back. A partition that is waiting for new records is not queued
    * until the records arrive.
    */
-  private requeue(checked: ReadonlySet<Cursor>): void {
+  private requeue(checked: readonly Cursor[]): void {
     const served: Cursor[] = [];
     for (const cursor of checked) {
+      cursor.isVisited = false;
       if (!this.cursors.has(cursor)) continue;
       if (bytesOf(cursor.outcome) > 0) served.push(cursor);
-      else if (!cursor.isWaiting) this.due.add(cursor);
+      else if (!cursor.isWaiting) this.markDue(cursor);
     }
-    for (const cursor of served) {
-      this.due.delete(cursor);
-      this.due.add(cursor);
-    }
+    for (const cursor of served) cursor.isDue = false;
+    this.due = this.due.filter(({ isDue }) => isDue);
+    for (const cursor of served) this.markDue(cursor);
   }
 
   private untilDue(waitMs: number, signal: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
       const wake = (): void => {
-        this.wake = () => undefined;
+        this.wake = undefined;
         timer.cancel();
-        signal.removeEventListener('abort', wake);
+        waiting.splice(waiting.indexOf(wake), 1);
         resolve();
       };
       const timer = this.modules.clock.setTimer(waitMs, wake);
-      signal.addEventListener('abort', wake);
+      const waiting = wakesOf(signal);
+      waiting.push(wake);
       this.wake = wake;
     });
   }
+}
+
+const wakesBySignal = new WeakMap<AbortSignal, (() => void)[]>();
+
+/**
+ * The callbacks of the polls that end when `signal` is aborted. The signal belongs to a connection,
+ * and keeps its listener between polls, because adding and removing one is expensive.
+ */
+function wakesOf(signal: AbortSignal): (() => void)[] {
+  const known = wakesBySignal.get(signal);
+  if (known !== undefined) return known;
+  const wakes: (() => void)[] = [];
+  wakesBySignal.set(signal, wakes);
+  signal.addEventListener('abort', () => {
+    for (const wake of wakes.slice()) wake();
+  });
+  return wakes;
 }
 
 /**
@@ -370,7 +409,10 @@ async function readOne(
 ): Promise<ReadOutcome> {
   try {
     const bytesMax = Math.max(Math.min(read.bytesMax, room), 0);
-    const result = await readNow(replica!, { ...read, bytesMax });
+    const result = await readShared(
+      replica!,
+      bytesMax === read.bytesMax ? read : { ...read, bytesMax },
+    );
     return isFirst ? result : { ...result, batches: fitting(result.batches, room) };
   } catch (error) {
     return rejection(error);

@@ -112,8 +112,9 @@ export class FetchSession {
     this.isReading = true;
     for (const topic of this.unknown) this.lookUp(topic);
     // An unknown topic id is reported immediately, so do not wait for records.
-    const waitMsMax = this.unknown.size > 0 ? 0 : limits.waitMsMax;
-    const found = await this.reader.read({ ...limits, waitMsMax });
+    const found = await this.reader.read(
+      this.unknown.size > 0 ? { ...limits, waitMsMax: 0 } : limits,
+    );
     this.isReading = false;
     const reported = new Map<KeptTopic, ResponseTopic>();
     for (const { read, outcome } of found) {
@@ -159,7 +160,7 @@ export class FetchSession {
     }
     kept.asked = name === undefined ? asked : undefined;
     if (name === undefined) return;
-    const read = { ...readOf(asked, name, this.isolation), ...(this.hasTopicIds && { topicId }) };
+    const read = readOf(asked, name, this.isolation, this.hasTopicIds ? topicId : undefined);
     if (kept.followed === undefined) kept.followed = this.reader.follow(read);
     else this.reader.move(kept.followed, read);
   }
@@ -179,17 +180,19 @@ export function readOf(
   asked: RequestedPartition,
   topic: string,
   isolation: Isolation,
+  topicId?: PartitionRead['topicId'],
 ): PartitionRead {
   const { currentLeaderEpoch, lastFetchedEpoch } = asked;
   return {
     topic,
+    topicId,
     partition: asked.partition,
     offset: asked.fetchOffset,
     bytesMax: asked.partitionMaxBytes,
     readUncommitted: isolation.readUncommitted,
     takesMarkers: isolation.takesMarkers,
-    ...(currentLeaderEpoch < 0 ? {} : { currentLeaderEpoch }),
-    ...(lastFetchedEpoch < 0 ? {} : { lastFetchedEpoch }),
+    currentLeaderEpoch: currentLeaderEpoch < 0 ? undefined : currentLeaderEpoch,
+    lastFetchedEpoch: lastFetchedEpoch < 0 ? undefined : lastFetchedEpoch,
   };
 }
 

@@ -388,6 +388,7 @@ export class KafkaSession implements ConnectionHandlers {
     { name, clientId }: KafkaRequest,
     { bytes, answerBytes, takenMs }: { bytes: number; answerBytes: number; takenMs: number },
   ): number {
+    if (!this.throttle.hasQuotas) return 0;
     return this.throttle.use(clientId ?? '', {
       request_percentage: takenMs,
       ...(name === 'Produce' ? { producer_byte_rate: bytes } : {}),

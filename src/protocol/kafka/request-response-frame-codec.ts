@@ -6,6 +6,7 @@
  * flexible versions. Request header version 0 is not supported, because it was used by only one
  * version of one API, and brokers no longer serve that version.
  */
+import { smallBytes } from '../../base/small-buffer-pool.ts';
 import type { Api } from './api-definition.ts';
 import { compileStruct } from './compile-schema-to-codec.ts';
 import {
@@ -86,7 +87,7 @@ export function encodeResponse<Name extends ApiName>(
 ): Uint8Array[] {
   const { name, version, correlationId } = call;
   const api: Api = APIS[name];
-  const writer = new WireWriter().int32(0).int32(correlationId);
+  const writer = new WireWriter(smallBytes(256)).int32(0).int32(correlationId);
   if (hasTaggedHeader(api, version)) writer.unsignedVarint(0);
   api.response.write(writer, version, draft);
   return sized(writer);

@@ -8,7 +8,11 @@
  * contain only changes. From v12 the response reports the diverging epoch and the current leader.
  * From v13 topics are identified by id.
  */
-import type { ReadLimits, ReadOutcome } from '../../../broker/non-forwarding-broker-api.ts';
+import type {
+  PartitionRead,
+  ReadLimits,
+  ReadOutcome,
+} from '../../../broker/non-forwarding-broker-api.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { Isolation } from '../../../model/isolation-level.ts';
@@ -51,9 +55,16 @@ export const fetch: Handler<'Fetch'> = async (request, at) => {
   const topics =
     session === undefined ? await readAll(request, at) : await session.read(limitsOf(body, at));
   const sessionId = session && at.fetchSession.answered(session);
+  const responses = topics.map(({ topic, topicId, partitions }) => ({
+    topic,
+    topicId,
+    partitions: partitions.map(({ partition, outcome }) => draftOf(outcome, partition, body)),
+  }));
+  if (!responses.some(({ partitions }) => partitions.some(hasError)))
+    return { sessionId, responses };
   const hints = new LeaderHints(at, version >= HINTS_FROM);
-  const responses = await Promise.all(topics.map((topic) => topicDraft(topic, hints, body)));
-  return { sessionId, responses, nodeEndpoints: hints.endpoints };
+  const hinted = responses.map((draft, index) => withLeaders(draft, topics[index]!.name, hints));
+  return { sessionId, responses: await Promise.all(hinted), nodeEndpoints: hints.endpoints };
 };
 
 /**
@@ -124,14 +135,15 @@ function limitsOf(body: Body, at: CallContext): ReadLimits {
 /** Reads all partitions and returns them in request order. */
 async function readAll(request: Request, at: CallContext): Promise<readonly ResponseTopic[]> {
   const { version, body } = request;
-  const topics = body.topics.map((topic) => ({
-    ...topic,
-    name: version >= IDS_FROM ? at.broker.own.topicName(topic.topicId) : topic.topic,
-  }));
-  const isolation = isolationOf(request, at);
-  const partitions = topics.flatMap(({ name, partitions: requested }) =>
-    name === undefined ? [] : requested.map((one) => readOf(one, name, isolation)),
+  const names = body.topics.map(({ topic, topicId }) =>
+    version >= IDS_FROM ? at.broker.own.topicName(topicId) : topic,
   );
+  const isolation = isolationOf(request, at);
+  const partitions: PartitionRead[] = [];
+  for (const [index, name] of names.entries()) {
+    if (name === undefined) continue;
+    for (const one of body.topics[index]!.partitions) partitions.push(readOf(one, name, isolation));
+  }
   const { client } = at;
   const { forwardsReads, emptyBatchAs, failsOnFetchError } = at.workarounds;
   client.fetches += 1;
@@ -140,12 +152,15 @@ async function readAll(request: Request, at: CallContext): Promise<readonly Resp
       ? await needsOtherLeaders(request, partitions, at)
       : forwardsReads === 'always';
   const reader = forwards ? at.reads : at.broker.own;
-  const limits = limitsOf(body, at);
+  const { bytesMin, bytesMax, room, waitMsMax, signal } = limitsOf(body, at);
   const outcomes = await reader.read({
-    ...limits,
+    bytesMin,
+    bytesMax,
+    room,
+    signal,
     partitions,
     // An unknown topic id is reported immediately, so do not wait for records.
-    waitMsMax: topics.some(({ name }) => name === undefined) ? 0 : limits.waitMsMax,
+    waitMsMax: names.includes(undefined) ? 0 : waitMsMax,
     first: client.fetches % Math.max(partitions.length, 1),
   });
   const reported =
@@ -155,46 +170,43 @@ async function readAll(request: Request, at: CallContext): Promise<readonly Resp
           withSkippableEnd(outcome, partitions[at]!.offset, emptyBatchAs),
         );
   const known = reported.values();
-  return topics.map((topic) => ({
-    ...topic,
-    partitions: topic.partitions
+  return body.topics.map(({ topic, topicId, partitions: requested }, index) => ({
+    topic,
+    topicId,
+    name: names[index],
+    partitions: requested
       .map(({ partition }) => ({
         partition,
-        outcome: topic.name === undefined ? unknownTopicId() : known.next().value!,
+        outcome: names[index] === undefined ? unknownTopicId() : known.next().value!,
       }))
       .filter(({ outcome }) => !(failsOnFetchError && outcome instanceof NoLeaderResponse)),
   }));
 }
 
-async function topicDraft(
-  { topic, topicId, name, partitions }: ResponseTopic,
+function hasError({ errorCode }: PartitionDraft): boolean {
+  return errorCode !== NO_ERROR;
+}
+
+async function withLeaders(
+  draft: TopicDraft,
+  topic: string | undefined,
   hints: LeaderHints,
-  body: Body,
 ): Promise<TopicDraft> {
-  const drafts = partitions.map(({ partition, outcome }) =>
-    draftOf(outcome, { topic: name, partition, hints, body }),
-  );
-  return { topic, topicId, partitions: await Promise.all(drafts) };
+  if (topic === undefined) return draft;
+  const partitions = draft.partitions.map(async (one) => ({
+    ...one,
+    currentLeader: await hints.of({ topic, partition: one.partitionIndex }, one.errorCode),
+  }));
+  return { ...draft, partitions: await Promise.all(partitions) };
 }
 
-interface Requested extends Omit<TopicPartition, 'topic'> {
-  readonly topic: string | undefined;
-  readonly hints: LeaderHints;
-  readonly body: Body;
-}
-
-async function draftOf(
-  outcome: ReadOutcome,
-  { topic, partition, hints, body }: Requested,
-): Promise<PartitionDraft> {
+function draftOf(outcome: ReadOutcome, partition: number, body: Body): PartitionDraft {
   // The list is always empty, because the broker has already filtered out aborted batches.
   const abortedTransactions = body.isolationLevel === READ_COMMITTED ? [] : null;
   const nothing = { partitionIndex: partition, highWatermark: -1, records: NO_BYTES };
   if (outcome instanceof BrokerError) {
     const { errorCode } = partitionError(outcome);
-    const currentLeader =
-      topic === undefined ? undefined : await hints.of({ topic, partition }, errorCode);
-    return { ...nothing, ...boundsOf(outcome), errorCode, abortedTransactions, currentLeader };
+    return { ...nothing, ...boundsOf(outcome), errorCode, abortedTransactions };
   }
   if ('divergingEpoch' in outcome) {
     const { divergingEpoch: epoch, endOffset } = outcome;
