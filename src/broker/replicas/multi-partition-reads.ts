@@ -129,7 +129,7 @@ export function readPartitions(
 ): Promise<readonly ReadOutcome[]> {
   const { partitions, first } = request;
   const reader = new MultiPartitionReads(modules);
-  const cursors = new Array<Cursor>(partitions.length);
+  const cursors: Cursor[] = [];
   for (let turn = 0; turn < partitions.length; turn += 1) {
     const at = (first + turn) % partitions.length;
     cursors[at] = reader.follow(partitions[at]!);
