@@ -3,12 +3,17 @@
 // Method: two single-replica partitions in virtual time. The test decides when each read of the
 // second partition completes.
 import { describe, expect, test } from 'vitest';
-import type { PartitionRead, ReadOutcome } from '../../../src/broker/non-forwarding-broker-api.ts';
+import type {
+  PartitionRead,
+  ReaderRights,
+  ReadOutcome,
+} from '../../../src/broker/non-forwarding-broker-api.ts';
 import {
   isResult,
   readPartitions,
   MultiPartitionReads,
 } from '../../../src/broker/replicas/multi-partition-reads.ts';
+import { BrokerError } from '../../../src/model/errors.ts';
 import { baseOffsetAt } from '../../../src/record/batch-header.ts';
 import type { Log } from '../../../src/storage/log.ts';
 import { singleReplica, type SingleReplica } from '../../support/single-replica.ts';
@@ -214,4 +219,91 @@ test('a reader that follows several partitions rechecks only those that have cha
   expect(followed.filter(({ outcome }) => isResult(outcome))).toEqual([]);
   reader.stop();
   expect(rigs.map(({ replica }) => replica.waiters.queueLength.length)).toEqual([0, 0]);
+});
+
+describe('polls at the same offset', () => {
+  /** The partition starts out empty. Its reads stay in progress until `finish`. */
+  async function rigWithSlowReads() {
+    const { log: memoryLog, replica, clock, simulation, append, sync } = await singleReplica();
+    const log: Log = memoryLog;
+    const reads: (() => void)[] = [];
+    const readBatches = log.readBatches.bind(log);
+    log.readBatches = (...wanted) => {
+      const batches = readBatches(...wanted);
+      return new Promise((resolve) => reads.push(() => resolve(batches)));
+    };
+    const polls: Promise<readonly ReadOutcome[]>[] = [];
+    const poll = (read: Partial<PartitionRead> = {}, rights?: ReaderRights): Promise<void> => {
+      const request = {
+        partitions: [{ topic: 'orders', partition: 0, offset: 0, bytesMax: 1000, ...read }],
+        bytesMin: 1,
+        bytesMax: 1000,
+        waitMsMax: WAIT_MS,
+        first: 0,
+        signal: new AbortController().signal,
+      };
+      polls.push(readPartitions(request, { replicaOf: () => replica, clock, rights }));
+      return simulation.runFor(0);
+    };
+    const commit = (batches: number): Promise<void> => {
+      for (let n = 0; n < batches; n += 1) void append(1);
+      return sync();
+    };
+    const finish = async () => {
+      for (const end of reads) end();
+      const results = (await Promise.all(polls))
+        .flat()
+        .map((one) => (isResult(one) ? one.batches.map((batch) => baseOffsetAt(batch)) : one));
+      return { reads: reads.length, results };
+    };
+    return { poll, commit, finish };
+  }
+
+  test('share one log read when they wake together, but not after it has ended', async () => {
+    const { poll, commit, finish } = await rigWithSlowReads();
+    for (let n = 0; n < 3; n += 1) await poll();
+    await commit(1);
+    expect(await finish()).toEqual({ reads: 1, results: [[0], [0], [0]] });
+    await poll();
+    expect(await finish()).toMatchObject({ reads: 2 });
+  });
+
+  test.each<[Partial<PartitionRead>, number[]]>([
+    [{ readUncommitted: true }, [0, 1]],
+    [{ takesMarkers: true }, [0, 1]],
+    [{ bytesMax: BATCH_BYTES }, [0]],
+    [{ offset: 1 }, [1]],
+  ])('do not share their read with a poll that has %o', async (read, offsets) => {
+    const { poll, commit, finish } = await rigWithSlowReads();
+    await commit(2);
+    await poll();
+    await poll(read);
+    expect(await finish()).toEqual({ reads: 2, results: [[0, 1], offsets] });
+  });
+
+  test('do not share a read that began before the latest commit', async () => {
+    const { poll, commit, finish } = await rigWithSlowReads();
+    await commit(1);
+    await poll();
+    await commit(1);
+    await poll();
+    expect(await finish()).toEqual({ reads: 2, results: [[0], [0, 1]] });
+  });
+
+  test('get no records if their permission is revoked during or before the read', async () => {
+    const { poll, commit, finish } = await rigWithSlowReads();
+    const denied = new BrokerError('TOPIC_AUTHORIZATION_FAILED');
+    const rights = {
+      version: 0,
+      check: (): void => {
+        if (rights.version > 0) throw denied;
+      },
+    };
+    await commit(1);
+    await poll({}, rights);
+    await poll();
+    rights.version += 1;
+    await poll({}, rights);
+    expect(await finish()).toEqual({ reads: 1, results: [denied, [0], denied] });
+  });
 });
