@@ -37,6 +37,7 @@ export interface PooledBytes {
 /** A slab with less than this share in use is emptied, so that slow partitions do not pin it. */
 const SPARSE_SHARE = 1 / 4;
 const OVERWRITTEN = 0xdb;
+const RESOLVED = Promise.resolve();
 
 class Slab {
   /** Allocations stay listed after they have left, until the slab is reused. */
@@ -143,7 +144,7 @@ class RecentCopies {
   private allocations: Allocation[] = [];
 
   add(allocation: Allocation): void {
-    if (this.allocations.push(allocation) === 1) void Promise.resolve().then(this.drop);
+    if (this.allocations.push(allocation) === 1) void RESOLVED.then(this.drop);
   }
 
   private readonly drop = (): void => {
