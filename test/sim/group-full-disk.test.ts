@@ -81,6 +81,8 @@ describe('a coordinator on a full disk stays active', () => {
       const broker = cluster.broker(1);
       const { memberId, generationId } = await joinAndSync(broker, GROUP);
       await fillUp(world);
+      // Without a heartbeat, filling the disk and the wait at the end could add up to a session timeout.
+      await broker.group({ kind: 'heartbeat', groupId: GROUP, memberId, generationId });
       const join = () => broker.group(joinRequest(GROUP, memberId));
       for (let n = 0; n < 60; n += 1) {
         expect(await errorOf(join())).toBe('COORDINATOR_NOT_AVAILABLE');
