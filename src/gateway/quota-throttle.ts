@@ -1,5 +1,9 @@
 /** Throttles a client that has exceeded its quota. */
-import type { ClientQuotas } from '../broker/access-control/quotas/client-quotas.ts';
+import {
+  THROTTLE_MS_MAX,
+  type ClientQuotas,
+  type QuotaClient,
+} from '../broker/access-control/quotas/client-quotas.ts';
 import type { Principal } from '../model/principal.ts';
 import type { QuotaLimit } from '../model/quotas.ts';
 import type { Clock, Timer } from '../platform/clock.ts';
@@ -15,6 +19,9 @@ export interface ThrottledClient {
   /** Called when the throttle time has passed. */
   readonly proceed: () => void;
 }
+
+/** Kafka's `throttle_time_ms` is an int32. */
+const REPORTED_MS_MAX = 2 ** 31 - 1;
 
 export type Used = Partial<Readonly<Record<QuotaLimit, number>>>;
 
@@ -46,43 +53,29 @@ export class Throttle {
 
   /**
    * Records usage and returns the throttle time in milliseconds, or 0 if the client is within its
-   * quota.
+   * quota. The caller must not serve the client while `isWaiting` is true.
    */
   use(clientId: string, used: Used): number {
-    const { clock, quotas } = this.modules;
-    const { name: user, grants } = this.client.principal();
-    if (quotas === undefined || !this.hasQuotas) return 0;
-    const client = { user, clientId, grants };
-    let waitMs = 0;
-    for (const [limit, amount] of Object.entries(used) as [QuotaLimit, number][]) {
-      waitMs = Math.max(waitMs, quotas.use(client, limit, amount));
-    }
-    const untilMs = clock.monotonic() + waitMs;
-    if (waitMs > 0 && untilMs > this.untilMs && !this.isStopped) {
-      this.timer?.cancel();
-      this.untilMs = untilMs;
-      this.timer = clock.setTimer(waitMs, () => {
-        this.timer = undefined;
-        this.client.proceed();
-      });
-    }
-    return waitMs;
+    return Math.min(this.charge(clientId, used, false), REPORTED_MS_MAX);
   }
 
   /**
-   * Returns the maximum size of one response under the client's quota `limit`. For example, with a
-   * quota of 1 MB/s and a maximum throttle time of 10 s, the result is 10 MB.
+   * Returns the maximum size of one response under the client's quota `limit`, so that a single
+   * response does not throttle the client for longer than `THROTTLE_MS_MAX`.
    */
   atOnce(clientId: string, limit: QuotaLimit): number {
     const { quotas } = this.modules;
     const { name: user, grants } = this.client.principal();
     if (quotas === undefined || !this.hasQuotas) return Infinity;
-    return quotas.atOnce({ user, clientId, grants }, limit);
+    return (quotas.perSecond({ user, clientId, grants }, limit) * THROTTLE_MS_MAX) / 1000;
   }
 
-  /** Delays the response, for protocols that cannot report a throttle time. */
+  /**
+   * Delays the response, for protocols that cannot report a throttle time. The session keeps
+   * executing the client's other requests, so the delay and the debt are capped.
+   */
   hold(clientId: string, used: Used, response: () => void): void {
-    const waitMs = this.isStopped ? 0 : this.use(clientId, used);
+    const waitMs = this.isStopped ? 0 : this.charge(clientId, used, true);
     if (waitMs === 0 || this.holdsNothing) return response();
     const release = (): void => {
       this.held.delete(release);
@@ -107,5 +100,39 @@ export class Throttle {
     this.timer?.cancel();
     this.timer = undefined;
     this.letGo();
+  }
+
+  private charge(clientId: string, used: Used, isCapped: boolean): number {
+    const { clock, quotas } = this.modules;
+    const { name: user, grants } = this.client.principal();
+    if (quotas === undefined || !this.hasQuotas) return 0;
+    const client = { user, clientId, grants };
+    let waitMs = 0;
+    for (const [limit, amount] of Object.entries(used) as [QuotaLimit, number][]) {
+      const method = isCapped || limit === 'request_percentage' ? 'useCapped' : 'use';
+      waitMs = Math.max(waitMs, quotas[method](client, limit, amount));
+    }
+    const untilMs = clock.monotonic() + waitMs;
+    if (waitMs > 0 && untilMs > this.untilMs && !this.isStopped) {
+      this.untilMs = untilMs;
+      this.wait(quotas, client, waitMs);
+    }
+    return waitMs;
+  }
+
+  /** Waits in steps, so that raising or removing the quota ends a long wait. */
+  private wait(quotas: ClientQuotas, client: QuotaClient, waitMs: number): void {
+    const { clock } = this.modules;
+    this.timer?.cancel();
+    this.timer = clock.setTimer(Math.min(waitMs, THROTTLE_MS_MAX), () => {
+      const leftMs = waitMs > THROTTLE_MS_MAX ? this.untilMs - clock.monotonic() : 0;
+      const isOver = (limit: QuotaLimit): boolean => quotas.throttleMs(client, limit) > 0;
+      if (leftMs > 0 && (isOver('producer_byte_rate') || isOver('consumer_byte_rate'))) {
+        return this.wait(quotas, client, leftMs);
+      }
+      this.timer = undefined;
+      this.untilMs = 0;
+      this.client.proceed();
+    });
   }
 }

@@ -329,6 +329,10 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   // Sends the client an update of an HTTP API response that it has subscribed to (see
   // watch-http-api-endpoints.ts).
 
+  canSendView(isCharged: boolean): boolean {
+    return isCharged ? this.hasCapacityWith(0) : this.outbox.hasCapacityWith(0);
+  }
+
   sendView(frame: Answer): void {
     this.send(frame);
   }

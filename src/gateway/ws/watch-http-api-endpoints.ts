@@ -22,10 +22,8 @@ import type { Answer } from './execute-request.ts';
  */
 export interface WatchingSession {
   readonly guard: ConnectionGuard;
-  /**
-   * True if the session can still push frames to the client after another `bytes` have been queued.
-   */
-  hasCapacityWith(bytes: number): boolean;
+  /** A quota holds back only the views that are charged to it, so that the console stays live. */
+  canSendView(isCharged: boolean): boolean;
   sendView(frame: Answer): void;
   /** Counts a frame against the client's read quota. */
   chargeRead(frame: Answer): void;
@@ -156,7 +154,7 @@ export class Watches {
     const { clock } = this.modules;
     let busyMs = 0;
     try {
-      if (this.session.hasCapacityWith(0)) {
+      if (this.session.canSendView(isStreamDataView(watch.path))) {
         const view = await this.check(watch);
         if (this.active.get(id) !== watch) return;
         const startedMs = clock.monotonic();

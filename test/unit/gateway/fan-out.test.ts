@@ -68,6 +68,7 @@ class World {
     areSet: true,
     use: ({ user }: QuotaClient, limit: string) =>
       user === 'limited' && limit === 'consumer_byte_rate' ? 1000 : 0,
+    useCapped: () => 0,
   } as unknown as ClientQuotas;
   private readonly modules = sessionModules(this.log.api, this.clock, recordingLogger());
 

@@ -59,3 +59,11 @@ it('throttled responses are no longer delayed once the connection is being drain
   // The client is still throttled, so its subscriptions do not get any more records yet.
   expect(throttle.isWaiting).toBe(true);
 });
+
+it('a Kafka connection or a subscription waits for its whole debt, however long that takes', () => {
+  expect(throttle.use('app', produced(101_000))).toBe(100_000);
+  for (let second = 1; second < 100; second += 1) clock.pass(1000);
+  expect(throttle.isWaiting).toBe(true);
+  clock.pass(1000);
+  expect([throttle.isWaiting, seen]).toEqual([false, ['proceed']]);
+});

@@ -10,6 +10,7 @@ import { BrokerError } from '../../../src/model/errors.ts';
 import { encodeRequest, type Request } from '../../../src/protocol/client-frame.ts';
 import { brokerWith, recordingLogger } from './broker.ts';
 import { ManualClock, RecordingConnection, settle } from './recording-connection.ts';
+import { byteQuota } from './byte-quota.ts';
 import { sessionModules } from './session-modules.ts';
 
 const HELLO = { hello: { protocolVersionMin: 1, protocolVersionMax: 1 } };
@@ -57,13 +58,28 @@ async function after(ms: number, of = connection) {
   return of.take();
 }
 
+it('a client that has exceeded its read quota still gets the updates of admin views', async () => {
+  const quotas = byteQuota('console', clock);
+  const limited = new RecordingConnection();
+  new Session(
+    { ...sessionModules(brokerWith(), clock, recordingLogger()), views, quotas },
+    limited,
+  );
+  await ask(1, { hello: { ...HELLO.hello, clientName: 'console' } }, limited);
+  view = 'a'.repeat(100_000);
+  await ask(2, { watch: { path: '/v1/x' } }, limited);
+  await ask(3, { watch: { path: '/console/stream?name=a' } }, limited);
+  view = 'b';
+  expect(await after(1000, limited)).toMatchObject([{ correlationId: 2, response: 'viewChanged' }]);
+});
+
 it("subscribing to a stream's messages counts against the read quota, but subscribing to an admin endpoint does not", async () => {
   let bytesRead = 0;
   const use = (_client: unknown, limit: string, amount: number): number => {
     if (limit === 'consumer_byte_rate') bytesRead += amount;
     return 0;
   };
-  const quotas = { areSet: true, use } as unknown as ClientQuotas;
+  const quotas = { areSet: true, use, useCapped: use } as unknown as ClientQuotas;
   const limited = new RecordingConnection();
   new Session(
     { ...sessionModules(brokerWith(), clock, recordingLogger()), views, quotas },

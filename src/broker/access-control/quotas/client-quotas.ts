@@ -33,6 +33,8 @@ export interface QuotaClient {
 interface Account {
   debt: number;
   atMs: number;
+  /** When the debt will be zero. */
+  repaidMs: number;
 }
 
 interface Found {
@@ -43,20 +45,17 @@ interface Found {
 const SECOND_MS = 1000;
 /** The burst that a client may use without being throttled, in seconds of its quota. */
 const BURST_S = 1;
-/**
- * The maximum throttle time for each kind of quota. The maximum for `request_percentage` matches
- * Kafka's. The maximums for the byte rates are short enough that a throttled request does not time
- * out in the client.
- */
-const WAIT_MS_MAX: Readonly<Record<QuotaLimit, number>> = {
-  producer_byte_rate: 10_000,
-  consumer_byte_rate: 10_000,
+/** The longest delay of a response. A longer one could make the client time out and retry. */
+export const THROTTLE_MS_MAX = 10_000;
+/** The longest throttle time of `useCapped`. That of `request_percentage` matches Kafka's. */
+const CAP_MS: Readonly<Record<QuotaLimit, number>> = {
+  producer_byte_rate: THROTTLE_MS_MAX,
+  consumer_byte_rate: THROTTLE_MS_MAX,
   request_percentage: 1000,
 };
 /**
- * The maximum number of per-client usage records. When the limit is reached, all of them are
- * cleared. Without a limit they could use unbounded memory, because a client can choose any client
- * id.
+ * The maximum number of accounts, which needs a bound because a client can choose any client id.
+ * At the limit, the half with the least debt is dropped.
  */
 const ACCOUNTS_MAX = 10_000;
 
@@ -80,41 +79,54 @@ export class ClientQuotas {
   }
 
   /**
-   * Records usage, in bytes or in milliseconds of thread time. Returns the throttle time in
-   * milliseconds.
+   * Records usage, in bytes or in milliseconds of thread time, and returns the throttle time in
+   * milliseconds. A negative amount is a refund. The debt has no upper limit, so the caller must
+   * stop serving the client for that time.
    */
   use(client: QuotaClient, limit: QuotaLimit, amount: number): number {
-    this.refresh();
-    if (amount <= 0) return 0;
-    const [set, granted] = [this.find(client, limit), this.granted(client, limit)];
-    return Math.max(
-      set === undefined ? 0 : this.charge(set, limit, amount),
-      granted === undefined ? 0 : this.charge(granted, limit, amount),
-    );
+    const waitMs = amount === 0 ? 0 : this.charge(client, limit, amount, Infinity);
+    return amount > 0 ? waitMs : 0;
   }
 
   /**
-   * Returns how much the client's quota allows it to use during the maximum throttle time. For
-   * example, a quota of 1 MB/s and a maximum throttle time of 10 s give 10 MB. A larger request
-   * could not be throttled for long enough to enforce the quota.
+   * Like `use`, for a caller that keeps serving the client. Usage beyond the cap is not recorded,
+   * because the debt could otherwise grow forever.
    */
-  atOnce(client: QuotaClient, limit: QuotaLimit): number {
-    this.refresh();
-    const rates = [this.find(client, limit), this.granted(client, limit)].map(
-      (found) => found?.perSecond ?? Number.POSITIVE_INFINITY,
-    );
-    return (Math.min(...rates) * WAIT_MS_MAX[limit]) / SECOND_MS;
+  useCapped(client: QuotaClient, limit: QuotaLimit, amount: number): number {
+    const capMs = CAP_MS[limit];
+    return amount <= 0 ? 0 : Math.min(this.charge(client, limit, amount, capMs), capMs);
   }
 
-  private charge({ perSecond, account }: Found, limit: QuotaLimit, amount: number): number {
-    const nowMs = this.clock.monotonic();
-    const repaid = (perSecond * (nowMs - account.atMs)) / SECOND_MS;
-    const waitMsMax = WAIT_MS_MAX[limit];
-    const debtMax = perSecond * (BURST_S + waitMsMax / SECOND_MS);
-    account.debt = Math.min(Math.max(account.debt - repaid, 0) + amount, debtMax);
-    account.atMs = nowMs;
-    const beyond = account.debt - perSecond * BURST_S;
-    return Math.max(0, Math.ceil((beyond * SECOND_MS) / perSecond));
+  /** The time until the client is within its quota again. */
+  throttleMs(client: QuotaClient, limit: QuotaLimit): number {
+    return this.charge(client, limit, 0, Infinity);
+  }
+
+  /** The client's quota, or Infinity if it has none. */
+  perSecond(client: QuotaClient, limit: QuotaLimit): number {
+    return Math.min(...this.applicable(client, limit).map(({ perSecond }) => perSecond));
+  }
+
+  private charge(client: QuotaClient, limit: QuotaLimit, amount: number, capMs: number): number {
+    let waitMs = 0;
+    for (const { perSecond, account } of this.applicable(client, limit)) {
+      const nowMs = this.clock.monotonic();
+      const before = Math.max(account.debt - (perSecond * (nowMs - account.atMs)) / SECOND_MS, 0);
+      const debtMax = Math.max(before, perSecond * (BURST_S + capMs / SECOND_MS));
+      account.debt = Math.min(Math.max(before + amount, 0), debtMax);
+      account.atMs = nowMs;
+      account.repaidMs = nowMs + (account.debt * SECOND_MS) / perSecond;
+      const beyond = account.debt - perSecond * BURST_S;
+      waitMs = Math.max(waitMs, Math.ceil((beyond * SECOND_MS) / perSecond));
+    }
+    return waitMs;
+  }
+
+  private applicable(client: QuotaClient, limit: QuotaLimit): Found[] {
+    this.refresh();
+    return [this.find(client, limit), this.granted(client, limit)].filter(
+      (one) => one !== undefined,
+    );
   }
 
   private granted({ user, grants }: QuotaClient, limit: QuotaLimit): Found | undefined {
@@ -167,10 +179,11 @@ export class ClientQuotas {
     let account = this.accounts.get(key);
     if (account === undefined) {
       if (this.accounts.size >= ACCOUNTS_MAX) {
-        this.accounts = new Map();
+        const byDebt = [...this.accounts].sort(([, a], [, b]) => b.repaidMs - a.repaidMs);
+        this.accounts = new Map(byDebt.slice(0, ACCOUNTS_MAX / 2));
         this.found = new Map();
       }
-      account = { debt: 0, atMs: this.clock.monotonic() };
+      account = { debt: 0, atMs: this.clock.monotonic(), repaidMs: 0 };
       this.accounts.set(key, account);
     }
     return account;

@@ -7,10 +7,8 @@ import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:
 import type { BrokerApi } from '../../../api/broker-api.ts';
 import type { Access, Authorizer } from '../../../broker/access-control/authorizer-types.ts';
 import { guardedApi } from '../../../broker/access-control/authorize.ts';
-import type { ClientQuotas } from '../../../broker/access-control/quotas/client-quotas.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { Principal } from '../../../model/principal.ts';
-import type { QuotaLimit } from '../../../model/quotas.ts';
 import { abortable } from '../../../platform/sleep-timeout-backoff.ts';
 import type { Clock, Timer } from '../../../platform/clock.ts';
 import type { ConnectionGuard } from '../../../platform/connection-guard.ts';
@@ -19,16 +17,16 @@ import type { ListenerContext } from '../../ws/upgrade-handler.ts';
 import type { HttpHeaders } from '../response-builders.ts';
 import { browserHeaders } from './cors-and-security-headers.ts';
 import { ENDED, type RequestBodies } from './request-body-reader.ts';
+import { RequestQuota, type QuotaModules } from './request-quota.ts';
 import { EVENT_STREAM, KEEP_ALIVE_COMMENT } from './server-sent-events.ts';
 
-export interface DataCallModules {
+export interface DataCallModules extends QuotaModules {
   /**
    * Direct access to the broker API. Calls through this object are not checked against the client's
    * permissions.
    */
   readonly broker: BrokerApi;
   readonly authorizer?: Authorizer | undefined;
-  readonly quotas?: ClientQuotas | undefined;
   readonly clock: Clock;
   readonly bodies: RequestBodies;
   readonly limits: { readonly stallMsMax: number; readonly pingMs: number };
@@ -37,11 +35,6 @@ export interface DataCallModules {
    * Returns a function that releases the slot.
    */
   readonly admitReader: (call: DataCall) => () => void;
-  /**
-   * Waits for the throttle time `waitMs` to pass. Resolves early if the broker shuts down or
-   * `signal` is aborted.
-   */
-  readonly waitForQuota: (waitMs: number, signal: AbortSignal) => Promise<unknown>;
 }
 
 export interface HttpExchange {
@@ -57,14 +50,12 @@ export function pathOf({ url = '' }: IncomingMessage): string {
   return queryAt === -1 ? url : url.slice(0, queryAt);
 }
 
-/** HTTP requests have no client id, so quotas use this fixed one. */
-const CLIENT_ID = 'http';
-
 export class DataCall {
   readonly headers: IncomingHttpHeaders;
   readonly listener: ListenerContext;
   readonly clock: Clock;
   readonly access: Access;
+  readonly quota: RequestQuota;
   /** True once the handler has started a Server-Sent Events response. */
   isEventStream = false;
   private readonly modules: DataCallModules;
@@ -80,11 +71,6 @@ export class DataCall {
   private readonly cleanups: (() => void)[] = [];
   private keepAlive: Timer | undefined;
   private bodyBytes = 0;
-  /**
-   * The time that the broker's event loop has spent on this request since the client's quota was
-   * last charged.
-   */
-  private threadMs = 0;
 
   constructor(modules: DataCallModules, exchange: HttpExchange, principal: Principal) {
     const { request, response, listener, guard } = exchange;
@@ -96,6 +82,7 @@ export class DataCall {
     this.clock = guard.clock(modules.clock);
     this.session = new SessionAccess(modules, principal, guardedApi);
     this.access = this.session.rights;
+    this.quota = new RequestQuota(modules, principal, this);
     if (response.destroyed) this.abort(ENDED);
     else
       response.on(
@@ -145,64 +132,34 @@ export class DataCall {
    * in-flight bytes and against the client's produce quota.
    */
   async withBody<T>(bytesMax: number, write: (body: Buffer) => Promise<T>): Promise<T> {
-    // Throttle before reading the body, as well as before responding. Otherwise a client could
-    // exceed its quota by sending more requests while the earlier responses are being delayed.
-    await this.throttle('producer_byte_rate', 1);
+    const { quota } = this;
+    const { bodies } = this.modules;
     const { request, response } = this.exchange;
+    const queuedMs = quota.check('producer_byte_rate');
+    // The URL counts too, because a client can pass the record's key as a query parameter.
+    quota.charge('producer_byte_rate', request.url!.length);
+    // Charge the body before it arrives, so that parallel requests queue behind it. Wait before
+    // reading it, so that a throttled client holds none of the memory that all clients share.
+    let unreadBytes = bodies.declaredBytes(request, bytesMax);
+    quota.charge('producer_byte_rate', unreadBytes);
     try {
+      await quota.wait(queuedMs);
       // Do not store the body in a variable, so that it can be garbage collected while the response
       // is throttled.
-      return await this.modules.bodies.receive(response, bytesMax).then((body) => {
+      return await bodies.receive(response, bytesMax).then((body) => {
         this.bodyBytes = body.length;
-        return this.timed(() => write(body));
+        if (body.length > unreadBytes) {
+          // A chunked body has no declared size, so it joins the queue only now.
+          quota.check('producer_byte_rate');
+          quota.charge('producer_byte_rate', body.length);
+        }
+        unreadBytes = 0;
+        return quota.timed(() => write(body));
       });
     } finally {
-      // Charge the body to the produce quota, even if the request was rejected. Charge the URL too,
-      // because a client can pass the record's key as a query parameter.
-      await this.throttle('producer_byte_rate', this.releaseBody() + request.url!.length);
+      this.releaseBody();
+      await quota.throttle('producer_byte_rate', -unreadBytes);
     }
-  }
-
-  /** Runs `work`, and counts the time that it blocks the thread against `request_percentage`. */
-  timed<T>(work: () => T): T {
-    const startedMs = this.clock.monotonic();
-    try {
-      return work();
-    } finally {
-      this.threadMs += this.clock.monotonic() - startedMs;
-    }
-  }
-
-  /**
-   * Charges `amount` to the client's `limit` quota, and charges the time that this request has
-   * blocked the thread to `request_percentage`. Then waits while the client is over either quota.
-   */
-  async throttle(limit: QuotaLimit, amount: number): Promise<void> {
-    const { quotas } = this.modules;
-    const { name: user, grants } = this.principal;
-    const { threadMs } = this;
-    this.threadMs = 0;
-    if (quotas === undefined || (!quotas.areSet && grants === undefined)) return;
-    const client = { user, clientId: CLIENT_ID, grants };
-    const waitMs = Math.max(
-      quotas.use(client, limit, amount),
-      quotas.use(client, 'request_percentage', threadMs),
-    );
-    if (waitMs === 0) return;
-    await this.modules.waitForQuota(waitMs, this.signal);
-    this.signal.throwIfAborted();
-  }
-
-  /**
-   * Limits the size of one read so that the client's quota can be enforced. The broker delays a
-   * client in proportion to the bytes read, but that delay is capped. Without this limit, very
-   * large reads would let the client exceed its quota.
-   */
-  readBytesWithinQuota(bytesMax: number): number {
-    const { name: user, grants } = this.principal;
-    const client = { user, clientId: CLIENT_ID, grants };
-    const allowed = this.modules.quotas?.atOnce(client, 'consumer_byte_rate') ?? bytesMax;
-    return Math.ceil(Math.min(bytesMax, allowed));
   }
 
   /** Marks the request as a long-lived read. Throws if the broker has too many connections. */
@@ -244,17 +201,13 @@ export class DataCall {
    * the client reads too slowly to drain the socket's buffer within `stallMsMax`, it is
    * disconnected.
    */
-  async send(text: string): Promise<void> {
-    const { response } = this.exchange;
-    this.signal.throwIfAborted();
+  async send(text: string, authorize: () => void): Promise<void> {
     // Encode the text here. If it were passed as a string, Node would keep both the string and its
     // encoded copy in memory until it is sent.
     const bytes = Buffer.from(text);
-    const isCongested = !response.write(bytes);
-    await Promise.all([
-      this.throttle('consumer_byte_rate', bytes.length),
-      isCongested && this.drained(),
-    ]);
+    await this.quota.throttleChunk(bytes.length, authorize);
+    this.signal.throwIfAborted();
+    if (bytes.length > 0 && !this.exchange.response.write(bytes)) await this.drained();
   }
 
   private drained(): Promise<void> {
@@ -277,11 +230,9 @@ export class DataCall {
     });
   }
 
-  /** Releases the request body from the in-flight byte limit, and returns its size. */
-  private releaseBody(): number {
-    const { bodyBytes } = this;
+  /** Releases the request body from the in-flight byte limit. */
+  private releaseBody(): void {
+    this.modules.bodies.release(this.bodyBytes);
     this.bodyBytes = 0;
-    this.modules.bodies.release(bodyBytes);
-    return bodyBytes;
   }
 }

@@ -42,6 +42,14 @@ export class RequestBodies {
     this.limits = limits;
   }
 
+  /** Returns the Content-Length, or 0 without one. Throws if the headers rule out the body. */
+  declaredBytes(request: IncomingMessage, bytesMax: number): number {
+    const bytes = Number(request.headers['content-length'] ?? 0);
+    if (bytes > this.limitOf(bytesMax)) throw tooLarge(this.limitOf(bytesMax));
+    checkEncoding(request);
+    return bytes;
+  }
+
   /**
    * Reads the whole request body and charges it to the in-flight byte budget. The caller must call
    * `release` afterwards to return those bytes to the budget. Rejects with an HttpError.
@@ -49,12 +57,10 @@ export class RequestBodies {
   async receive(response: ServerResponse, bytesMax: number): Promise<Buffer> {
     const { budget, clock, limits } = this;
     const request = response.req;
-    const declaredBytes = Number(request.headers['content-length']);
-    const incompleteBytesMax = Math.floor(limits.bytesInFlightOfAllMax / 2);
-    const limit = Math.min(bytesMax, limits.frameBytesMax, incompleteBytesMax);
+    const { incompleteBytesMax } = this;
+    const limit = this.limitOf(bytesMax);
     if (response.destroyed) throw ENDED;
-    if (declaredBytes > limit) throw tooLarge(limit);
-    checkEncoding(request);
+    const declaredBytes = this.declaredBytes(request, bytesMax);
     // The client is waiting for `100 Continue` before it sends the body. The header's value needs
     // no check, because Node has already rejected any other `Expect` value.
     if (request.headers.expect && request.httpVersion === '1.1') response.writeContinue();
@@ -118,6 +124,14 @@ export class RequestBodies {
 
   release(bytes: number): void {
     this.budget.giveBack(bytes);
+  }
+
+  private get incompleteBytesMax(): number {
+    return Math.floor(this.limits.bytesInFlightOfAllMax / 2);
+  }
+
+  private limitOf(bytesMax: number): number {
+    return Math.min(bytesMax, this.limits.frameBytesMax, this.incompleteBytesMax);
   }
 }
 

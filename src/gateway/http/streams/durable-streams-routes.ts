@@ -134,7 +134,8 @@ function appendToStream(call: DataCall, target: StreamTarget): Promise<HttpRespo
 }
 
 async function deleteStream(call: DataCall, target: StreamTarget): Promise<HttpResponse> {
-  await call.throttle('producer_byte_rate', Buffer.byteLength(target.name));
+  call.quota.check('producer_byte_rate');
+  await call.quota.throttle('producer_byte_rate', Buffer.byteLength(target.name));
   await target.streams.delete(target.name);
   return noContent();
 }
@@ -163,6 +164,7 @@ async function listStreams(call: DataCall, streams: StreamService): Promise<Http
   if (!access.allows('read', topicOf({ topic }))) return json(200, { streams: [], total: 0 });
   const allowed = access.allowedKeys('read', topic);
   const mayRead = keyFilter(allowed);
+  call.quota.check('request_percentage');
   const startedMs = clock.monotonic();
   const list = await streams.list({
     prefix: query.get('prefix') ?? undefined,
@@ -172,7 +174,7 @@ async function listStreams(call: DataCall, streams: StreamService): Promise<Http
   });
   // Charge the whole duration to the request quota. A listing scans every stream, so nearly all of
   // that time is spent on the broker's thread.
-  await call.throttle('request_percentage', clock.monotonic() - startedMs);
+  await call.quota.throttle('request_percentage', clock.monotonic() - startedMs);
   const rows = list.streams.map((stream) => ({
     name: stream.name,
     contentType: stream.contentType,

@@ -40,8 +40,9 @@ export async function readStream(
 ): Promise<HttpResponse | undefined> {
   const { from, live, cursor } = parseReadQuery(call.query);
   if (live !== undefined) call.becomeReader();
-  await call.throttle('consumer_byte_rate', 1);
-  const bytesMax = call.readBytesWithinQuota(live === 'sse' ? EVENT_PAGE_BYTES : PAGE_BYTES);
+  // An EventSource gives up after a 429, so its events are only delayed.
+  if (live !== 'sse') call.quota.check('consumer_byte_rate');
+  const bytesMax = call.quota.readBytes(live === 'sse' ? EVENT_PAGE_BYTES : PAGE_BYTES);
   if (live === undefined) {
     const page = await streams.read({ name, from, bytesMax });
     return pageResponse(call, page, headersOf(page), from !== 'now');
@@ -82,7 +83,7 @@ async function pageResponse(
   if (isCacheable && call.headers['if-none-match']?.includes(tag) === true) {
     return { status: 304, type: '', body: '', headers };
   }
-  await call.throttle('consumer_byte_rate', body.length);
+  await call.quota.throttlePage(body.length);
   return { status: 200, type, body, headers };
 }
 
@@ -120,8 +121,8 @@ async function sendEvents(
     }
     if (isEmpty && wasUpToDate && !isClosed) return false;
     wasUpToDate = page.isUpToDate;
-    const events = call.timed(() => eventsOf(page, decoder, nextCursor(call, cursor)));
-    return call.send(events).then(() => isClosed);
+    const events = call.quota.timed(() => eventsOf(page, decoder, nextCursor(call, cursor)));
+    return call.send(events, authorize).then(() => isClosed);
   };
   try {
     let isClosed = await reader.next(0).then(send);

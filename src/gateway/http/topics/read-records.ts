@@ -84,8 +84,9 @@ export async function readRecords(
   const lastEventId = call.headers['last-event-id']?.toString();
   const options = parseReadOptions(call.query, lastEventId, call.clock.now());
   call.becomeReader();
-  await call.throttle('consumer_byte_rate', 1);
   const reader = new TopicReader(call, topic, options, modules);
+  // An EventSource gives up after a 429, so its events are only delayed.
+  if (!reader.sendsEvents) call.quota.check('consumer_byte_rate');
   try {
     await reader.open();
     // The client has reconnected but has nothing left to read. Respond with 204, which is how a
@@ -99,11 +100,11 @@ export async function readRecords(
 }
 
 class TopicReader {
+  readonly sendsEvents: boolean;
   private readonly call: DataCall;
   private readonly topic: string;
   private readonly options: ReadOptions;
   private readonly modules: ReadModules;
-  private readonly sendsEvents: boolean;
   private readonly cursors: PartitionCursor[] = [];
   private subscriptions = 0;
   /**
@@ -142,10 +143,10 @@ class TopicReader {
     call.startResponse(sendsEvents ? EVENT_STREAM : 'application/x-ndjson');
     // Send an event id right away, so that the client can resume even if it is disconnected before
     // the first record.
-    if (sendsEvents) await call.send(`retry: ${RECONNECT_MS}\nid: ${this.eventId()}\n\n`);
+    if (sendsEvents) await this.send(`retry: ${RECONNECT_MS}\nid: ${this.eventId()}\n\n`);
     if (options.isBounded) {
       await Promise.all(cursors.map((cursor) => this.follow(cursor)));
-      if (sendsEvents) await call.send(`id: ${this.eventId()}\n${namedEvent('end', '{}')}`);
+      if (sendsEvents) await this.send(`id: ${this.eventId()}\n${namedEvent('end', '{}')}`);
       return;
     }
     for (let added = [...cursors]; ;) {
@@ -283,15 +284,20 @@ class TopicReader {
    */
   private write(cursor: PartitionCursor, result: FetchResult): Promise<boolean> {
     const { call } = this;
-    const bytesMax = call.readBytesWithinQuota(CHUNK_BYTES);
-    const text = call.timed(() => this.encode(cursor, result.batches, bytesMax));
+    const bytesMax = call.quota.readBytes(CHUNK_BYTES);
+    const text = call.quota.timed(() => this.encode(cursor, result.batches, bytesMax));
     const isBehind = cursor.position.next < endFor(result, cursor.position);
     return Promise.all([
-      text === '' ? call.throttle('consumer_byte_rate', 0) : call.send(text),
+      this.send(text),
       // Yield to the event loop between chunks, so that a client that reads a backlog quickly
       // cannot delay Raft messages.
       isBehind && nextEventLoopTurn(),
     ]).then(() => isBehind);
+  }
+
+  private send(text: string): Promise<void> {
+    const { call, topic } = this;
+    return call.send(text, () => call.access.check('read', topicOf({ topic })));
   }
 
   /** Encodes about `bytesMax` of records and advances the position past them. */

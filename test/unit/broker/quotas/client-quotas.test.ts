@@ -48,12 +48,21 @@ describe('a client', () => {
     expect(quotas.use(alice, RATE, 1e12)).toBe(0);
   });
 
-  it('stays within its byte rate quota even if every response is as large as the broker allows', () => {
-    expect(quotas.atOnce(alice, RATE)).toBe(Infinity);
+  it('keeps its whole debt, which a refund lowers and capped usage does not', () => {
     set({ user: 'alice', limits: { [RATE]: 1000 } });
-    const amount = quotas.atOnce(alice, RATE);
-    for (let round = 0; round < 20; round += 1) clock.pass(quotas.use(alice, RATE, amount));
-    expect((20 * amount) / (clock.monotonic() / 1000)).toBeLessThan(1010);
+    expect(quotas.use(alice, RATE, 101_000)).toBe(100_000);
+    clock.pass(30_000);
+    expect(quotas.useCapped(alice, RATE, 5000)).toBe(10_000);
+    expect(quotas.throttleMs(alice, RATE)).toBe(70_000);
+    quotas.use(alice, RATE, -20_000);
+    expect(quotas.throttleMs(alice, RATE)).toBe(50_000);
+  });
+
+  it('keeps its debt however many other clients appear', () => {
+    set({ clientId: null, limits: { [RATE]: 1000 } });
+    quotas.use(alice, RATE, 101_000);
+    for (let i = 0; i < 20_000; i += 1) quotas.use({ user: 'bob', clientId: `${i}` }, RATE, 1);
+    expect(quotas.throttleMs(alice, RATE)).toBe(100_000);
   });
 
   it('has its quota looked up once, not on every request', () => {
@@ -97,7 +106,7 @@ describe('a client', () => {
     expect(quotas.use(alice, RATE, 100)).toBe(100);
     clock.pass(60_000);
     expect(quotas.use(alice, RATE, 1000)).toBe(0);
-    expect(quotas.use(alice, RATE, 1e9)).toBe(10_000);
+    expect(quotas.useCapped(alice, RATE, 1e9)).toBe(10_000);
   });
 
   it('shares a user quota with other clients of that user, and a client id quota with other clients that use that id', () => {
@@ -114,7 +123,7 @@ describe('a client', () => {
     set({ user: 'alice', limits: { request_percentage: 10 } });
     expect(quotas.use(alice, 'request_percentage', 100)).toBe(0);
     expect(quotas.use(alice, 'request_percentage', 10)).toBe(100);
-    expect(quotas.use(alice, 'request_percentage', 5000)).toBe(1000);
+    expect(quotas.useCapped(alice, 'request_percentage', 5000)).toBe(1000);
   });
 });
 

@@ -50,8 +50,9 @@ function uploadHead(bytes: number): string {
 /** Quotas that record what a producer is charged, and throttle it once it exceeds `freeBytes`. */
 function producerQuota(freeBytes: number): { quotas: ClientQuotas; chargedBytes: () => number } {
   let chargedBytes = 0;
-  const quotas: Pick<ClientQuotas, 'areSet' | 'use'> = {
+  const quotas: Pick<ClientQuotas, 'areSet' | 'use' | 'throttleMs'> = {
     areSet: true,
+    throttleMs: () => 0,
     use: (_client, limit, amount) => {
       if (limit === 'producer_byte_rate') chargedBytes += amount;
       return chargedBytes > freeBytes ? HOUR_MS : 0;
