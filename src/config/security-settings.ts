@@ -80,6 +80,11 @@ export const SECURITY_SETTINGS = {
     default: 30,
     doc: 'The allowed clock difference between this broker and the token issuer.',
   },
+  'sasl.oauthbearer.grants.required': {
+    schema: z.boolean(),
+    default: false,
+    doc: 'Rejects tokens without a `flotilla_grants` claim, which would have all permissions of their user.',
+  },
 
   'super.users': {
     schema: z

@@ -18,7 +18,7 @@ import {
 import { showUrl } from '../config/validate-sasl-settings.ts';
 import { BrokerError } from '../model/errors.ts';
 import { textOf } from '../base/decode-text.ts';
-import { sleep } from '../platform/sleep-timeout-backoff.ts';
+import { sleep, withTimeout } from '../platform/sleep-timeout-backoff.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Logger } from '../platform/logger.ts';
 
@@ -43,11 +43,13 @@ const RESPONSE_MS_MAX = 5000;
  * keys.
  */
 const RELOAD_INTERVAL_MS_MIN = 1000;
-/**
- * The minimum time before a failed periodic reload is tried again. Logins wait for a reload, so
- * without this limit an unreachable key server would delay every login.
- */
+/** The minimum time before a failed periodic reload is tried again. */
 const REFRESH_INTERVAL_MS_MIN = 30_000;
+/**
+ * Tokens wait this long for a periodic reload, and then use the cached keys until a reload succeeds.
+ * Without any wait, a broker that was idle would accept a key that was removed long ago.
+ */
+const REFRESH_WAIT_MS = 250;
 
 export class KeySet {
   private readonly settings: KeySetSettings;
@@ -55,6 +57,8 @@ export class KeySet {
   private keys: Keys | undefined;
   private readAtMs = -Infinity;
   private triedAtMs = -Infinity;
+  /** The wait for the periodic reload that is due. */
+  private refreshWait: Promise<void> | undefined;
   /**
    * `reading` is the reload in progress, and `nextReading` is the one queued after it. Each
    * resolves with true if its reload succeeds.
@@ -74,7 +78,16 @@ export class KeySet {
   readonly keyOf: JWTVerifyGetKey = async (header, token) => {
     if (this.keys === undefined) await this.readUnlessJustTried(RELOAD_INTERVAL_MS_MIN);
     else if (this.passedSince(this.readAtMs) >= this.settings.refreshMs) {
-      await this.readUnlessJustTried(REFRESH_INTERVAL_MS_MIN);
+      const refresh = this.readUnlessJustTried(REFRESH_INTERVAL_MS_MIN);
+      if (this.reading !== undefined) {
+        this.refreshWait ??= withTimeout(
+          this.modules.clock,
+          REFRESH_WAIT_MS,
+          refresh,
+          () => undefined,
+        );
+        await this.refreshWait;
+      }
     }
     try {
       return await this.find(header, token);
@@ -132,6 +145,7 @@ export class KeySet {
       if (!Array.isArray(set?.keys)) throw new Error('it is not a JSON Web Key Set');
       if (set.keys.length > KEYS_MAX) throw new Error(`it has more than ${KEYS_MAX} keys`);
       this.keys = createLocalJWKSet(set);
+      this.refreshWait = undefined;
       this.readAtMs = this.modules.clock.monotonic();
       return true;
     } catch (error) {

@@ -5,7 +5,7 @@ import { BrokerError } from '../model/errors.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { CheckToken } from './sasl-oauthbearer-server.ts';
 import { refused, type Identity } from './sasl-exchange.ts';
-import { GRANTS_CLAIM, readGrants } from './parse-jwt-grants-claim.ts';
+import { GRANTS_CLAIM, grantsClaimOf, readGrants } from './parse-jwt-grants-claim.ts';
 import { KeySet, type KeySetModules } from './json-web-key-set.ts';
 
 /**
@@ -19,6 +19,7 @@ export type TokenConfig = Pick<
   | 'saslOauthbearerExpectedAudience'
   | 'saslOauthbearerSubClaimName'
   | 'saslOauthbearerClockSkewSeconds'
+  | 'saslOauthbearerGrantsRequired'
 >;
 
 /** Only asymmetric algorithms, so that a public key can never be used as a shared secret. */
@@ -73,22 +74,27 @@ class Tokens {
       const name = payload[nameClaim];
       if (typeof name !== 'string') throw refused(`The claim "${nameClaim}" is not text.`);
       const expiresAtMs = (payload.exp! + clockTolerance) * 1000;
-      const grants = readGrants(payload[GRANTS_CLAIM]);
+      const grants = readGrants(grantsClaimOf(payload));
+      if (grants === undefined && config.saslOauthbearerGrantsRequired) {
+        throw refused(
+          `The token has no claim "${GRANTS_CLAIM}", and sasl.oauthbearer.grants.required is set.`,
+        );
+      }
       return { name, shownBy: 'token', expiresAtMs, ...(grants && { grants }) };
     } catch (error) {
       if (error instanceof BrokerError) throw error;
-      throw refused(causeOf(error, nowMs));
+      throw refused(causeOf(error, config, nowMs));
     }
   }
 }
 
 const CLOCKS = 'if that is wrong, compare the clocks of the broker and of the issuer';
 
-function causeOf(error: unknown, nowMs: number): string {
+function causeOf(error: unknown, config: TokenConfig, nowMs: number): string {
   if (error instanceof errors.JWTExpired) {
     return `The token expired ${secondsBetween(error.payload.exp, nowMs)} s ago; ${CLOCKS}.`;
   }
-  if (error instanceof errors.JWTClaimValidationFailed) return claimFault(error, nowMs);
+  if (error instanceof errors.JWTClaimValidationFailed) return claimFault(error, config, nowMs);
   if (error instanceof errors.JOSEAlgNotAllowed) {
     return 'The token is not signed with a private key (its alg is "none" or a shared secret).';
   }
@@ -111,13 +117,22 @@ const FAULTS: Readonly<Record<string, string>> = {
 
 function claimFault(
   { claim, reason, payload }: errors.JWTClaimValidationFailed,
+  config: TokenConfig,
   nowMs: number,
 ): string {
   if (reason === 'missing') return `The token has no claim "${claim}".`;
   if (claim === 'nbf') {
     return `The token is not valid for another ${-secondsBetween(payload.nbf, nowMs)} s; ${CLOCKS}.`;
   }
-  return `${FAULTS[claim] ?? `The claim "${claim}" of the token is not valid`}.`;
+  if (FAULTS[claim] === undefined) return `The claim "${claim}" of the token is not valid.`;
+  // Claims are checked after the signature, so only a client of the issuer sees these values.
+  const expected =
+    claim === 'iss' ? config.saslOauthbearerExpectedIssuer : config.saslOauthbearerExpectedAudience;
+  return `${FAULTS[claim]}: it is ${show(payload[claim])} instead of ${show(expected)}.`;
+}
+
+function show(value: unknown): string {
+  return JSON.stringify(value).slice(0, 200);
 }
 
 function secondsBetween(then: JWTPayload['exp'], nowMs: number): number {

@@ -18,13 +18,33 @@ const TEXTS: ReadonlySet<string> = new Set([
 ]);
 
 /**
+ * Returns the value of the grants claim. Some issuers add a namespace to custom claims, as in
+ * `https://example.org/flotilla_grants`, and ignoring such a claim would lift its restrictions.
+ */
+export function grantsClaimOf(claims: Readonly<Record<string, unknown>>): unknown {
+  const [name, other] = Object.keys(claims).filter((one) => one.endsWith(GRANTS_CLAIM));
+  if (other !== undefined) throw rejected('appears under more than one name');
+  return name === undefined ? undefined : claims[name];
+}
+
+/**
  * Parses the permissions in a token's claim. Returns undefined if the token has no such claim, and
  * throws a BrokerError if the claim is invalid.
  */
 export function readGrants(claim: unknown): readonly Grant[] | undefined {
   if (claim === undefined) return undefined;
-  if (!Array.isArray(claim)) throw rejected('is not a list');
-  return claim.map(readGrant);
+  const grants = parseIfString(claim);
+  if (!Array.isArray(grants)) throw rejected('is not a list');
+  return grants.map((grant) => readGrant(parseIfString(grant)));
+}
+
+/** Some issuers allow only strings and lists of strings in a custom claim. */
+function parseIfString(value: unknown): unknown {
+  try {
+    return typeof value === 'string' ? JSON.parse(value) : value;
+  } catch {
+    throw rejected('has a string that is not JSON');
+  }
 }
 
 function readGrant(grant: unknown): Grant {

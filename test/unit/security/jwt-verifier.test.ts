@@ -40,16 +40,20 @@ async function publish(...names: readonly (keyof typeof keys)[]): Promise<string
   return pathToFileURL(file).href;
 }
 
-function open(url: string, logger = recordingLogger()): CheckToken {
-  const config = {
+function configOf(url: string) {
+  return {
     saslOauthbearerJwksEndpointUrl: url,
     saslOauthbearerJwksEndpointRefreshMs: 3_600_000,
     saslOauthbearerExpectedIssuer: ISSUER,
     saslOauthbearerExpectedAudience: ['flotilla'],
     saslOauthbearerSubClaimName: 'sub',
     saslOauthbearerClockSkewSeconds: 30,
+    saslOauthbearerGrantsRequired: false,
   };
-  const checkToken = openTokens(config, { clock, logger });
+}
+
+function open(url: string, logger = recordingLogger()): CheckToken {
+  const checkToken = openTokens(configOf(url), { clock, logger });
   return async (token) => {
     const checked = checkToken(token);
     // Advance the clock while the verifier waits for the keys to reload.
@@ -112,6 +116,39 @@ describe('a token is rejected', () => {
   });
 });
 
+it('a wrong issuer or audience is reported with the actual and the expected value', async () => {
+  await expect(check(await sign({ ...GOOD, iss: 'v1' }))).rejects.toThrow(
+    `"v1" instead of "${ISSUER}"`,
+  );
+  await expect(check(await sign({ ...GOOD, aud: 'api://a' }))).rejects.toThrow(
+    '"api://a" instead of ["flotilla"]',
+  );
+});
+
+describe('the grants of a token', () => {
+  const grants = [{ operations: ['read'], topic: 'orders' }];
+
+  it.each([
+    ['https://example.org/flotilla_grants', grants],
+    ['custom:flotilla_grants', JSON.stringify(grants)],
+    ['flotilla_grants', grants.map((grant) => JSON.stringify(grant))],
+  ])('apply if the claim %s is %j', async (name, value) => {
+    expect((await check(await sign({ ...GOOD, [name]: value }))).grants).toEqual(grants);
+  });
+
+  it('must be in one claim', async () => {
+    const token = await sign({ ...GOOD, flotilla_grants: grants, 'a/flotilla_grants': [] });
+    await expect(check(token)).rejects.toThrow('more than one');
+  });
+
+  it('can be required', async () => {
+    const config = { ...configOf(await publish('first')), saslOauthbearerGrantsRequired: true };
+    const strict = openTokens(config, { clock, logger: recordingLogger() });
+    await expect(strict(await sign(GOOD))).rejects.toThrow('sasl.oauthbearer.grants.required');
+    expect((await strict(await sign({ ...GOOD, flotilla_grants: grants }))).grants).toEqual(grants);
+  });
+});
+
 it('a clock skew of half a minute is tolerated', async () => {
   await check(await sign({ ...GOOD, exp: NOW_S - 29, nbf: NOW_S + 29 }));
 });
@@ -122,6 +159,17 @@ describe('the token signing keys', () => {
     await publish('second');
     await check(await sign(GOOD, 'second'));
     await expect(check(await sign(GOOD))).rejects.toThrow('not in the key set');
+  });
+
+  it('are refreshed before use if the issuer responds, so that a removed key is not accepted', async () => {
+    const logger = recordingLogger();
+    const direct = openTokens(configOf(await publish('first')), { clock, logger });
+    const token = await sign({ ...GOOD, exp: NOW_S + 10_000 });
+    await direct(token);
+    const replaced = { ...(await exportJWK(keys.second.publicKey)), kid: 'first' };
+    await writeFile(join(directory, 'keys.json'), JSON.stringify({ keys: [replaced] }));
+    clock.pass(3_600_000);
+    await expect(direct(token)).rejects.toThrow('signature');
   });
 
   it('stay usable if a reload fails, and a token signed with a new key then gets a retriable error', async () => {
@@ -142,12 +190,14 @@ describe('the token signing keys', () => {
 describe('a JWKS endpoint', () => {
   let server: Server;
   let requests = 0;
+  const HANGS = 0;
   let answer: { readonly status: number; readonly headers?: object; readonly body: string };
   const url = () => `http://127.0.0.1:${(server.address() as AddressInfo).port}/keys`;
 
   beforeAll(async () => {
     server = createServer((_, response) => {
       requests += 1;
+      if (answer.status === HANGS) return;
       response.writeHead(answer.status, { ...answer.headers }).end(answer.body);
     });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -158,6 +208,24 @@ describe('a JWKS endpoint', () => {
     const first = { ...(await exportJWK(keys.first.publicKey)), kid: 'first' };
     answer = { status: 200, body: JSON.stringify({ keys: [first] }) };
     expect((await open(url())(await sign(GOOD))).name).toBe('alice');
+  });
+
+  it('that hangs does not stall tokens whose key is cached', async () => {
+    const first = { ...(await exportJWK(keys.first.publicKey)), kid: 'first' };
+    answer = { status: 200, body: JSON.stringify({ keys: [first] }) };
+    const logger = recordingLogger();
+    const asked = open(url(), logger);
+    const token = await sign({ ...GOOD, exp: NOW_S + 10_000 });
+    await asked(token);
+    [answer, requests] = [{ status: HANGS, body: '' }, 0];
+    clock.pass(3_600_000);
+    await asked(token);
+    const laterMs = clock.now();
+    await asked(token);
+    expect(clock.now()).toBe(laterMs);
+    expect(JSON.stringify(logger)).not.toContain('token-keys-not-read');
+    await expect.poll(() => requests).toBe(1);
+    server.closeAllConnections();
   });
 
   it('is queried at most once per second, however many unknown keys arrive', async () => {

@@ -15,7 +15,10 @@ it('a valid grants claim of a token is parsed into its list of permitted operati
 it.each([
   [{}, 'is not a list'],
   [null, 'is not a list'],
-  [['read'], 'not an object'],
+  [[3], 'not an object'],
+  [['read'], 'not JSON'],
+  ['', 'not JSON'],
+  ['null', 'is not a list'],
   [[{ topic: 'orders' }], 'without operations'],
   [[{ operations: 'read' }], 'not a list'],
   [[{ operations: ['READ'] }], 'the operation "READ"'],
