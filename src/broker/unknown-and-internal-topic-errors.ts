@@ -6,7 +6,14 @@ import { GROUPS_TOPIC, SCHEDULE_TOPIC, TRANSACTIONS_TOPIC } from '../model/topic
 /** The maximum length of a topic name in error messages. Longer names are truncated. */
 const SHOWN_CHARACTERS_MAX = 60;
 
-export function unknownTopic(name: string): BrokerError {
+export function unknownTopic(name: string, streamsTopic?: string): BrokerError {
+  // An ordinary topic with that name would disable streams.
+  if (name === streamsTopic) {
+    return new BrokerError(
+      'UNKNOWN_TOPIC_OR_PARTITION',
+      `There is no topic "${name}" yet; the brokers create it for the first durable stream, so send a PUT /v1/stream/NAME first.`,
+    );
+  }
   return (
     illegalName(name) ??
     new BrokerError(

@@ -3,8 +3,8 @@ import type { MetadataContext, MetadataDecision } from './controller-handler-typ
 import { existingTopic } from './topic-lookup.ts';
 import type { MetadataImage } from './image.ts';
 import { DONE, OUTDATED, type MetadataRequestOf } from './controller-requests.ts';
-import { rejectChangeOfStreams } from './durable-stream-topics.ts';
-import { checkTopicConfigs } from './topic-configs.ts';
+import { isManagedByStreams, rejectChangeOfStreams } from './durable-stream-topics.ts';
+import { checkTopicConfigs, topicConfigOf } from './topic-configs.ts';
 import { checkTiering } from './tiered-storage-config.ts';
 
 /**
@@ -27,7 +27,17 @@ export function alterTopicConfig(
   const changes = new Map(
     [...wanted].filter(([name, value]) => (topic.configs.get(name) ?? null) !== value),
   );
-  if (changes.has('cleanup.policy')) rejectChangeOfStreams(topic, 'cleanup.policy');
+  if (changes.has('cleanup.policy') && isManagedByStreams(topic)) {
+    // AlterConfigs resets every config that it does not name, which need not change the policy.
+    const policy = changes.get('cleanup.policy');
+    const after = new Map(policy == null ? [] : [['cleanup.policy', policy]]);
+    const [from, to] = [topic.configs, after].map(
+      (one) => topicConfigOf(one, config).cleanupPolicy,
+    );
+    if (String(from) !== String(to)) rejectChangeOfStreams(topic, 'cleanup.policy');
+    // Keep the stored policy, because other brokers may have another default.
+    changes.delete('cleanup.policy');
+  }
   if (changes.size === 0) return { response: DONE, records: [] };
   const { topicId } = topic;
   return { response: DONE, records: [{ kind: 'topic-config-changed', topicId, changes }] };

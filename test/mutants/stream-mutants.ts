@@ -37,8 +37,8 @@ export const STREAM_MUTANTS: Mutants = {
       'a checkpoint has no tombstones for deleted streams',
       'deleted-records-return',
       'stream-state-table-checkpoint.ts',
-      'add(name, table.rows.get(name));',
-      'if (table.rows.has(name)) add(name, table.rows.get(name));',
+      'add(key, valueOf(table, key));',
+      'if (table.rows.has(key)) add(key, valueOf(table, key));',
     ),
     finders: [
       {

@@ -315,6 +315,50 @@ describe('expiry', () => {
       }
       expect(totals).toEqual([2, 1, 0]);
     }));
+
+  test('an expiry beyond retention.ms is rejected until retention allows it', () =>
+    withStreams({ settings: { 'log.retention.ms': 10_000 } }, async ({ on, cluster, sleep }) => {
+      const { createdMs } = (await on(1).create({ name: 'first', ttlSeconds: 10 })).stream;
+      const requests = [
+        { name: 'ttl', ttlSeconds: 60 },
+        { name: 'date', expiresAtMs: createdMs + 60_000 },
+      ];
+      for (const one of requests) await expect(on(1).create(one)).rejects.toThrow('retention.ms');
+      await cluster.broker(1).alterTopicConfig('streams', { 'retention.ms': '-1' });
+      for (const one of requests) await on(1).create(one);
+      await sleep(30_000);
+      expect((await on(1).list({})).total).toBe(2);
+    }));
+
+  test('a stream reports when retention.ms will end it, even if it is in use', () =>
+    withStreams({ settings: { 'log.retention.ms': 10_000 } }, async ({ on, cluster }) => {
+      const { stream } = await on(1).create({ ...text, ttlSeconds: 5 });
+      const expiry = { ttlSeconds: 5, expiresAtMs: stream.createdMs + 10_000 };
+      const reports = [stream, await on(1).head(name), ...(await on(1).list({})).streams];
+      expect(reports).toMatchObject([expiry, expiry, expiry]);
+      await cluster.broker(1).alterTopicConfig('streams', { 'retention.ms': '-1' });
+      expect((await on(1).head(name)).expiresAtMs).toBeUndefined();
+    }));
+
+  test("the brokers' default for retention.bytes does not apply to streams", () =>
+    withStreams({ settings: { 'log.retention.bytes': 5000 } }, async ({ on, cluster }) => {
+      await on(1).create(text);
+      expect(await cluster.broker(1).describeTopicConfig('streams')).toContainEqual(
+        expect.objectContaining({ name: 'retention.bytes', value: '-1' }),
+      );
+    }));
+
+  test('a read that extends the TTL does not count as a write', () =>
+    withStreams({}, async ({ on, sleep }) => {
+      await on(1).create({ ...text, ttlSeconds: 100 });
+      await sleep(1000);
+      await appendText(on(1), name, 'a');
+      const { usedMs: writtenMs } = await on(1).head(name);
+      await sleep(20_000);
+      await on(1).read({ name });
+      const info = await on(1).head(name);
+      expect([info.writtenMs, info.usedMs > writtenMs]).toEqual([writtenMs, true]);
+    }));
 });
 
 describe('the streams topic', () => {
@@ -350,6 +394,23 @@ describe('the streams topic', () => {
       await expect(
         broker.createTopic({ name: 'fake', configs: { 'flotilla.streams': 'log' } }),
       ).rejects.toMatchObject({ errorName: 'INVALID_CONFIG' });
+    }));
+
+  test('keeps its cleanup.policy if a client resets all configs that it does not name', () =>
+    withStreams({}, async ({ on, cluster }) => {
+      await on(1).create(text);
+      const changes = { 'retention.ms': '-1', 'cleanup.policy': null };
+      await cluster.broker(1).alterTopicConfig('streams', changes);
+      const { configs } = cluster.node(1).streams.host.topics.known!;
+      expect(Object.fromEntries(configs)).toMatchObject({ ...changes, 'cleanup.policy': 'delete' });
+    }));
+
+  test('is never recommended for "topic create", which would disable streams', () =>
+    withStreams({}, async ({ cluster }) => {
+      const [topic] = await cluster.broker(1).describeTopics(['streams']);
+      expect(topic!.error!.message).toContain('PUT /v1/stream/');
+      expect(topic!.error!.message).not.toContain('topic create');
+      await expect(cluster.broker(1).describeTopicConfig('streams')).rejects.toThrow('PUT');
     }));
 
   test('is not created if an ordinary topic already has its name, so creating a stream fails', () =>

@@ -88,10 +88,14 @@ export class StreamPartition {
     return this.modules.clock.monotonic() - this.lastResponseMs > STALE_MS;
   }
 
+  /** The topic's `retention.ms`, or -1 for no limit. */
+  get retentionMs(): number {
+    return this.modules.settings.retention(this.id.topicId)?.retentionMs ?? -1;
+  }
+
   isExpired(row: StreamRow): boolean {
-    const { clock, settings, skippedSince } = this.modules;
-    const retentionMs = settings.retention(this.id.topicId)?.retentionMs ?? -1;
-    return isExpired(row, { nowMs: clock.now(), retentionMs, skippedSince });
+    const { clock, skippedSince } = this.modules;
+    return isExpired(row, { nowMs: clock.now(), retentionMs: this.retentionMs, skippedSince });
   }
 
   /** Fetches batches below the high watermark, from the local replica if it has them. */

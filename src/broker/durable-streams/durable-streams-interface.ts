@@ -124,10 +124,13 @@ export interface StreamInfo {
   readonly position: StreamPosition;
   readonly isClosed: boolean;
   readonly ttlSeconds?: number | undefined;
+  /** When the stream ends even if it is in use: as requested, or earlier by `retention.ms`. */
   readonly expiresAtMs?: number | undefined;
   readonly createdMs: number;
   /** The time of the last write, or of the last read that extended the TTL. */
   readonly usedMs: number;
+  /** The time of the last write. Only `head` reports it, and only for an open stream. */
+  readonly writtenMs?: number | undefined;
 }
 
 export interface ReadStreamRequest {
@@ -148,9 +151,12 @@ export interface StreamPage {
   readonly contentType: string;
   /**
    * The appended bytes, concatenated. For a JSON stream, it is one array of all messages, which is
-   * `[]` if there are none. Readers may share these bytes, so do not modify them.
+   * `[]` if there are none. UTF-8 text is cut between characters (text.ts). Readers may share these
+   * bytes, so do not modify them.
    */
   readonly body: Uint8Array;
+  /** True if this is text, and the byte before `body` is a carriage return. */
+  readonly followsCarriageReturn: boolean;
   /** True if the page contains no appended data. */
   readonly isEmpty: boolean;
   /**
@@ -205,10 +211,16 @@ export interface StreamList {
   readonly next?: string | undefined;
 }
 
-/** Why a call failed. Nothing was written, unless the reason is `outcome-unknown`. */
+/**
+ * Why a call failed. Nothing was written, unless the reason is `outcome-unknown`. Brokers send
+ * failures to each other, so add a field rather than a reason that older brokers do not know.
+ */
 export type StreamFailure =
-  /** A malformed name, position, content type, expiry, producer or JSON body, or an empty append. */
-  | { readonly reason: 'invalid' }
+  /**
+   * A malformed name, position, content type, expiry, producer or JSON body, or an empty append.
+   * With `limit`, the expiry lies beyond the topic's `retention.ms`.
+   */
+  | { readonly reason: 'invalid'; readonly limit?: 'retention' }
   | { readonly reason: 'not-found' }
   /** The position belongs to an earlier stream of this name, or retention or a restore lost its data. */
   | { readonly reason: 'gone' }
@@ -232,8 +244,8 @@ export type StreamFailure =
     }
   /** The body does not fit into the topic's `max.message.bytes`. */
   | { readonly reason: 'too-large' }
-  /** The cluster has reached `streams.max`. */
-  | { readonly reason: 'too-many-streams' }
+  /** The cluster has reached `streams.max`, or with `limit`, has no memory for a new producer. */
+  | { readonly reason: 'too-many-streams'; readonly limit?: 'producers' }
   /**
    * An operator has to act, so a retry is pointless: the upgrade is not finalized, `streams.max`
    * is 0, or an ordinary topic has the name of the streams topic.

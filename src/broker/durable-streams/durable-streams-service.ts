@@ -24,6 +24,8 @@ import type { WriteCommand, WriteOutcome } from './stream-write-and-expiry-rules
 
 const PAGE_BYTES_MAX = 1024 * 1024;
 const LISTED_MAX = 1000;
+/** The last time that RFC 3339 can express. A longer retention counts as unlimited. */
+const DATE_MS_MAX = Date.UTC(9999, 11, 31);
 
 export class Streams implements api.StreamService {
   readonly topic: string;
@@ -46,7 +48,7 @@ export class Streams implements api.StreamService {
     const id = this.nextRequestId();
     const change = checkChange({ op: 'create', id, contentType, ttlSeconds, expiresAtMs, close });
     const outcome = await this.write({ name, change, data: storedData(contentType, body) });
-    return { isCreated: outcome.isWritten, stream: outcome.stream! };
+    return { isCreated: outcome.isWritten, stream: this.withRetention(outcome.stream!) };
   }
 
   async append(request: api.AppendRequest): Promise<api.AppendResult> {
@@ -77,9 +79,11 @@ export class Streams implements api.StreamService {
   }
 
   head(name: string): Promise<api.StreamInfo> {
-    return this.inPartition(name, false, async (reads) =>
-      describeStream(name, await reads.find(name, false)),
-    );
+    return this.inPartition(name, false, async (reads) => {
+      const row = await reads.find(name, false);
+      const writtenMs = row.closed === '' ? await reads.writtenMs(name, row) : undefined;
+      return { ...this.withRetention(describeStream(name, row)), writtenMs };
+    });
   }
 
   read({ name, from, bytesMax }: api.ReadStreamRequest): Promise<api.StreamPage> {
@@ -130,9 +134,19 @@ export class Streams implements api.StreamService {
     }
     const names = lowest.toSorted().slice(0, limit);
     const streams = names.map((name) =>
-      describeStream(name, this.readsOf(checkName(name)).partition.table.get(name)!),
+      this.withRetention(
+        describeStream(name, this.readsOf(checkName(name)).partition.table.get(name)!),
+      ),
     );
     return { streams, total, next: lowest.length > limit ? names.at(-1) : undefined };
+  }
+
+  /** Moves the stream's expiry forward to the time at which `retention.ms` ends it. */
+  private withRetention(stream: api.StreamInfo): api.StreamInfo {
+    const retentionMs = this.host.partitions[0]?.partition.retentionMs ?? -1;
+    const retainedUntilMs = stream.createdMs + retentionMs;
+    if (retentionMs < 0 || retainedUntilMs >= (stream.expiresAtMs ?? DATE_MS_MAX)) return stream;
+    return { ...stream, expiresAtMs: retainedUntilMs };
   }
 
   private async write(command: WriteCommand): Promise<WriteOutcome> {

@@ -10,7 +10,7 @@
  */
 import { copyIfSmallView } from '../../base/copy-small-view-of-large-buffer.ts';
 import { BrokerError } from '../../model/errors.ts';
-import { baseOffsetAt } from '../../record/batch-header.ts';
+import { baseOffsetAt, maxTimestampAt } from '../../record/batch-header.ts';
 import type { RecordCursor } from '../../record/record-cursor.ts';
 import {
   DECOMPRESSED_BYTES_MAX,
@@ -20,6 +20,7 @@ import {
 import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
 import { decodeStreamRecord, type StreamChange } from './stream-record-format.ts';
 import type { StreamRow } from './stream-state-transitions.ts';
+import { isContinuation, TAIL_BYTES } from './text.ts';
 
 /**
  * Fetches record batches from the partition, starting at `offset`. The result always includes the
@@ -33,11 +34,20 @@ export interface FoundData {
   nextOffset: number;
 }
 
+/** The end of a stream's data before some offset. */
+export interface Tail {
+  /** The last bytes: at most `TAIL_BYTES`, but enough to find an incomplete UTF-8 character. */
+  readonly bytes: Uint8Array;
+  /** The time of the last record with data, or undefined if there is none. */
+  readonly timestampMs: number | undefined;
+}
+
 /** A range of offsets in which a stream's records lie close together. The end is exclusive. */
 type Span = readonly [number, number];
 type Links = Pick<StreamChange, 'previousSpan' | 'previousSkip'>;
 
 const CACHED_LINKS_MAX = 4096;
+const CACHED_TAILS_MAX = 1024;
 const FETCH_BYTES_MAX = 1024 * 1024;
 /**
  * The assumed size of a record. It is used to estimate how many bytes to fetch for a range of
@@ -57,6 +67,8 @@ export class SpanReader {
    * Links never change, so an entry cannot become stale.
    */
   private readonly links = new Map<number, Links>();
+  /** Lets the readers that wait at the same position share one look at the log. */
+  private readonly tails = new Map<string, Promise<Tail>>();
 
   constructor(fetch: FetchBatches) {
     this.fetch = fetch;
@@ -104,6 +116,47 @@ export class SpanReader {
       }
     }
     return found;
+  }
+
+  tailBefore(key: Uint8Array, row: StreamRow, offset: number): Promise<Tail> {
+    const id = `${row.createOffset} ${offset}`;
+    let tail = this.tails.get(id);
+    if (tail === undefined) {
+      if (this.tails.size >= CACHED_TAILS_MAX) this.tails.clear();
+      tail = this.readTail(key, row, offset);
+      this.tails.set(id, tail);
+      tail.catch(() => this.tails.delete(id));
+    }
+    return tail;
+  }
+
+  /** Reads backward batch by batch. The first batch is enough unless its append was tiny. */
+  private async readTail(key: Uint8Array, row: StreamRow, offset: number): Promise<Tail> {
+    let bytes: number[] = [];
+    let timestampMs: number | undefined;
+    let span = offset > row.createOffset ? (await this.spansFrom(row, offset - 1))[0] : undefined;
+    let end = offset;
+    while (span !== undefined && bytes.length < TAIL_BYTES && bytes.every(isContinuation)) {
+      end = Math.min(end, span[1]);
+      if (end <= span[0]) {
+        span = (await this.linksAt(span[0])).previousSpan;
+        continue;
+      }
+      const [batch] = await this.fetchSome(end - 1, 1);
+      const baseOffset = baseOffsetAt(batch!);
+      const cursor = openRecords(batch!, DECOMPRESSED_BYTES_MAX);
+      let earlier: number[] = [];
+      while (cursor.next() && baseOffset + cursor.offsetDelta < end) {
+        const isInSpan = baseOffset + cursor.offsetDelta >= span[0];
+        if (!isInSpan || cursor.valueLength <= 0 || !hasKey(cursor, key)) continue;
+        earlier = [...earlier, ...cursor.value()!.subarray(-TAIL_BYTES)].slice(-TAIL_BYTES);
+      }
+      // All records of a batch have the same time.
+      if (earlier.length > 0) timestampMs ??= maxTimestampAt(batch!);
+      bytes = [...earlier, ...bytes].slice(-TAIL_BYTES);
+      end = Math.max(Math.min(baseOffset, end - 1), span[0]);
+    }
+    return { bytes: Uint8Array.from(bytes), timestampMs };
   }
 
   /**

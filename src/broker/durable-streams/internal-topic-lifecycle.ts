@@ -29,7 +29,13 @@ export class StreamsTopics {
       name: config.streamsTopic,
       partitionCount: config.streamsNumPartitions,
       replicationFactor: config.defaultReplicationFactor,
-      configs: { [STREAMS_CONFIG]: STREAMS_LOG, 'cleanup.policy': 'delete' },
+      // With a size limit from the brokers' defaults, a busy stream would delete other streams
+      // before their expiry.
+      configs: {
+        [STREAMS_CONFIG]: STREAMS_LOG,
+        'cleanup.policy': 'delete',
+        'retention.bytes': '-1',
+      },
       brokersExpected,
     };
     this.log = new StateTopic(options, modules);

@@ -31,6 +31,8 @@ import type { WriteRequest, WriteResponse } from './stream-write-and-expiry-rule
  */
 const BYTES_PER_STREAM = 512;
 const TABLE_BYTES_MIN = 16 * 1024 * 1024;
+/** The part of that memory that one stream's producers may use, so that it cannot block the others. */
+const PRODUCERS_SHARE = 0.1;
 /**
  * The broker considers itself close to `streams.max` when it has room for fewer than this many new
  * streams. It counts streams in its in-memory tables, which can lag slightly behind the log. So
@@ -67,6 +69,7 @@ export class StreamHost {
     this.writerModules = {
       groupCommit: new GroupCommit(modules.clock),
       room: () => this.room(),
+      producerBytesMax: this.tableBytesMax * PRODUCERS_SHARE,
       written: (operation) => records.add(1, { operation }),
     };
     meter.gauge('flotilla_streams', 'Durable streams in the cluster.', [], () => [

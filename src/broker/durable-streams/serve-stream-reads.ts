@@ -14,6 +14,7 @@ import { positionAt, type StreamRow } from './stream-state-transitions.ts';
 import { StreamError, type StreamPage } from './durable-streams-interface.ts';
 import { sendWrite } from './write-forwarding.ts';
 import { isTouchDue } from './stream-write-and-expiry-rules.ts';
+import { incompleteBytes, isText, isUtf8Text } from './text.ts';
 
 /**
  * A read can trigger a write that extends the stream's TTL or deletes the expired stream. This is
@@ -21,6 +22,7 @@ import { isTouchDue } from './stream-write-and-expiry-rules.ts';
  * unavailable.
  */
 const REFRESH_MS_MAX = 2000;
+const CARRIAGE_RETURN = 0x0d;
 const encoder = new TextEncoder();
 
 export class PartitionReads {
@@ -105,6 +107,28 @@ export class PartitionReads {
     from: number,
     bytesMax: number,
   ): Promise<StreamPage> {
+    const tail = await this.textBefore(name, row, from);
+    const found = this.spanReader().read(encoder.encode(name), row, from, bytesMax);
+    return pageOf(row, from, tail, await found.catch(rethrowAsGone));
+  }
+
+  /** The last bytes before `offset` if the stream holds text, and otherwise nothing. */
+  async textBefore(name: string, row: StreamRow, offset: number): Promise<Uint8Array> {
+    if (!isText(row.contentType)) return NO_DATA;
+    const tail = this.spanReader().tailBefore(encoder.encode(name), row, offset);
+    return (await tail.catch(rethrowAsGone)).bytes;
+  }
+
+  /** The time of an open stream's last write, or undefined if the log cannot be read right now. */
+  async writtenMs(name: string, row: StreamRow): Promise<number | undefined> {
+    if (row.spanCount === 0) return row.createdMs;
+    if (row.lastOffset === row.endOffset - 1) return row.usedMs;
+    const tail = this.spanReader().tailBefore(encoder.encode(name), row, row.endOffset);
+    const found = tail.then(({ timestampMs }) => timestampMs).catch(() => undefined);
+    return withTimeout(this.partition.modules.clock, REFRESH_MS_MAX, found, () => undefined);
+  }
+
+  private spanReader(): SpanReader {
     const { partition } = this;
     // Create a new `SpanReader` if the table of stream states has been reset. After a reset, the
     // log may have different records at the same offsets, so what the old reader has cached by
@@ -113,8 +137,7 @@ export class PartitionReads {
       this.spans = new SpanReader(async (at, bytes) => (await partition.fetch(at, bytes)).batches);
       this.spansResets = partition.table.resets;
     }
-    const found = this.spans.read(encoder.encode(name), row, from, bytesMax);
-    return pageOf(row, from, await found.catch(rethrowAsGone));
+    return this.spans;
   }
 }
 
@@ -123,15 +146,29 @@ function rethrowAsGone(error: unknown): never {
   throw new StreamError({ reason: 'gone' }, 'Retention has deleted the data at this offset.');
 }
 
-export function pageOf(row: StreamRow, from: number, found: FoundData): StreamPage {
-  const isUpToDate = found.nextOffset >= row.endOffset;
+/** `tail` is the result of `textBefore` for the offset `from`. */
+export function pageOf(
+  row: StreamRow,
+  from: number,
+  tail: Uint8Array,
+  { values, nextOffset }: FoundData,
+): StreamPage {
+  const { contentType } = row;
+  const isUpToDate = nextOffset >= row.endOffset;
+  const isClosed = isUpToDate && row.closed !== '';
+  const isUtf8 = isUtf8Text(contentType);
+  const carried = isUtf8 ? incompleteBytes(tail) : 0;
+  const joined = joinData(contentType, carried > 0 ? [tail.subarray(-carried), ...values] : values);
+  const heldBack = isUtf8 && !isClosed ? incompleteBytes(joined) : 0;
+  const body = heldBack > 0 ? joined.subarray(0, -heldBack) : joined;
   return {
-    contentType: row.contentType,
-    body: joinData(row.contentType, found.values),
-    isEmpty: found.values.length === 0,
+    contentType,
+    body,
+    followsCarriageReturn: tail.at(-1) === CARRIAGE_RETURN,
+    isEmpty: isUtf8 ? body.length === 0 : values.length === 0,
     start: positionAt(row, from),
-    next: positionAt(row, found.nextOffset),
+    next: positionAt(row, nextOffset),
     isUpToDate,
-    isClosed: isUpToDate && row.closed !== '',
+    isClosed,
   };
 }

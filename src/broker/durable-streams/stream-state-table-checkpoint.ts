@@ -3,9 +3,9 @@
  * broker does not have to replay the whole streams topic at startup. Partition N of the compacted
  * topic holds the checkpoint for partition N of the streams topic.
  *
- * A checkpoint has one record with the state of each stream, and a final record with the offset at
- * which the replay starts. Each stream's state includes all changes before that offset. It can
- * include some later changes too, which the replay then skips.
+ * A checkpoint has a record for each row and for each entry of the `ProducerTable`, and a final
+ * record with the offset at which the replay starts. Each record includes all changes before that
+ * offset, and can include some later changes too.
  */
 import { messageOf } from '../../base/error-message.ts';
 import type { Topic } from '../../metadata/broker-and-topic-types.ts';
@@ -19,7 +19,9 @@ import { iterateRecords } from '../../record/iterate-records.ts';
 import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
 import { withRetries } from './retry-stream-operation.ts';
 import type { StreamPartition } from './apply-records-to-state-table.ts';
-import { isEncodedRow } from './stream-state-transitions.ts';
+import { parseStoredProducer } from './producer-table.ts';
+import type { StreamTable } from './stream-state-table.ts';
+import { decodeRow, isEncodedRow, ROW_PRODUCERS_MAX } from './stream-state-transitions.ts';
 
 /**
  * The key of the checkpoint record. No stream can have this name, because the leading slash makes
@@ -67,10 +69,7 @@ export async function restoreCheckpoint(partition: StreamPartition): Promise<voi
     values.delete(CHECKPOINT_KEY);
     const end = await modules.broker().listOffsets({ ...id, at: { kind: 'latest' } });
     if (checkpoint === undefined || checkpoint.nextOffset > end.offset!) return;
-    for (const text of values.values()) if (!isEncodedRow(text)) return;
-    for (const [name, text] of values) table.set(name, text);
-    table.nextOffset = checkpoint.nextOffset;
-    table.trimmedBefore = checkpoint.trimmedBefore;
+    loadCheckpoint(table, checkpoint, values);
   };
   try {
     await withRetries(modules.clock, () => partition.isStopped, load);
@@ -78,6 +77,39 @@ export async function restoreCheckpoint(partition: StreamPartition): Promise<voi
     if (partition.isStopped || checkpointTopicOf(partition) === undefined) return;
     const details = { partition: partition.name, reason: messageOf(error) };
     modules.logger.warn('stream-checkpoint-not-read', details);
+  }
+}
+
+/** Fills an empty table, unless one of the values is unreadable. */
+export function loadCheckpoint(
+  table: StreamTable,
+  checkpoint: Checkpoint,
+  values: ReadonlyMap<string, string>,
+): void {
+  const producers = [];
+  for (const [key, text] of values) {
+    const stored = parseStoredProducer(key, text);
+    if (stored !== undefined) producers.push(stored);
+    else if (!isEncodedRow(text)) return;
+  }
+  table.nextOffset = checkpoint.nextOffset;
+  table.trimmedBefore = checkpoint.trimmedBefore;
+  const openStreams = new Set<number>();
+  for (const [name, text] of values) {
+    if (name.startsWith('/')) continue;
+    // Each producer takes at least six characters, so most rows need not be decoded.
+    const row = text.length > 6 * ROW_PRODUCERS_MAX ? decodeRow(text) : undefined;
+    if (row?.closed === '' && row.producers.length > ROW_PRODUCERS_MAX) {
+      // An earlier version wrote this row, and may have forgotten producers. Replay the stream.
+      table.nextOffset = Math.min(table.nextOffset, row.createOffset);
+      continue;
+    }
+    if (row?.closed === '') openStreams.add(row.createOffset);
+    table.set(name, text);
+  }
+  // The other producers belong to streams that have ended, or that the replay rebuilds.
+  for (const { createOffset, producer } of producers) {
+    if (openStreams.has(createOffset)) table.producers.set(createOffset, producer);
   }
 }
 
@@ -141,7 +173,7 @@ export class CheckpointWriter {
 
   stop(): void {
     this.isStopped = true;
-    this.partition.table.changedNames = undefined;
+    this.partition.table.changedKeys = undefined;
     this.stopping.notifyAll();
   }
 
@@ -158,7 +190,7 @@ export class CheckpointWriter {
         // After a failed write it is unknown which rows were stored, so the next attempt compares
         // the table with the stored rows again.
         this.endOffset = undefined;
-        table.changedNames = undefined;
+        table.changedKeys = undefined;
         const details = { partition: this.partition.name, reason: messageOf(error) };
         modules.logger.debug('stream-checkpoint-not-written', details);
       }
@@ -167,7 +199,7 @@ export class CheckpointWriter {
 
   private async findChangedRows(): Promise<void> {
     const { partition } = this;
-    const { rows } = partition.table;
+    const { table } = partition;
     const topic = checkpointTopicOf(partition);
     if (topic === undefined) throw new BrokerError('UNKNOWN_TOPIC_OR_PARTITION');
     const { values, endOffset } = await readStored(partition, topic);
@@ -179,27 +211,30 @@ export class CheckpointWriter {
     this.storedCheckpoint = values.get(CHECKPOINT_KEY);
     values.delete(CHECKPOINT_KEY);
     const changed = new Set<string>();
-    for (const name of values.keys()) if (!rows.has(name)) changed.add(name);
-    for (const [name, text] of rows) if (values.get(name) !== text) changed.add(name);
-    partition.table.changedNames = changed;
+    for (const key of values.keys()) if (valueOf(table, key) === undefined) changed.add(key);
+    // Producers go first. An incomplete row of an earlier version must stay until they are stored.
+    for (const entries of [table.producers.checkpointEntries(), table.rows]) {
+      for (const [key, text] of entries) if (values.get(key) !== text) changed.add(key);
+    }
+    table.changedKeys = changed;
     this.endOffset = endOffset;
   }
 
   private async writeChangedRows(): Promise<void> {
     this.requireActive();
     const { table, modules } = this.partition;
-    const names = table.changedNames!;
+    const keys = table.changedKeys!;
     const checkpoint = `1 ${table.nextOffset} ${table.trimmedBefore}`;
-    if (names.size === 0 && checkpoint === this.storedCheckpoint) return;
-    table.changedNames = new Set();
+    if (keys.size === 0 && checkpoint === this.storedCheckpoint) return;
+    table.changedKeys = new Set();
     const builder = new BatchBuilder();
     const timestampMs = Math.floor(modules.clock.now());
     const add = (key: string, text: string | undefined): void => {
       const value = text === undefined ? null : encoder.encode(text);
       builder.append({ key: encoder.encode(key), value, timestampMs });
     };
-    for (const name of names) {
-      add(name, table.rows.get(name));
+    for (const key of keys) {
+      add(key, valueOf(table, key));
       if (builder.sizeBytes >= modules.tuning.checkpointBatchBytes) await this.append(builder);
     }
     add(CHECKPOINT_KEY, checkpoint);
@@ -224,4 +259,8 @@ export class CheckpointWriter {
   private requireActive(): void {
     if (!this.isActive) throw new BrokerError('NOT_LEADER_OR_FOLLOWER');
   }
+}
+
+function valueOf({ rows, producers }: StreamTable, key: string): string | undefined {
+  return rows.get(key) ?? producers.checkpointValue(key);
 }

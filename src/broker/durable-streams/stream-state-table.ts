@@ -4,9 +4,10 @@
  */
 import { iterateRecords } from '../../record/iterate-records.ts';
 import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
+import { ProducerTable } from './producer-table.ts';
 import { decodeStreamRecord, type StreamRecord } from './stream-record-format.ts';
 import { decodeRow, encodeRow, nextRow, type StreamRow } from './stream-state-transitions.ts';
-import type { StreamPage } from './durable-streams-interface.ts';
+import type { StreamPage, StreamProducer } from './durable-streams-interface.ts';
 import { outcomeOf, type WriteOutcome } from './stream-write-and-expiry-rules.ts';
 
 /** The data that one call of `apply` added to a stream. */
@@ -26,8 +27,7 @@ export type StreamWatcher = (added?: NewData) => void;
 export class StreamTable {
   /** The encoded state (row) of each stream, by stream name. */
   readonly rows = new Map<string, string>();
-  /** The total length of all names and encoded rows. */
-  sizeBytes = 0;
+  readonly producers = new ProducerTable((key) => this.changedKeys?.add(key));
   /** The offset of the next record to apply. */
   nextOffset = 0;
   /**
@@ -46,16 +46,22 @@ export class StreamTable {
    */
   resets = 0;
   /**
-   * Collects the names of the streams whose state changes. If it is undefined, changes are not
-   * tracked.
+   * Collects the checkpoint keys of the rows and producers that change. If it is undefined, changes
+   * are not tracked.
    */
-  changedNames: Set<string> | undefined;
+  changedKeys: Set<string> | undefined;
   /**
    * This broker's pending write requests, by id. The value is undefined until the request's record
    * is applied, and then holds the outcome.
    */
   readonly pendingRequests = new Map<string, WriteOutcome | undefined>();
   private readonly watchers = new Map<string, Set<StreamWatcher>>();
+  private rowBytes = 0;
+
+  /** The size of all names, encoded rows and producers. */
+  get sizeBytes(): number {
+    return this.rowBytes + this.producers.sizeBytes;
+  }
 
   get hasWatchers(): boolean {
     return this.watchers.size > 0;
@@ -66,16 +72,21 @@ export class StreamTable {
     return text === undefined ? undefined : decodeRow(text);
   }
 
+  /** The last accepted request of a producer. */
+  producerOf(row: StreamRow, id: string): StreamProducer | undefined {
+    return row.producers.find((one) => one.id === id) ?? this.producers.get(row.createOffset, id);
+  }
+
   /** Stores a stream's encoded state, or deletes it if `text` is undefined. */
   set(name: string, text: string | undefined): void {
     const before = this.rows.get(name);
-    if (before !== undefined) this.sizeBytes -= name.length + before.length;
+    if (before !== undefined) this.rowBytes -= name.length + before.length;
     if (text === undefined) this.rows.delete(name);
     else {
       this.rows.set(name, text);
-      this.sizeBytes += name.length + text.length;
+      this.rowBytes += name.length + text.length;
     }
-    this.changedNames?.add(name);
+    this.changedKeys?.add(name);
   }
 
   /** Applies committed batches. Records below `nextOffset` are skipped. */
@@ -98,8 +109,18 @@ export class StreamTable {
     const before = this.get(name);
     const row = nextRow(before, record);
     if (row !== before) this.set(name, row && encodeRow(row));
+    if (before !== undefined && (row?.createOffset !== before.createOffset || row.closed !== '')) {
+      this.producers.deleteStream(before.createOffset);
+    }
+    // This also applies to a record that a row from a checkpoint already includes, because the
+    // checkpoint may lack the record's producer.
+    const { producer } = change;
+    if (producer !== undefined && row?.closed === '' && record.offset >= row.createOffset) {
+      const isInRow = row.producers.some(({ id }) => id === producer.id);
+      if (!isInRow) this.producers.set(row.createOffset, producer);
+    }
     if (change.id !== undefined && this.pendingRequests.has(change.id)) {
-      this.pendingRequests.set(change.id, outcomeOf(record, row, true));
+      this.pendingRequests.set(change.id, outcomeOf(name, row, true, producer));
     }
     if (before === undefined || change.op === 'touch' || !this.watchers.has(name)) return;
     if (!watched.has(name)) watched.set(name, { fromOffset: before.endOffset, values: [] });
@@ -110,9 +131,14 @@ export class StreamTable {
     this.trimmedBefore = Math.max(this.trimmedBefore, before);
     for (const [name, text] of this.rows) {
       if (decodeRow(text).createOffset >= before) continue;
-      this.set(name, undefined);
+      this.delete(name);
       this.notify(name);
     }
+  }
+
+  private delete(name: string): void {
+    this.producers.deleteStream(this.get(name)!.createOffset);
+    this.set(name, undefined);
   }
 
   /**
@@ -120,7 +146,7 @@ export class StreamTable {
    * contains the next record to apply (`nextOffset`).
    */
   reset(offset: number): void {
-    for (const name of this.rows.keys()) this.set(name, undefined);
+    for (const name of this.rows.keys()) this.delete(name);
     this.nextOffset = offset;
     this.firstOffset = offset;
     this.trimmedBefore = 0;

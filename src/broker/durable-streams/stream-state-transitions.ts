@@ -8,10 +8,10 @@ import type { StreamInfo, StreamPosition, StreamProducer } from './durable-strea
 
 export const DEFAULT_CONTENT_TYPE = 'application/octet-stream';
 /**
- * The maximum number of producers that a stream tracks. Beyond it, the least recently active
- * producer is evicted.
+ * A row holds the first producers of its stream, and the `ProducerTable` holds the rest. Earlier
+ * versions kept the latest 100 in the row and forgot the others, so a larger row is incomplete.
  */
-export const PRODUCERS_MAX = 100;
+export const ROW_PRODUCERS_MAX = 99;
 
 export interface StreamRow {
   createdMs: number;
@@ -54,7 +54,10 @@ export interface StreamRow {
    * that sends this header must use a value that sorts after this one.
    */
   streamSeq: string;
-  /** The last accepted request of each producer, ordered from oldest to newest. */
+  /**
+   * The last accepted request of the stream's first producers, ordered from oldest to newest. A
+   * closed stream keeps only the producer that closed it.
+   */
   producers: readonly StreamProducer[];
 }
 
@@ -82,10 +85,13 @@ export function nextRow(row: StreamRow | undefined, record: StreamRecord): Strea
   const { producer } = change;
   if (producer !== undefined) {
     const others = next.producers.filter(({ id }) => id !== producer.id);
-    next.producers = [...others.slice(1 - PRODUCERS_MAX), producer];
+    if (others.length < ROW_PRODUCERS_MAX) next.producers = [...others, producer];
   }
   next.streamSeq = change.streamSeq ?? next.streamSeq;
-  if (change.close === true) next.closed = producer === undefined ? 'yes' : 'by-producer';
+  if (change.close === true) {
+    next.closed = producer === undefined ? 'yes' : 'by-producer';
+    next.producers = producer === undefined ? [] : [producer];
+  }
   return next;
 }
 

@@ -9,6 +9,8 @@ import { notFound, offsetOfPosition } from './client-input-validation.ts';
 import type { StreamRow } from './stream-state-transitions.ts';
 import type { StreamPage, StreamReader } from './durable-streams-interface.ts';
 import type { NewData } from './stream-state-table.ts';
+import { NO_DATA } from './stream-record-format.ts';
+import { isText, TAIL_BYTES } from './text.ts';
 
 /**
  * A waiting reader keeps the stream from expiring by refreshing its TTL twice per TTL period. If
@@ -30,6 +32,8 @@ export class LiveReader implements StreamReader {
   private readonly createOffset: number;
   private readonly bytesMax: number;
   private offset: number;
+  /** The result of `textBefore` for `offset`, or undefined if it has to be read from the log. */
+  private tail: Uint8Array | undefined;
   private isClosed = false;
   private wake: (() => void) | undefined;
 
@@ -40,6 +44,7 @@ export class LiveReader implements StreamReader {
     this.createOffset = row.createOffset;
     this.offset = from;
     this.bytesMax = bytesMax;
+    if (!isText(row.contentType)) this.tail = NO_DATA;
   }
 
   async next(waitMs: number): Promise<StreamPage> {
@@ -58,12 +63,13 @@ export class LiveReader implements StreamReader {
     const { partition } = reads;
     const { clock } = partition.modules;
     const deadlineMs = clock.monotonic() + waitMs;
+    const isStopped = (): boolean => partition.isStopped || this.isClosed;
     for (;;) {
       await reads.refresh(name, true);
       const row = this.currentRow();
       const leftMs = deadlineMs - clock.monotonic();
       if (row.endOffset > offset || row.closed !== '' || leftMs <= 0 || this.isClosed) {
-        const isStopped = (): boolean => partition.isStopped || this.isClosed;
+        if (row.endOffset > offset && isText(row.contentType)) this.tail = undefined;
         return withRetries(clock, isStopped, () =>
           reads.readPage(name, row, offset, this.bytesMax),
         );
@@ -71,8 +77,13 @@ export class LiveReader implements StreamReader {
       // Fail the read if this broker is isolated. Otherwise its readers would keep waiting while
       // new data is appended on other brokers.
       if (partition.isStale) throw unavailable(`This broker cannot reach ${partition.name}.`);
+      if (this.tail === undefined) {
+        this.tail = await withRetries(clock, isStopped, () => reads.textBefore(name, row, offset));
+        // The stream may have changed in the meantime.
+        continue;
+      }
       const refreshMs = Math.max((row.ttlSeconds ?? Infinity) * 500, REFRESH_MS_MIN);
-      const page = await this.waitForData(Math.min(leftMs, refreshMs));
+      const page = await this.waitForData(Math.min(leftMs, refreshMs), this.tail);
       if (page !== undefined) return page;
     }
   }
@@ -90,14 +101,14 @@ export class LiveReader implements StreamReader {
    * Waits for new data. Resolves with undefined on a timeout, or if the stream has changed in
    * another way that the caller must check.
    */
-  private waitForData(timeoutMs: number): Promise<StreamPage | undefined> {
+  private waitForData(timeoutMs: number, tail: Uint8Array): Promise<StreamPage | undefined> {
     const { partition } = this.reads;
     return new Promise((resolve) => {
       const wake = (added?: NewData): void => {
         timer.cancel();
         unwatch();
         this.wake = undefined;
-        resolve(added && this.pageFrom(added));
+        resolve(added && this.pageFrom(added, tail));
       };
       const timer = partition.modules.clock.setTimer(timeoutMs, () => wake());
       const unwatch = partition.watch(this.name, wake);
@@ -105,14 +116,21 @@ export class LiveReader implements StreamReader {
     });
   }
 
-  private pageFrom(added: NewData): StreamPage | undefined {
+  private pageFrom(added: NewData, tail: Uint8Array): StreamPage | undefined {
     const { fromOffset, values } = added;
     if (fromOffset !== this.offset || values.length === 0) return undefined;
     if (added.page === undefined) {
       const row = this.reads.partition.table.get(this.name);
       if (row?.createOffset !== this.createOffset) return undefined;
-      added.page = pageOf(row, fromOffset, { values, nextOffset: row.endOffset });
+      added.page = pageOf(row, fromOffset, tail, { values, nextOffset: row.endOffset });
     }
-    return values.length === 1 || added.page.body.length <= this.bytesMax ? added.page : undefined;
+    if (values.length > 1 && added.page.body.length > this.bytesMax) return undefined;
+    if (isText(this.contentType)) this.tail = tailOf([tail, ...values.slice(-TAIL_BYTES)]);
+    return added.page;
   }
+}
+
+function tailOf(values: readonly Uint8Array[]): Uint8Array {
+  const bytes = values.flatMap((value) => [...value.subarray(-TAIL_BYTES)]);
+  return Uint8Array.from(bytes.slice(-TAIL_BYTES));
 }

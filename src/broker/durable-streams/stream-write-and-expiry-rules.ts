@@ -17,6 +17,7 @@ import {
   type StreamInfo,
   type StreamProducer,
 } from './durable-streams-interface.ts';
+import { charsetOf, isText } from './text.ts';
 
 export interface WriteCommand {
   readonly name: string;
@@ -53,8 +54,12 @@ export interface WriteConditions {
   readonly nowMs: number;
   /** False if the in-memory table of streams has no capacity for another stream. */
   readonly canAddStream: boolean;
-  /** False if the in-memory table of streams has no capacity for another producer. */
+  /** False if the table, or this stream's share of it, has no capacity for another producer. */
   readonly canAddProducer: boolean;
+  /** The last accepted request of the command's producer. */
+  readonly lastRequest: StreamProducer | undefined;
+  /** The topic's `retention.ms`, or -1 for no limit. */
+  readonly retentionMs: number;
 }
 
 /**
@@ -79,11 +84,15 @@ export function needsRecord(
 function decideCreate(
   row: StreamRow | undefined,
   change: StreamChange,
-  { canAddStream }: WriteConditions,
+  conditions: WriteConditions,
 ): boolean {
   if (row === undefined) {
-    if (canAddStream) return true;
-    throw tableFull('The cluster has reached its limit of streams');
+    checkExpiry(change, conditions);
+    if (conditions.canAddStream) return true;
+    throw new StreamError(
+      { reason: 'too-many-streams' },
+      'The cluster has reached its limit of streams; delete streams, or raise streams.max.',
+    );
   }
   const isSame =
     hasContentType(row, change) &&
@@ -97,15 +106,24 @@ function decideCreate(
   );
 }
 
+function checkExpiry(change: StreamChange, { nowMs, retentionMs }: WriteConditions): void {
+  const { ttlSeconds = 0, expiresAtMs = nowMs + ttlSeconds * 1000 } = change;
+  if (retentionMs < 0 || expiresAtMs <= nowMs + retentionMs) return;
+  throw new StreamError(
+    { reason: 'invalid', limit: 'retention' },
+    `The stream cannot be kept that long, because retention.ms of the streams topic ends every stream ${retentionMs / 1000} seconds after its creation. Ask for an earlier expiry, or raise retention.ms.`,
+  );
+}
+
 function decideAppend(row: StreamRow, command: WriteCommand, conditions: WriteConditions): boolean {
   const { change, data } = command;
-  if (data.length > 0 && !hasContentType(row, change)) {
+  if (data.length > 0 && !(hasContentType(row, change) && hasCharset(row, command))) {
     const message = `The content type of the stream is ${row.contentType}.`;
     throw new StreamError({ reason: 'content-type-mismatch' }, message);
   }
   // Check for a duplicate first, because a retried request would fail the position and Stream-Seq
   // checks below.
-  if (change.producer !== undefined && isDuplicate(row, change.producer, conditions)) return false;
+  if (change.producer !== undefined && isDuplicate(change.producer, conditions)) return false;
   checkPosition(row, command);
   if (change.streamSeq !== undefined && change.streamSeq <= row.streamSeq) {
     const message = `Stream-Seq must sort after the previous value, which is "${row.streamSeq}".`;
@@ -130,12 +148,15 @@ function decideClosed(row: StreamRow, command: WriteCommand): false {
 }
 
 function isDuplicate(
-  row: StreamRow,
-  { id, epoch, seq }: StreamProducer,
-  { canAddProducer }: WriteConditions,
+  { epoch, seq }: StreamProducer,
+  { canAddProducer, lastRequest: last }: WriteConditions,
 ): boolean {
-  const last = row.producers.find((known) => known.id === id);
-  if (last === undefined && !canAddProducer) throw tableFull('The streams have too many producers');
+  if (last === undefined && !canAddProducer) {
+    throw new StreamError(
+      { reason: 'too-many-streams', limit: 'producers' },
+      'The brokers have no memory for another producer of this stream; reuse a producer ID, or raise streams.max.',
+    );
+  }
   if (last !== undefined && epoch < last.epoch) {
     const message = `The producer has been fenced by epoch ${last.epoch}.`;
     throw new StreamError({ reason: 'stale-epoch', epoch: last.epoch }, message);
@@ -164,18 +185,20 @@ function hasContentType(row: StreamRow, { contentType }: StreamChange): boolean 
   return mediaTypeOf(row.contentType) === mediaTypeOf(contentType ?? DEFAULT_CONTENT_TYPE);
 }
 
-function tableFull(problem: string): StreamError {
-  const message = `${problem}; delete streams, or raise streams.max.`;
-  return new StreamError({ reason: 'too-many-streams' }, message);
+/** False if the append declares a charset in which its bytes mean something else. */
+function hasCharset(row: StreamRow, { change, data }: WriteCommand): boolean {
+  const charset = isText(row.contentType) ? charsetOf(change.contentType ?? '') : undefined;
+  if (charset === undefined || charset === (charsetOf(row.contentType) ?? 'utf-8')) return true;
+  return data.every((byte) => byte < 0x80);
 }
 
-/** Builds the outcome of a write request. `row` is the state of the stream after the request. */
+/** `row` and `last` are the states of the stream and of the producer after the request. */
 export function outcomeOf(
-  { name, change }: Pick<WriteCommand, 'name' | 'change'>,
+  name: string,
   row: StreamRow | undefined,
   isWritten: boolean,
+  last: StreamProducer | undefined,
 ): WriteOutcome {
-  const last = row?.producers.find(({ id }) => id === change.producer?.id);
   const producer = last && { epoch: last.epoch, seq: last.seq };
   return { isWritten, stream: row && describeStream(name, row), producer };
 }

@@ -16,7 +16,7 @@ import { SpanPlanner } from './index-records-by-offset-range.ts';
 import type { StreamPartition } from './apply-records-to-state-table.ts';
 import { encodeStreamRecord, NO_DATA, type StreamChange } from './stream-record-format.ts';
 import { decodeRow, nextRow, type StreamRow } from './stream-state-transitions.ts';
-import { StreamError } from './durable-streams-interface.ts';
+import { StreamError, type StreamProducer } from './durable-streams-interface.ts';
 import {
   needsRecord,
   outcomeOf,
@@ -48,6 +48,8 @@ export interface TableRoom {
 export interface StreamWriterModules {
   readonly groupCommit: GroupCommit;
   readonly room: () => TableRoom;
+  /** The most memory that one stream may use in the `ProducerTable`. */
+  readonly producerBytesMax: number;
   readonly written: (op: StreamChange['op']) => void;
 }
 
@@ -72,6 +74,8 @@ interface Plan {
    * undefined if the batch deletes the stream.
    */
   readonly rows: Map<string, StreamRow | undefined>;
+  /** The last request of each producer in this batch, by `producerKey`. */
+  readonly producers: Map<string, StreamProducer>;
   readonly ops: StreamChange['op'][];
   readonly room: { streams: number; bytes: number };
 }
@@ -192,6 +196,7 @@ export class StreamWriter {
       nowMs: Math.floor(modules.clock.now()),
       startOffset: this.startOffset,
       rows: new Map(),
+      producers: new Map(),
       ops: [],
       room: { ...this.modules.room() },
     };
@@ -254,16 +259,29 @@ export class StreamWriter {
     if (row !== undefined && this.partition.isExpired(row)) {
       row = this.add(plan, row, commandOf(name, { op: 'expire' }));
     }
-    const canAddProducer = room.bytes > 0;
-    const conditions = { nowMs, canAddProducer, canAddStream: canAddProducer && room.streams > 0 };
+    const { table, retentionMs } = this.partition;
+    const { producer } = change;
+    const lastRequest =
+      row &&
+      producer &&
+      (plan.producers.get(producerKey(row, producer)) ?? table.producerOf(row, producer.id));
+    const producerBytes = row === undefined ? 0 : table.producers.bytesOf(row.createOffset);
+    const conditions = {
+      nowMs,
+      retentionMs,
+      lastRequest,
+      canAddStream: room.bytes > 0 && room.streams > 0,
+      canAddProducer: room.bytes > 0 && producerBytes < this.modules.producerBytesMax,
+    };
     try {
-      if (!needsRecord(row, command, conditions)) return outcomeOf(command, row, false);
+      if (!needsRecord(row, command, conditions)) return outcomeOf(name, row, false, lastRequest);
     } catch (error) {
       if (error instanceof StreamError) return error;
       throw error;
     }
     if (change.op === 'create') room.streams -= 1;
-    return outcomeOf(command, this.add(plan, row, command), true);
+    if (row && producer) plan.producers.set(producerKey(row, producer), producer);
+    return outcomeOf(name, this.add(plan, row, command), true, producer);
   }
 
   /** Adds a record to the batch, and returns the stream's state after that record. */
@@ -314,6 +332,10 @@ export class StreamWriter {
     if (this.startOffset > table.trimmedBefore) this.scheduleBatch();
     this.sweepTimer = this.sweepAfter(deleted > SWEEP_ROWS / 10 ? 0 : SWEEP_INTERVAL_MS);
   }
+}
+
+function producerKey({ createOffset }: StreamRow, { id }: StreamProducer): string {
+  return `${createOffset} ${id}`;
 }
 
 function commandOf(name: string, change: StreamChange): WriteCommand {

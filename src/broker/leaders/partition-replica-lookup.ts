@@ -22,6 +22,7 @@ export interface PartitionPlacement {
 export interface PartitionPlacementsModules {
   readonly metadata: MetadataPartition;
   readonly lookup: LeaderLookup;
+  readonly config?: { readonly streamsTopic: string };
 }
 
 export class PartitionPlacements {
@@ -75,10 +76,10 @@ export class PartitionPlacements {
    * does not exist.
    */
   noSuchTopic(name: string): BrokerError {
-    const { metadata, lookup } = this.modules;
+    const { metadata, lookup, config } = this.modules;
     const isInformed =
       metadata.image.brokers.length > 0 && lookup.known(METADATA_PARTITION) !== undefined;
-    if (isInformed) return unknownTopic(name);
+    if (isInformed) return unknownTopic(name, config?.streamsTopic);
     return new BrokerError(
       'LEADER_NOT_AVAILABLE',
       `This broker receives no updates of the cluster metadata, so it does not know whether topic "${name}" exists; try another broker, or check the cluster with: npx flotilla cluster health`,

@@ -130,7 +130,8 @@ export class TopicSettings {
   }
 
   describe(name: string): ConfigEntry[] {
-    if (this.metadata.image.topic(name) === undefined) throw unknownTopic(name);
+    if (this.metadata.image.topic(name) === undefined)
+      throw unknownTopic(name, this.config.streamsTopic);
     return describeTopicConfig(this.metadata.image, name, this.config);
   }
 
@@ -146,7 +147,7 @@ export class TopicSettings {
   check(name: string, changes: Readonly<Record<string, string | null>>): void {
     const { image } = this.metadata;
     const topic = image.topic(name);
-    if (topic === undefined) throw unknownTopic(name);
+    if (topic === undefined) throw unknownTopic(name, this.config.streamsTopic);
     const wanted = checkTopicConfigs(new Map(Object.entries(changes)), this.config);
     checkCleanup({ image, before: topic.configs }, wanted, this.config);
     checkTiering({ image, before: topic.configs }, wanted, this.config);

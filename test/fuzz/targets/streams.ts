@@ -19,6 +19,8 @@ import {
   isEncodedRow,
   nextRow,
 } from '../../../src/broker/durable-streams/stream-state-transitions.ts';
+import { parseStoredProducer } from '../../../src/broker/durable-streams/producer-table.ts';
+import { charsetOf, incompleteBytes } from '../../../src/broker/durable-streams/text.ts';
 import { StreamError } from '../../../src/broker/durable-streams/durable-streams-interface.ts';
 import { parseCheckpoint } from '../../../src/broker/durable-streams/stream-state-table-checkpoint.ts';
 import { streamWrite } from '../../../src/broker/durable-streams/write-forwarding.ts';
@@ -65,13 +67,15 @@ const streamRecord: Target = {
 
 const streamCheckpoint: Target = {
   name: 'stream-checkpoint',
-  what: 'parseCheckpoint, isEncodedRow and decodeRow',
+  what: 'parseCheckpoint, parseStoredProducer, isEncodedRow and decodeRow',
   refusals: [],
   weight: 10,
-  seeds: () => textSeeds('1 12345 67', ROW),
+  seeds: () => textSeeds('1 12345 67', ROW, '/producer/5/editor\n0 7'),
   run: (input) => {
     const text = textOf(input);
     if (parseCheckpoint(text) !== undefined) return accepted('checkpoint');
+    const [key = '', value = ''] = text.split('\n');
+    if (parseStoredProducer(key, value) !== undefined) return accepted('producer');
     if (!isEncodedRow(text)) return refused('neither');
     const row = decodeRow(text);
     requireSame(row, decodeRow(encodeRow(row)), 'a row');
@@ -99,6 +103,22 @@ const streamInput: Target = {
   },
 };
 
+const streamText: Target = {
+  name: 'stream-text',
+  what: 'charsetOf; text decodes the same if it is cut before its incomplete character',
+  refusals: [],
+  weight: 5,
+  seeds: () => textSeeds('text/plain; charset="Latin1"', 'é€😀'),
+  run: (input) => {
+    const decode = (bytes: Uint8Array) => Buffer.from(bytes).toString();
+    const half = input.subarray(0, input.length >> 1);
+    const cut = half.length - incompleteBytes(half);
+    const text = decode(input.subarray(0, cut)) + decode(input.subarray(cut));
+    requireSame(text, decode(input), 'the text');
+    return accepted(`${half.length - cut} ${charsetOf(text) === 'utf-8'}`);
+  },
+};
+
 const forwardedStreamWrite: Target = {
   name: 'stream-write',
   what: 'the decoder of a write that another broker forwards',
@@ -121,4 +141,10 @@ const forwardedStreamWrite: Target = {
   },
 };
 
-export const STREAM_TARGETS = [streamRecord, streamCheckpoint, streamInput, forwardedStreamWrite];
+export const STREAM_TARGETS = [
+  streamRecord,
+  streamCheckpoint,
+  streamInput,
+  streamText,
+  forwardedStreamWrite,
+];

@@ -36,6 +36,66 @@ it('the idempotent producer writes pipelined batches once and in order', async (
   expect(await (await stream({ url, live: false })).json()).toEqual(numbers);
 });
 
+/** Skips the download of the document, which would make the test quadratic in its editors. */
+class WriteOnlyProvider extends YjsProvider {
+  async discoverSnapshot(connection) {
+    connection.startOffset = 'now';
+  }
+}
+
+async function tableBytes() {
+  const metrics = await (await fetch(`${baseUrl}/metrics`)).text();
+  return Number(/^flotilla_stream_table_bytes\S* (\d+)/m.exec(metrics)[1]);
+}
+
+it('a Yjs document keeps every edit of 10,000 short-lived editors and an idle one', async () => {
+  const EDITORS = 10_000;
+  const server = new YjsServer({ host: '127.0.0.1', port: 0, dsServerUrl: baseUrl });
+  const options = { baseUrl: `${await server.start()}/v1/yjs/editor`, docId: 'crowd' };
+  const errors = [];
+  const open = async (Provider) => {
+    const provider = new Provider({ ...options, doc: new Y.Doc(), connect: false });
+    provider.on('error', (error) => errors.push(error));
+    await provider.connect();
+    return provider;
+  };
+  const edit = (provider, key) => {
+    provider.doc.getMap().set(key, true);
+    return provider.flush();
+  };
+  const close = async (provider) => {
+    await provider.disconnect();
+    provider.destroy();
+  };
+  const bytesBefore = await tableBytes();
+  const idle = await open(YjsProvider);
+  try {
+    await edit(idle, 'first');
+    let started = 0;
+    const visit = async () => {
+      while (started < EDITORS) {
+        const key = `editor-${started++}`;
+        const editor = await open(WriteOnlyProvider);
+        await edit(editor, key);
+        await close(editor);
+      }
+    };
+    await Promise.all(Array.from({ length: 8 }, visit));
+    await edit(idle, 'last');
+    const late = await open(YjsProvider);
+    await eventually(() => expect(late.doc.getMap().size).toBe(EDITORS + 2));
+    await eventually(() => expect(idle.doc.getMap().size).toBe(EDITORS + 2));
+    await close(late);
+    expect(errors).toEqual([]);
+    const bytes = (await tableBytes()) - bytesBefore;
+    console.log(`The document's producers use ${bytes} bytes on each broker.`);
+    expect(bytes).toBeLessThan((EDITORS + 1) * (128 + `crowd-${2 ** 32}`.length));
+  } finally {
+    await close(idle);
+    await server.stop();
+  }
+}, 900_000);
+
 it.each(['sse', 'long-poll'])('two Yjs documents converge with %s', async (liveMode) => {
   // The provider talks to the package's own server, which stores documents in durable streams. The
   // low threshold makes that server write snapshots, which the late document then loads.

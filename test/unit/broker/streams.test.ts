@@ -18,14 +18,14 @@ import {
   type StreamChange,
 } from '../../../src/broker/durable-streams/stream-record-format.ts';
 import {
-  decodeRow,
   encodeRow,
   isEncodedRow,
   nextRow,
   positionAt,
-  PRODUCERS_MAX,
+  ROW_PRODUCERS_MAX,
   type StreamRow,
 } from '../../../src/broker/durable-streams/stream-state-transitions.ts';
+import { loadCheckpoint } from '../../../src/broker/durable-streams/stream-state-table-checkpoint.ts';
 import { StreamTable } from '../../../src/broker/durable-streams/stream-state-table.ts';
 import { isExpired } from '../../../src/broker/durable-streams/stream-write-and-expiry-rules.ts';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';
@@ -209,24 +209,73 @@ describe('the stream table (one row of state per stream)', () => {
   });
 });
 
-describe('the state of a stream', () => {
-  test('evicts the least recently active producer when it tracks too many producers', () => {
-    let row = createdRow();
-    const ids = [...Array.from({ length: PRODUCERS_MAX }, (_, at) => `${at}`), '0', 'new'];
-    for (const id of ids) {
-      const change = { op: 'append', producer: { id, epoch: 0, seq: 0 } } as const;
-      row = nextRow(row, {
-        name: 'a',
-        change,
-        data: NO_DATA,
-        offset: row.lastOffset + 1,
-        timestampMs: 0,
-      })!;
+describe('the producers of a stream', () => {
+  const entriesOf = ({ rows, producers }: StreamTable) =>
+    new Map([...rows, ...producers.checkpointEntries()]);
+
+  /** Each step is a batch, which either ends the stream or has requests of 40 producers. */
+  function logOf(steps: readonly (number | 'delete' | 'close')[]): Uint8Array[] {
+    const log = new MemoryLog(1000, 4);
+    for (const [seq, one] of steps.entries()) {
+      if (log.rows.get('a') === undefined) log.add('a', { op: 'create' });
+      if (one === 'delete' || log.rows.get('a')!.closed !== '') log.add('a', { op: 'delete' });
+      else if (one === 'close') log.add('a', { op: 'append', close: true });
+      else {
+        for (let at = one; at < one + 40; at += 1) {
+          log.add('a', { op: 'append', producer: { id: `p/${at}`, epoch: 0, seq } }, 'x');
+        }
+      }
+      log.endBatch();
     }
-    expect(isEncodedRow(encodeRow(row))).toBe(true);
-    expect(decodeRow(encodeRow(row)).producers.map(({ id }) => id)).toEqual(ids.slice(2));
+    return log.batches;
+  }
+
+  test('are restored from a checkpoint whose records were written at different times', () => {
+    const anyStep = fc.oneof(
+      { arbitrary: fc.constantFrom(0, 40, 80, 120, 160), weight: 8 },
+      { arbitrary: fc.constantFrom('delete' as const, 'close' as const), weight: 1 },
+    );
+    const steps = fc.array(anyStep, { minLength: 6, maxLength: 14 });
+    const property = fc.property(
+      steps,
+      fc.nat(),
+      fc.infiniteStream(fc.nat(3)),
+      (all, at, ahead) => {
+        const table = new StreamTable();
+        const batches = logOf(all);
+        const states = batches.map((batch) => (table.apply([batch]), entriesOf(table)));
+        const later = states.slice(at % states.length);
+        const stored = new Map<string, string>();
+        for (const key of new Set(later.flatMap((state) => [...state.keys()]))) {
+          const value = later[(ahead.next().value as number) % later.length]!.get(key);
+          if (value !== undefined) stored.set(key, value);
+        }
+        const restored = new StreamTable();
+        const nextOffset = endOffsetOf(batches[at % states.length]!);
+        loadCheckpoint(restored, { nextOffset, trimmedBefore: 0 }, stored);
+        restored.apply(batches);
+        expect(entriesOf(restored)).toEqual(entriesOf(table));
+        expect(restored.sizeBytes).toBe(table.sizeBytes);
+      },
+    );
+    fc.assert(property, { numRuns: 40 });
   });
 
+  test('are read from the log if an earlier version stored only the latest 100', () => {
+    const batches = logOf(['delete', 0, 40, 80, 120]);
+    const table = tableOf(batches);
+    const row = table.get('a')!;
+    const ids = Array.from({ length: ROW_PRODUCERS_MAX + 1 }, (_, at) => `p/${60 + at}`);
+    const stored = encodeRow({ ...row, producers: ids.map((id) => table.producerOf(row, id)!) });
+    const restored = new StreamTable();
+    loadCheckpoint(restored, table, new Map([['a', stored]]));
+    expect(restored.nextOffset).toBe(row.createOffset);
+    restored.apply(batches);
+    expect(entriesOf(restored)).toEqual(entriesOf(table));
+  });
+});
+
+describe('the state of a stream', () => {
   test('does not expire early when the wall clock jumps forward', () => {
     for (const row of [createdRow({ ttlSeconds: 60 }), createdRow({ expiresAtMs: 60_000 })]) {
       const clock = { nowMs: 10_000_000, retentionMs: 60_000 };

@@ -9,14 +9,15 @@ import {
   keyFilter,
   keyNotAllowed,
 } from '../../../broker/access-control/restrict-access-by-record-key.ts';
-import type {
-  StreamInfo,
-  StreamService,
+import {
+  StreamError,
+  type StreamInfo,
+  type StreamService,
 } from '../../../broker/durable-streams/durable-streams-interface.ts';
 import type { DataApi, DataHandler, DataRoute } from '../request-handling/route-handler-types.ts';
 import type { DataCall } from '../request-handling/authenticated-request.ts';
 import {
-  invalidRequest,
+  HttpError,
   json,
   noContent,
   type HttpHeaders,
@@ -28,6 +29,7 @@ import {
   parseAppendHeaders,
   parseCreateHeaders,
   parseStreamName,
+  rejectUnsupportedConditions,
 } from './parse-stream-request-headers.ts';
 
 /** The TanStack AI adapter uses the path `/streams/` by default, so that path is accepted too. */
@@ -54,11 +56,7 @@ export function streamsApi(streams: StreamService): DataApi {
       const name = parseStreamName(path.replace(STREAM_PREFIX, ''));
       const authorize = (): void => checkAccess(call, operation, streams.topic, name);
       authorize();
-      // Reject an unsupported If-Match header instead of ignoring it. Otherwise a request could,
-      // for example, delete a stream that has changed.
-      if (operation === 'write' && method !== 'POST' && 'if-match' in call.headers) {
-        throw invalidRequest('If-Match is supported only for appends.');
-      }
+      if (operation === 'write') rejectUnsupportedConditions(method, call.headers);
       return handle(call, { streams, name, path, authorize }).catch(rethrowAsHttpError);
     },
   ]);
@@ -84,14 +82,26 @@ function checkAccess(
 function createStream(call: DataCall, target: StreamTarget): Promise<HttpResponse> {
   const { streams, name, path, authorize } = target;
   const options = parseCreateHeaders(call.headers);
+  const mustBeNew = call.headers['if-none-match'] === '*';
   return call.withBody(Infinity, (body) => {
     authorize();
-    return streams.create({ ...options, name, body }).then(({ isCreated, stream }) => {
-      const location = isCreated ? { Location: urlOf(call, path) } : {};
-      const headers = { ...headersOf(stream), ...location };
-      return { status: isCreated ? 201 : 200, type: stream.contentType, body: '', headers };
-    });
+    return streams.create({ ...options, name, body }).then(
+      ({ isCreated, stream }) => {
+        if (mustBeNew && !isCreated) throw alreadyExists();
+        const location = isCreated ? { Location: urlOf(call, path) } : {};
+        const headers = { ...headersOf(stream), ...location };
+        return { status: isCreated ? 201 : 200, type: stream.contentType, body: '', headers };
+      },
+      (error: unknown) => {
+        const exists = error instanceof StreamError && error.failure.reason === 'already-exists';
+        throw mustBeNew && exists ? alreadyExists() : error;
+      },
+    );
   });
+}
+
+function alreadyExists(): HttpError {
+  return new HttpError(412, 'STREAM_ALREADY_EXISTS', 'The stream already exists.');
 }
 
 /**
@@ -145,12 +155,14 @@ async function describeStream(_call: DataCall, target: StreamTarget): Promise<Ht
   return { status: 200, type: stream.contentType, body: '', headers: headersOf(stream) };
 }
 
-function headersOf({ position, isClosed, ttlSeconds, expiresAtMs }: StreamInfo): HttpHeaders {
+function headersOf(stream: StreamInfo): HttpHeaders {
+  const { position, isClosed, ttlSeconds, expiresAtMs, writtenMs } = stream;
   return {
     'Stream-Next-Offset': position,
     ...(isClosed ? { 'Stream-Closed': 'true' } : {}),
     ...(ttlSeconds === undefined ? {} : { 'Stream-TTL': String(ttlSeconds) }),
     ...(expiresAtMs === undefined ? {} : { 'Stream-Expires-At': isoTime(expiresAtMs) }),
+    ...(writtenMs === undefined ? {} : { 'Last-Modified': new Date(writtenMs).toUTCString() }),
   };
 }
 

@@ -58,8 +58,28 @@ export function parseAppendHeaders(
     streamSeq: textOf(headers, 'Stream-Seq'),
     // `If-Match: *` only requires that the stream exists. Every append checks that anyway, so it is
     // ignored.
-    ifPosition: ifMatch === '*' ? undefined : ifMatch?.replace(/^"(.*)"$/, '$1'),
+    ifPosition: ifMatch === undefined || ifMatch === '*' ? undefined : positionOfTag(ifMatch),
   };
+}
+
+/**
+ * An append's ETag is its position, and a read's is `START:NEXT` with an optional state. A proxy
+ * that compresses a response marks its ETag as weak, but the position is still exact.
+ */
+function positionOfTag(tag: string): string {
+  const text = tag.replace(/^(?:W\/)?"(.*)"$/, '$1');
+  return /^[\d_]+:([\d_]+)(?::end|:closed)?$/.exec(text)?.[1] ?? text;
+}
+
+/** Ignoring a precondition could, for example, delete a stream that has changed. */
+export function rejectUnsupportedConditions(method: string, headers: IncomingHttpHeaders): void {
+  if (method !== 'POST' && 'if-match' in headers) {
+    throw invalidRequest('If-Match is supported only for appends.');
+  }
+  const ifNoneMatch = headers['if-none-match'];
+  if (ifNoneMatch !== undefined && (method !== 'PUT' || ifNoneMatch !== '*')) {
+    throw invalidRequest('The only write that supports If-None-Match is a PUT with the value *.');
+  }
 }
 
 export interface ReadQuery {

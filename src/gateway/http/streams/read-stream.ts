@@ -1,5 +1,4 @@
 /** Handles GET on a durable stream: a catch-up read, a long poll, or Server-Sent Events. */
-import { StringDecoder } from 'node:string_decoder';
 import { onAbort } from '../../../base/abort-signal-listeners.ts';
 import {
   StreamError,
@@ -7,10 +6,16 @@ import {
   type StreamReader,
   type StreamService,
 } from '../../../broker/durable-streams/durable-streams-interface.ts';
+import { charsetOf, isText } from '../../../broker/durable-streams/text.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { DataCall } from '../request-handling/authenticated-request.ts';
 import { EVENT_STREAM, namedEvent } from '../request-handling/server-sent-events.ts';
-import { noContent, type HttpHeaders, type HttpResponse } from '../response-builders.ts';
+import {
+  invalidRequest,
+  noContent,
+  type HttpHeaders,
+  type HttpResponse,
+} from '../response-builders.ts';
 import { parseReadQuery } from './parse-stream-request-headers.ts';
 
 const PAGE_BYTES = 1024 * 1024;
@@ -23,7 +28,11 @@ const EVENT_PAGE_BYTES = 256 * 1024;
 const WAIT_MS = 10_000;
 const CURSOR_EPOCH_MS = Date.UTC(2024, 9, 9);
 const CURSOR_INTERVAL_MS = 20_000;
-const TEXT_TYPE = /^(?:text\/|application\/json\s*(?:;|$))/i;
+const JSON_TYPE = /^application\/json\s*(?:;|$)/i;
+/** The charsets that can be decoded from any page on, without knowing the earlier pages. */
+const SSE_CHARSET = /^(?:utf-8|iso-8859-.*|windows-.*|koi8-.|ibm866|macintosh|x-mac-cyrillic)$/;
+
+type Decode = (bytes: Buffer) => string;
 
 /** The stream that a request addresses. */
 export interface StreamTarget {
@@ -103,9 +112,7 @@ async function sendEvents(
   cursor: number,
   authorize: () => void,
 ): Promise<undefined> {
-  // A multibyte character can be split across two appends. StringDecoder buffers its first bytes
-  // until the rest arrive.
-  const decoder = TEXT_TYPE.test(reader.contentType) ? new StringDecoder() : undefined;
+  const decode = decoderFor(reader.contentType);
   let hasStarted = false;
   let wasUpToDate = false;
   // Sends one page of stream data, and returns whether the stream is closed.
@@ -116,12 +123,12 @@ async function sendEvents(
     const { isClosed, isEmpty } = page;
     authorize();
     if (!hasStarted) {
-      call.startResponse(EVENT_STREAM, decoder ? {} : { 'Stream-SSE-Data-Encoding': 'base64' });
+      call.startResponse(EVENT_STREAM, decode ? {} : { 'Stream-SSE-Data-Encoding': 'base64' });
       hasStarted = true;
     }
     if (isEmpty && wasUpToDate && !isClosed) return false;
     wasUpToDate = page.isUpToDate;
-    const events = call.quota.timed(() => eventsOf(page, decoder, nextCursor(call, cursor)));
+    const events = call.quota.timed(() => eventsOf(page, decode, nextCursor(call, cursor)));
     return call.send(events, authorize).then(() => isClosed);
   };
   try {
@@ -135,12 +142,29 @@ async function sendEvents(
   return undefined;
 }
 
+/** Returns undefined for binary data. */
+function decoderFor(contentType: string): Decode | undefined {
+  if (!isText(contentType) && !JSON_TYPE.test(contentType)) return undefined;
+  const charset = (isText(contentType) && charsetOf(contentType)) || 'utf-8';
+  if (charset === 'utf-8') return (bytes) => bytes.toString();
+  try {
+    if (SSE_CHARSET.test(charset)) {
+      const decoder = new TextDecoder(charset);
+      // Without `stream`, some versions of Node decode windows-1252 as Latin-1.
+      return (bytes) => decoder.decode(bytes, { stream: true });
+    }
+  } catch {
+    // Node does not know the charset.
+  }
+  throw invalidRequest(`SSE cannot carry the charset ${charset}; use live=long-poll.`);
+}
+
 /**
  * Formats a page of stream data as Server-Sent Events: a `data` event with the content, and a
  * `control` event with the next offset to read. Both are returned in one string, so a shutdown
  * cannot deliver the data without its offset. An empty page gets only the `control` event.
  */
-function eventsOf(page: StreamPage, decoder: StringDecoder | undefined, cursor: string): string {
+function eventsOf(page: StreamPage, decode: Decode | undefined, cursor: string): string {
   const { body, next, isEmpty, isUpToDate, isClosed } = page;
   const state = JSON.stringify({
     streamNextOffset: next,
@@ -149,8 +173,10 @@ function eventsOf(page: StreamPage, decoder: StringDecoder | undefined, cursor: 
     streamClosed: isClosed || undefined,
   });
   const control = namedEvent('control', state);
-  if (isEmpty) return `id: ${next}\n${control}`;
-  const bytes = Buffer.from(body.buffer, body.byteOffset, body.length);
-  const data = decoder?.write(bytes) ?? bytes.toString('base64');
+  // The client has already seen a line break for the first half of a CRLF.
+  const skip = page.followsCarriageReturn && body[0] === 0x0a ? 1 : 0;
+  if (isEmpty || body.length === skip) return `id: ${next}\n${control}`;
+  const bytes = Buffer.from(body.buffer, body.byteOffset + skip, body.length - skip);
+  const data = decode?.(bytes) ?? bytes.toString('base64');
   return `id: ${next}\n${namedEvent('data', data)}${control}`;
 }

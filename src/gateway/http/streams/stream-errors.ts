@@ -30,11 +30,19 @@ const RESPONSES: Readonly<Record<StreamFailure['reason'], readonly [number, stri
   'outcome-unknown': [409, 'OUTCOME_UNKNOWN'],
 };
 
+const LIMITS = {
+  retention: [400, 'EXPIRY_EXCEEDS_RETENTION'],
+  // The protocol's producer takes 403 for fencing and 409 for a sequence gap, and retries both
+  // without reporting them.
+  producers: [400, 'TOO_MANY_PRODUCERS'],
+} as const;
+
 /** Throws an HttpError for a StreamError, and any other error unchanged. */
 export function rethrowAsHttpError(error: unknown): never {
   if (!(error instanceof StreamError)) throw error;
-  const [status, name] = RESPONSES[error.failure.reason];
-  throw new HttpError(status, name, error.message, headersOf(error.failure));
+  const { failure, message } = error;
+  const [status, name] = 'limit' in failure ? LIMITS[failure.limit] : RESPONSES[failure.reason];
+  throw new HttpError(status, name, message, headersOf(failure));
 }
 
 function headersOf(failure: StreamFailure): HttpHeaders {

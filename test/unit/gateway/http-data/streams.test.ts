@@ -84,6 +84,59 @@ describe('the HTTP streams API', () => {
     expect(await (await fetch(url)).text()).toBe('a');
   });
 
+  it("accepts a GET's ETag in If-Match, also after a proxy has weakened it", async () => {
+    const url = streamUrl('tagged');
+    await create('tagged', 'a');
+    for (const prefix of ['', 'W/']) {
+      const headers = { 'If-Match': prefix + (await fetch(url)).headers.get('etag')! };
+      expect((await append(url, 'b', headers)).status).toBe(204);
+      expect(await failureOf(append(url, 'x', headers))).toBe('412 OFFSET_MISMATCH');
+    }
+  });
+
+  it('executes a PUT with If-None-Match: * only if the stream does not exist', async () => {
+    const url = streamUrl('once');
+    const headers = { ...TEXT, 'If-None-Match': '*' };
+    await create('once', 'a', headers);
+    for (const more of [{}, { 'Stream-TTL': '60' }]) {
+      const request = fetch(url, { method: 'PUT', body: 'b', headers: { ...headers, ...more } });
+      expect(await failureOf(request)).toBe('412 STREAM_ALREADY_EXISTS');
+    }
+    expect(await failureOf(append(url, 'b', headers))).toBe('400 INVALID_REQUEST');
+    expect(await failureOf(fetch(url, { method: 'DELETE', headers }))).toBe('400 INVALID_REQUEST');
+    expect(await (await fetch(url)).text()).toBe('a');
+  });
+
+  it.each([
+    ['text/plain', ['5 \xe2', '\x82', '\xac each'], '5 € each'],
+    ['text/plain', ['a\r', '\n', '\nb\r', '\nc'], 'a\n\nb\nc'],
+    ['text/plain; charset=iso-8859-1', ['caf\xe9\r', '\n\x80 \xe9'], 'café\n€ é'],
+  ])(
+    'sends %s with the appends %j to an SSE client that keeps reconnecting',
+    async (type, parts, sent) => {
+      const name = `split-${parts.length}`;
+      const headers = { 'Content-Type': type };
+      let [offset, text] = [offsetOf(await create(name, '', headers)), ''];
+      for (const part of parts) {
+        await append(streamUrl(name), Buffer.from(part, 'latin1'), headers);
+        const response = await fetch(`${streamUrl(name)}?offset=${offset}&live=sse`);
+        for await (const { event, data } of eventsOf(response)) {
+          if (event === 'data') text += data;
+          else offset = (JSON.parse(data) as { streamNextOffset: string }).streamNextOffset;
+          if (event === 'control') break;
+        }
+      }
+      expect(text).toBe(sent);
+    },
+  );
+
+  it.each(['utf-16le', 'shift_jis', 'nonsense'])('rejects SSE for the charset %s', async (name) => {
+    await create(name, 'a', { 'Content-Type': `text/plain; charset=${name}` });
+    const response = await fetch(`${streamUrl(name)}?offset=-1&live=sse`);
+    expect(response.status).toBe(400);
+    expect(await response.text()).toContain('long-poll');
+  });
+
   it('returns the original offset for a duplicate append to a stream whose name is URL-encoded', async () => {
     const url = `${httpUrlOf(cluster)}/streams/runs%2F7`;
     expect((await fetch(url, { method: 'PUT', headers: TEXT })).status).toBe(201);
@@ -116,7 +169,7 @@ describe('the HTTP streams API', () => {
       names += `${event} `;
       if (event === 'data') text += data;
     }
-    expect([names, text]).toEqual([expect.stringMatching(/^(data control )+$/), ' one\ntwo€']);
+    expect([names, text]).toEqual([expect.stringMatching(/^((data )?control )+$/), ' one\ntwo€']);
   });
 
   it('accepts a read that starts one offset beyond the end of the stream, and later returns newly appended data', async () => {
@@ -141,6 +194,7 @@ describe('the HTTP streams API', () => {
     ['PUT', '__ds/subscriptions/a', {}, '400 INVALID_REQUEST'],
     ['PUT', 'fork', { 'Stream-Forked-From': '/v1/stream/first' }, '400 INVALID_REQUEST'],
     ['PUT', 'late', { 'Stream-Expires-At': 'tomorrow' }, '400 INVALID_REQUEST'],
+    ['PUT', 'long', { 'Stream-TTL': '2592000' }, '400 EXPIRY_EXCEEDS_RETENTION'],
     ['GET', 'first?offset=-1&live=websocket', {}, '400 INVALID_REQUEST'],
     ['GET', 'missing?offset=-1&live=sse', {}, '404 STREAM_NOT_FOUND'],
     ['PATCH', 'first', {}, '405 METHOD_NOT_ALLOWED'],
