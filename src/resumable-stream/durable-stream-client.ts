@@ -25,7 +25,8 @@ export interface Claim {
   readonly timeoutMs: number;
 }
 
-export type Message = string | Claim | { readonly type: 'heartbeat' | 'failed' };
+/** `partial` says that the next string is not the end of its chunk. */
+export type Message = string | Claim | { readonly type: 'heartbeat' | 'failed' | 'partial' };
 
 /** Appends a batch exactly once, and closes the stream if `isLast`. Calls must not overlap. */
 export type Append = (batch: readonly Message[], isLast: boolean) => Promise<void>;
@@ -35,6 +36,13 @@ export interface Page {
   readonly nextOffset: string;
   readonly isUpToDate: boolean;
   readonly isClosed: boolean;
+}
+
+export interface Head {
+  readonly state: 'missing' | 'open' | 'closed';
+  readonly endOffset: string | null;
+  /** The time since the last write, or 0 if that is unknown. */
+  readonly idleMs: number;
 }
 
 export const START_OFFSET = '-1';
@@ -48,28 +56,41 @@ export class RemoteStream {
   private readonly brokers: Brokers;
 
   constructor(brokers: Brokers, name: string) {
+    // A proxy can resolve such segments before the broker sees them, and so reach another stream.
+    if (/\p{Cs}|(?:^|\/)\.{0,2}(?:\/|$)/u.test(name)) {
+      const message = `The stream name ${JSON.stringify(name)} has invalid Unicode, or an empty, "." or ".." segment.`;
+      throw new ResumableStreamError('REJECTED', message);
+    }
     this.brokers = brokers;
     this.name = name;
   }
 
-  async state(): Promise<'missing' | 'open' | 'closed'> {
+  async head(): Promise<Head> {
     const { status, headers } = await this.send({ method: 'HEAD' }, [404]);
-    if (status === 404) return 'missing';
-    return headers.has('stream-closed') ? 'closed' : 'open';
+    const timeOf = (name: string): number => Date.parse(headers.get(name) ?? '');
+    // Use the earlier of two clocks, so that one that runs ahead cannot make a stream look idle.
+    const idleMs = Math.min(Date.now(), timeOf('date')) - timeOf('last-modified') || 0;
+    const state = status === 404 ? 'missing' : headers.has('stream-closed') ? 'closed' : 'open';
+    return { state, endOffset: headers.get('stream-next-offset'), idleMs };
   }
 
   /**
    * Creates the stream, and returns a function that appends to it. Returns undefined if another
    * writer created the stream first.
    */
-  async create(claim: Claim): Promise<Append | undefined> {
-    const headers = { ...JSON_TYPE, 'stream-ttl': String(TTL_SECONDS) };
-    const body = JSON.stringify([claim]);
-    const response = await this.send({ method: 'PUT', headers, body }, [409]);
-    if (response.status === 201)
-      return this.appender(claim, 0, response.headers.get('stream-next-offset')!);
-    const page = response.wasRetried ? await this.read(START_OFFSET) : undefined;
-    return page && startsWith(page, claim) ? this.appender(claim, 0, page.nextOffset) : undefined;
+  async create(claim: Claim, ttlSeconds: number | undefined): Promise<Append | undefined> {
+    const request = { method: 'PUT', headers: JSON_TYPE, body: JSON.stringify([claim]) };
+    const headers = { ...JSON_TYPE, 'stream-ttl': String(ttlSeconds ?? TTL_SECONDS) };
+    let response = await this.send({ ...request, headers }, [400, 409]);
+    // The default TTL is not needed if retention ends the stream sooner.
+    if (ttlSeconds === undefined && response.body.includes('EXPIRY_EXCEEDS_RETENTION')) {
+      response = await this.send(request, [409]);
+    }
+    const { status } = response;
+    if (status === 400) throw this.rejected(request, response);
+    const hasWon = status === 201 || (status === 200 && (await this.hasClaim(claim, START_OFFSET)));
+    const offset = response.headers.get('stream-next-offset')!;
+    return hasWon ? this.appender(claim, 0, offset) : undefined;
   }
 
   /**
@@ -80,16 +101,20 @@ export class RemoteStream {
   async takeOver(claim: Claim, offset: string): Promise<Append | undefined> {
     const headers = producerHeaders(claim, 0, offset);
     const body = JSON.stringify([claim]);
-    const { status, wasRetried } = await this.send({ method: 'POST', headers, body }, [409, 412]);
-    // After status 204 (duplicate) or a retry, the outcome is unknown, so read the stream to see
-    // whose claim was stored.
-    //
-    // A 204 can mean that another writer won, because two writers that take over at the same time
-    // use the same epoch and sequence number. It can also mean that this writer won, and that the
-    // broker itself retried the append after a failover.
-    const isUnclear = status === 204 || wasRetried;
-    const hasWon = status === 200 || (isUnclear && startsWith(await this.read(offset), claim));
+    const { status } = await this.send({ method: 'POST', headers, body }, [409, 412]);
+    const hasWon = status === 200 || (await this.hasClaim(claim, offset));
     return hasWon ? this.appender(claim, 1, offset) : undefined;
+  }
+
+  /**
+   * True if `claim` is the message after `offset`. The status of a write cannot tell that another
+   * writer won, because this client, a proxy or a broker may have repeated the request.
+   */
+  private async hasClaim({ writerId }: Claim, offset: string): Promise<boolean> {
+    const query = `?offset=${encodeURIComponent(offset)}`;
+    const { status, body } = await this.send({ method: 'GET' }, [404], query);
+    const [first] = status === 200 ? (JSON.parse(body) as Message[]) : [];
+    return typeof first === 'object' && first.type === 'claim' && first.writerId === writerId;
   }
 
   /** With `isLive`, the broker waits for a while if there are no messages after `offset`. */
@@ -135,16 +160,16 @@ export class RemoteStream {
     // as a path and shorten it to `b`.
     const path = `/v1/stream/${encodeURIComponent(this.name)}${query}`;
     const response = await this.brokers.send(path, request);
-    const { status, headers, body } = response;
+    const { status, headers } = response;
     const isFenced = status === 403 && headers.has('producer-epoch');
     if (status < 300 || isFenced || expected.includes(status)) return response;
-    const message = `The broker rejected ${request.method} for the stream ${this.name}: ${status} ${body}`;
-    throw new ResumableStreamError('REJECTED', message.trim());
+    throw this.rejected(request, response);
   }
-}
 
-function startsWith({ messages: [first] }: Page, { writerId }: Claim): boolean {
-  return typeof first === 'object' && first.type === 'claim' && first.writerId === writerId;
+  private rejected({ method }: BrokerRequest, { status, body }: BrokerResponse): Error {
+    const message = `The broker rejected ${method} for the stream ${this.name}: ${status} ${body}`;
+    return new ResumableStreamError('REJECTED', message.trim());
+  }
 }
 
 /**

@@ -10,9 +10,11 @@ import { ResumableStreamError, type CreateResumableStreamContextOptions } from '
 const DEV_BROKERS = '127.0.0.1:8081,127.0.0.1:8082,127.0.0.1:8083';
 /**
  * The request timeout is short, so that a stream's writer fails over from a hung broker before the
- * stream's readers stop waiting for more data.
+ * stream's readers stop waiting for more data. It doubles after each timeout, because a quota can
+ * delay a response for longer.
  */
 const REQUEST_TIMEOUT_MS = 5000;
+const WAIT_MS_MAX = 30_000;
 const BACKOFF = { initialMs: 25, maxMs: 1000 };
 
 export const timers: Pick<Clock, 'setTimer'> = {
@@ -35,8 +37,6 @@ export interface BrokerResponse {
   readonly status: number;
   readonly headers: Headers;
   readonly body: string;
-  /** If true, an earlier attempt may have taken effect. */
-  readonly wasRetried: boolean;
 }
 
 export class Brokers {
@@ -56,20 +56,26 @@ export class Brokers {
   }
 
   async send(path: string, request: BrokerRequest): Promise<BrokerResponse> {
-    const deadline = Date.now() + this.retryTimeoutMs;
-    const failures = new Map<number, string>();
+    let deadline = Date.now() + this.retryTimeoutMs;
+    let timeoutMs = REQUEST_TIMEOUT_MS;
+    const failures = new Map<string, string>();
     for (let retries = 0; ; retries += 1) {
       const index = this.current;
-      const token = await this.getToken();
-      const headers = new Headers(request.headers);
-      if (token) headers.set('authorization', `Bearer ${token}`);
+      let step = 'getToken';
       try {
-        const response = await sendOnce(`${this.urls[index]}${path}`, headers, request);
-        return { ...response, wasRetried: retries > 0 };
+        const headers = await this.headersFor(request);
+        step = this.urls[index]!;
+        const response = await sendOnce(`${step}${path}`, { headers, timeoutMs }, request);
+        if (response.status !== 429) return response;
+        // The broker is healthy, so wait for the quota without counting that as an outage.
+        await sleep(timers, Math.min(retryAfterMs(response), WAIT_MS_MAX), request.signal);
+        deadline = Date.now() + this.retryTimeoutMs;
+        continue;
       } catch (error) {
         request.signal?.throwIfAborted();
+        if (isTimeout(error)) timeoutMs = Math.min(2 * timeoutMs, WAIT_MS_MAX);
         this.current = (index + 1) % this.urls.length;
-        failures.set(index, `${this.urls[index]}: ${describe(error as Error)}`);
+        failures.set(step, `${step}: ${describe(error)}`);
       }
       if (Date.now() >= deadline) {
         const reasons = [...failures.values()].join('; ');
@@ -79,17 +85,33 @@ export class Brokers {
       await sleep(timers, backoffMs(retries, BACKOFF), request.signal);
     }
   }
+
+  private async headersFor(request: BrokerRequest): Promise<Headers> {
+    const token = await this.getToken();
+    const headers = new Headers(request.headers);
+    try {
+      if (token) headers.set('authorization', `Bearer ${token}`);
+    } catch {
+      // The original message quotes the token.
+      throw new TypeError('the token is not a valid header value');
+    }
+    return headers;
+  }
 }
 
 /**
- * Sends the request to one broker. Throws on a network error, a timeout, or status 408, 429 or 5xx,
- * so that the caller retries the request.
+ * Sends the request to one broker. Throws on a network error, a timeout, or status 408, 5xx, or
+ * 429 without `Retry-After`, so that the caller tries the next broker.
  */
-async function sendOnce(url: string, headers: Headers, request: BrokerRequest) {
+async function sendOnce(
+  url: string,
+  { headers, timeoutMs }: { headers: Headers; timeoutMs: number },
+  request: BrokerRequest,
+): Promise<BrokerResponse> {
   const { method, body = null, waitMs = 0, signal } = request;
   signal?.throwIfAborted();
   const attempt = new AbortController();
-  const timer = timers.setTimer(REQUEST_TIMEOUT_MS + waitMs, () => attempt.abort());
+  const timer = timers.setTimer(timeoutMs + waitMs, () => attempt.abort());
   const unlisten = listenForAbort(signal, () => attempt.abort());
   try {
     // Set `cache: 'no-store'`, because Next.js replaces `fetch` with a version that may cache
@@ -98,7 +120,8 @@ async function sendOnce(url: string, headers: Headers, request: BrokerRequest) {
     const response = await fetch(url, init);
     const { status } = response;
     const text = await response.text();
-    if (status >= 500 || status === 429 || status === 408) throw new Error(`${status} ${text}`);
+    const isRefused = status === 429 && !(retryAfterMs(response) > 0);
+    if (status >= 500 || status === 408 || isRefused) throw new Error(`${status} ${text}`);
     return { status, headers: response.headers, body: text };
   } finally {
     timer.cancel();
@@ -106,8 +129,17 @@ async function sendOnce(url: string, headers: Headers, request: BrokerRequest) {
   }
 }
 
-function describe({ name, message, cause }: Error): string {
-  if (name === 'AbortError') return 'the request timed out';
+function retryAfterMs({ headers }: Pick<BrokerResponse, 'headers'>): number {
+  return 1000 * Number(headers.get('retry-after'));
+}
+
+function isTimeout(error: unknown): boolean {
+  return (error as Error | undefined)?.name === 'AbortError';
+}
+
+function describe(error: unknown): string {
+  if (isTimeout(error)) return 'the request timed out';
+  const { message = String(error), cause } = (error ?? {}) as Partial<Error>;
   return cause instanceof Error ? cause.message : message.trim();
 }
 

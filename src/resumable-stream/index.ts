@@ -8,7 +8,7 @@
  */
 import { Brokers } from './http-client-with-failover.ts';
 import { readStream, readText } from './reader.ts';
-import { RemoteStream, type Append, type Claim } from './durable-stream-client.ts';
+import { RemoteStream, type Append, type Claim, type Head } from './durable-stream-client.ts';
 import {
   ResumableStreamError,
   type CreateResumableStreamContextOptions,
@@ -25,11 +25,15 @@ export function createResumableStreamContext(
   options: CreateResumableStreamContextOptions,
 ): ResumableStreamContext {
   const { waitUntil, continueStream, writerTimeoutMs = 15_000, onError = console.error } = options;
+  const { keyPrefix, ttlSeconds } = options;
+  if (ttlSeconds !== undefined && !(Number.isSafeInteger(ttlSeconds) && ttlSeconds > 0)) {
+    throw new RangeError(`ttlSeconds must be a positive integer, but it is ${ttlSeconds}.`);
+  }
   checkTimeout('writerTimeoutMs', writerTimeoutMs);
   checkTimeout('retryTimeoutMs', options.retryTimeoutMs);
   const brokers = new Brokers(options);
   const streamOf = (streamId: string): RemoteStream =>
-    new RemoteStream(brokers, `${options.keyPrefix || 'resumable-stream'}/${streamId}`);
+    new RemoteStream(brokers, `${keyPrefix || 'resumable-stream'}/${streamId}`);
 
   function newClaim(previous?: Claim): Claim {
     const writerId = crypto.randomUUID();
@@ -58,9 +62,11 @@ export function createResumableStreamContext(
     }
   }
 
-  function read(streamId: string, skipCharacters = 0): ReadableStream<string> {
+  function read(streamId: string, skipCharacters = 0, head?: Head): ReadableStream<string> {
     const stream = streamOf(streamId);
-    return readStream(stream, skipCharacters, async (writer, offset) => {
+    // A takeover cannot be undone, so it never relies on timestamps.
+    const from = { skipCharacters, head: continueStream === undefined ? head : undefined };
+    return readStream(stream, from, async (writer, offset) => {
       if (continueStream === undefined) {
         const message = `The writer of the stream ${stream.name} has not responded for ${writer.timeoutMs} ms.`;
         throw new ResumableStreamError('WRITER_LOST', message);
@@ -79,7 +85,7 @@ export function createResumableStreamContext(
    * stream already exists.
    */
   async function start(streamId: string, makeStream: MakeStream) {
-    const append = await streamOf(streamId).create(newClaim());
+    const append = await streamOf(streamId).create(newClaim(), ttlSeconds);
     if (append === undefined) return undefined;
     await startWriter(append, makeStream);
     return read(streamId);
@@ -89,9 +95,9 @@ export function createResumableStreamContext(
     // As in the npm package, NaN counts as 0, because the number is often parsed from a URL.
     const skip = Math.trunc(skipCharacters || 0);
     if (skip < 0) throw new RangeError('skipCharacters must not be negative.');
-    const state = await streamOf(streamId).state();
-    if (state === 'missing') return undefined;
-    return state === 'closed' ? null : read(streamId, skip);
+    const head = await streamOf(streamId).head();
+    if (head.state === 'missing') return undefined;
+    return head.state === 'closed' ? null : read(streamId, skip, head);
   }
 
   const startOrResume: ResumableStreamContext['resumableStream'] = async (
@@ -110,9 +116,8 @@ export function createResumableStreamContext(
       return startOrResume(streamId, makeStream);
     },
     async hasExistingStream(streamId) {
-      return ({ missing: null, open: true, closed: 'DONE' } as const)[
-        await streamOf(streamId).state()
-      ];
+      const { state } = await streamOf(streamId).head();
+      return ({ missing: null, open: true, closed: 'DONE' } as const)[state];
     },
   };
 }

@@ -4,7 +4,13 @@
  */
 import { listenForAbort } from '../base/abort-signal-listeners.ts';
 import { timers } from './http-client-with-failover.ts';
-import { START_OFFSET, type Claim, type Page, type RemoteStream } from './durable-stream-client.ts';
+import {
+  START_OFFSET,
+  type Claim,
+  type Head,
+  type Page,
+  type RemoteStream,
+} from './durable-stream-client.ts';
 import { ResumableStreamError } from './types.ts';
 
 /**
@@ -13,13 +19,25 @@ import { ResumableStreamError } from './types.ts';
  */
 type OnWriterTimeout = (writer: Claim, offset: string) => Promise<void>;
 
+interface ReadStart {
+  readonly skipCharacters: number;
+  /** The state of the stream before the read. It lets the reader give up on an old writer at once. */
+  readonly head: Head | undefined;
+}
+
+/**
+ * A writer counts as dead without a wait if it has been silent for four of its timeouts, and at
+ * least this long. The margin covers its retries after an outage, and clock skew.
+ */
+const ABANDONED_MS_MIN = 60_000;
+
 export function readStream(
   stream: RemoteStream,
-  skipCharacters: number,
+  start: ReadStart,
   onWriterTimeout: OnWriterTimeout,
 ): ReadableStream<string> {
   const canceled = new AbortController();
-  const chunks = readChunks(stream, skipCharacters, onWriterTimeout, canceled.signal);
+  const chunks = readChunks(stream, start, onWriterTimeout, canceled.signal);
   return new ReadableStream<string>(
     {
       async pull(controller) {
@@ -37,19 +55,30 @@ export function readStream(
 
 async function* readChunks(
   stream: RemoteStream,
-  skipCharacters: number,
+  { skipCharacters, head }: ReadStart,
   onWriterTimeout: OnWriterTimeout,
   signal: AbortSignal,
 ): AsyncGenerator<string, void> {
   let skip = skipCharacters;
   let writer: Claim | undefined;
+  let chunk = '';
+  let isPartial = false;
+  function* endChunk(): Generator<string> {
+    if (chunk.length > skip) yield chunk.slice(skip);
+    skip = Math.max(0, skip - chunk.length);
+    chunk = '';
+  }
   let page = await stream.read(START_OFFSET, signal);
   for (;;) {
     for (const message of page.messages) {
       if (typeof message === 'string') {
-        if (message.length > skip) yield message.slice(skip);
-        skip = Math.max(0, skip - message.length);
+        chunk += message;
+        if (!isPartial) yield* endChunk();
+        isPartial = false;
+      } else if (message.type === 'partial') {
+        isPartial = true;
       } else if (message.type === 'claim') {
+        yield* endChunk();
         writer = message;
       } else if (message.type === 'failed') {
         throw new ResumableStreamError(
@@ -66,12 +95,19 @@ async function* readChunks(
       );
     }
     const offset = page.nextOffset;
+    const abandonedMs = Math.max(4 * writer.timeoutMs, ABANDONED_MS_MIN);
+    if (offset === head?.endOffset && head.idleMs > abandonedMs) {
+      yield* endChunk();
+      await onWriterTimeout(writer, offset);
+    }
     // Wait for the writer's timeout in two halves, so that a broker outage is not mistaken for a
     // dead writer. Each half ends only when a read succeeds. If an outage lasts through the first
     // half, the writer still has the second half to reconnect.
     page = await waitForPage(stream, offset, writer.timeoutMs / 2, signal);
     if (isEmpty(page)) page = await waitForPage(stream, offset, writer.timeoutMs / 2, signal);
-    if (isEmpty(page)) await onWriterTimeout(writer, offset);
+    if (!isEmpty(page)) continue;
+    yield* endChunk();
+    await onWriterTimeout(writer, offset);
   }
 }
 

@@ -22,6 +22,8 @@ export interface CreateResumableStreamContextOptions {
    * has died. Applies to the streams that this context writes. Default: 15000.
    */
   writerTimeoutMs?: number | undefined;
+  /** How long a stream is kept after its last use. Default: 86400. */
+  ttlSeconds?: number | undefined;
   /** How long a request is retried while no broker can serve it. Default: 30000. */
   retryTimeoutMs?: number | undefined;
   /** Receives the errors of writers, which run in the background. Default: `console.error`. */

@@ -8,9 +8,11 @@ import {
   type CreateResumableStreamContextOptions,
 } from '../../src/resumable-stream/index.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
+import { addAcls, startListener } from '../support/http-data.ts';
 
 /** Long enough that no reader gives up on a live writer, however slow the machine is. */
 const LONG_TIMEOUT_MS = 120_000;
+const HOUR_MS = 3_600_000;
 const realFetch = fetch;
 let cluster: TestCluster;
 
@@ -265,6 +267,96 @@ it('the stream client sends FLOTILLA_TOKEN as a bearer token, and fails with UNA
   expect(new Headers(unavailable.mock.calls[0]![1]!.headers).get('authorization')).toBe(
     'Bearer secret',
   );
+});
+
+it.each(['../docs/1', 'a/./b', 'a//b', '', '\ud800'])(
+  'the stream ID %j is rejected before a proxy can normalize it',
+  async (id) => {
+    const spy = vi.fn(realFetch);
+    vi.stubGlobal('fetch', spy);
+    const started = newContext().createNewResumableStream(id, sourceOf());
+    await expect(started).rejects.toMatchObject({ code: 'REJECTED' });
+    expect(spy).not.toHaveBeenCalled();
+  },
+);
+
+it('a stream starts even if a proxy repeats the request that creates it', async () => {
+  vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
+    if (init.method === 'PUT') await realFetch(url, init);
+    return realFetch(url, init);
+  });
+  const source = newSource('one');
+  const stream = await newContext().resumableStream('repeated', source.make);
+  expect(source.make).toHaveBeenCalledOnce();
+  source.controller.close();
+  expect(await textOf(stream)).toBe('one');
+});
+
+it('a request is retried if getToken fails', async () => {
+  let calls = 0;
+  const getToken = async () => (calls++ === 1 ? Promise.reject(new Error('No token.')) : '');
+  const source = newSource('one');
+  const context = newContext({ getToken });
+  const stream = await context.resumableStream('token', source.make);
+  source.controller.close();
+  await context.writersEnded();
+  expect([await textOf(stream), context.errors]).toEqual(['one', []]);
+});
+
+it.each([
+  ['both clocks', HOUR_MS, 'one[WRITER_LOST]'],
+  ["only the broker's clock", 0, 'onetwo'],
+])(
+  'a reader that resumes an hour after the last write by %s (%i ms ahead) gets %s',
+  async (id, aheadMs, text) => {
+    const name = `old-${id.length}`;
+    const source = newSource('one');
+    await newContext().resumableStream(name, source.make);
+    await untilStored(name, 'one');
+    const laterMs = Date.now() + aheadMs;
+    vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
+      if (url.includes('long-poll') && source.controller.desiredSize === 1) {
+        source.controller.enqueue('two');
+        source.controller.close();
+      }
+      const response = await realFetch(url, init);
+      const headers = new Headers(response.headers);
+      headers.set('date', new Date(laterMs + HOUR_MS).toUTCString());
+      return new Response(response.body, { status: response.status, headers });
+    });
+    const now = vi.spyOn(Date, 'now').mockReturnValue(laterMs);
+    const stream = await newContext().resumeExistingStream(name);
+    now.mockRestore();
+    expect(await textOf(stream)).toBe(text);
+    if (aheadMs > 0) source.controller.close();
+  },
+);
+
+it('ttlSeconds sets the TTL, and only the default yields to a shorter retention', async () => {
+  await using short = await startCluster({ config: { 'log.retention.ms': HOUR_MS } });
+  const ttlOf = async (id: string, ttlSeconds?: number) => {
+    const context = newContext({ brokers: short.urls, ttlSeconds });
+    await textOf(await context.resumableStream(id, sourceOf()));
+    const url = `${short.url.replace('ws:', 'http:')}/v1/stream/resumable-stream/${id}`;
+    return (await fetch(url, { method: 'HEAD' })).headers.get('stream-ttl');
+  };
+  expect([await ttlOf('a', 600), await ttlOf('b')]).toEqual(['600', null]);
+  await expect(ttlOf('c', 7200)).rejects.toThrow('retention.ms');
+  expect(() => newContext({ ttlSeconds: 0.5 })).toThrow(RangeError);
+});
+
+it('a token with a low quota writes and reads all text, and large chunks stay whole', async () => {
+  await addAcls(cluster, 'allow User:app read topic streams', 'allow User:app write topic streams');
+  const grants = [{ operations: ['read', 'write'], topic: 'streams', bytesPerSecond: 10_000 }];
+  await using listener = await startListener(cluster, { tokens: { t: { user: 'app', grants } } });
+  const context = newContext({ brokers: [listener.url], getToken: () => 't' });
+  const chunks = ['a'.repeat(65_000), 'b'.repeat(15_000)];
+  const received: string[] = [];
+  for await (const chunk of (await context.resumableStream('quota', sourceOf(...chunks)))!) {
+    received.push(chunk);
+  }
+  await context.writersEnded();
+  expect([received, context.errors]).toEqual([chunks, []]);
 });
 
 it('the stream client fails over to another broker when its broker is killed', async () => {
