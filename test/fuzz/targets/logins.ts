@@ -135,6 +135,7 @@ export const tokenGrants: Target = {
     [
       '[{"operations":["read","write"],"topic":"orders","keyPrefix":"customer-17/"}]',
       '[{"operations":["all"],"group":"app-*","bytesPerSecond":1000},{"operations":[]}]',
+      JSON.stringify(JSON.stringify(['{"operations":["read"]}'])),
     ].map((text) => seedOf(encoder.encode(text))),
   run: (input) => {
     const grants = grantsIn(decoder.decode(input));
