@@ -269,7 +269,7 @@ it('the stream client sends FLOTILLA_TOKEN as a bearer token, and fails with UNA
   );
 });
 
-it.each(['../docs/1', 'a/./b', 'a//b', '', '\ud800'])(
+it.each(['../notes/1', 'a/./b', 'a//b', '', '\ud800'])(
   'the stream ID %j is rejected before a proxy can normalize it',
   async (id) => {
     const spy = vi.fn(realFetch);
