@@ -36,10 +36,13 @@ it('the idempotent producer writes pipelined batches once and in order', async (
   expect(await (await stream({ url, live: false })).json()).toEqual(numbers);
 });
 
-/** Skips the download of the document, which would make the test quadratic in its editors. */
+/**
+ * Writes like any provider, but does not follow the document. That would make the test quadratic in
+ * its editors, also because the Yjs server keeps reading from the broker for editors that have left.
+ */
 class WriteOnlyProvider extends YjsProvider {
-  async discoverSnapshot(connection) {
-    connection.startOffset = 'now';
+  async startUpdatesStream() {
+    this.transition('connected');
   }
 }
 
