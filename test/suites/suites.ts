@@ -130,7 +130,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   },
   streams: {
     finds: 'failures in the Durable Streams conformance suite and clients; downloads them',
-    takes: '2 min',
+    takes: '5 min',
     command: script('test/streams/main.ts'),
   },
   kubernetes: {
