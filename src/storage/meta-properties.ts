@@ -93,6 +93,7 @@ const HARMLESS = new Set([
   'lock',
   '.lock',
   'lost+found',
+  '.DS_Store',
   HARD_STATE,
   JOURNAL_FILES,
   PENDING_DIRECTORY_ID,

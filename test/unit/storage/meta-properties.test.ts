@@ -72,6 +72,7 @@ describe('meta.properties', () => {
       'is not empty (it has thesis.txt)',
     );
     await disk.remove('/home/thesis.txt');
+    await put(disk, '/home/.DS_Store', Uint8Array.of(1));
     await formatDirectory(disk, '/home', META);
   });
 
