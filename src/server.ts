@@ -539,6 +539,7 @@ function gatewayLimits(config: BrokerConfig): Partial<HttpGatewayLimits> {
     ...addressLimits(config),
     pendingLoginsMax: pendingLoginsWithin(config.connectionsMax),
     pingMs: config.websocketPingIntervalMs,
+    keepAliveMs: config.httpKeepAliveTimeoutMs,
     drainMs: config.websocketDrainMs,
   };
 }

@@ -522,6 +522,12 @@ export const SETTINGS = {
     unit: 'ms',
     doc: 'How long a new WebSocket has to send its hello and, if required, to authenticate.',
   },
+  'http.keep.alive.timeout.ms': {
+    schema: milliseconds,
+    default: 65_000,
+    unit: 'ms',
+    doc: 'How long the broker keeps an idle HTTP connection open. Set it above the idle timeout of your load balancer, or a request that arrives just as the broker closes the connection gets 502.',
+  },
   'websocket.drain.ms': {
     schema: z.int().min(0).max(60_000),
     default: 1000,

@@ -124,7 +124,9 @@ function bytesOf(fields: Fields, name: 'key' | 'value'): Uint8Array | null | und
     throw new NoRecord(`its "${name}Base64" is not Base64`);
   }
   if (text === undefined || text === null) return text;
-  if (typeof text !== 'string') throw wrong(name, text);
+  if (typeof text !== 'string') {
+    throw new NoRecord(`its "${name}" must be a string or null; encode other JSON as a string`);
+  }
   // A lone surrogate cannot be encoded as UTF-8.
   if (!(text as string & { isWellFormed(): boolean }).isWellFormed()) throw wrong(name, text);
   return Buffer.from(text);

@@ -37,7 +37,7 @@ interface OutboxOwner {
  * Once those buffers are full, they accept nothing until the client has read a large part of the
  * data. So a client can look stalled for a long time even though it is reading.
  */
-const PUSH_TIMEOUT_FACTOR = 4;
+export const PUSH_TIMEOUT_FACTOR = 4;
 
 type OutgoingConnection = Pick<Connection, 'send' | 'bufferedBytes' | 'takenBytes'> & {
   /**

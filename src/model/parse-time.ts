@@ -24,5 +24,7 @@ function dateOf(text: string): number {
   if (!/^\d{4}-\d\d/.test(text)) return Number.NaN;
   // Append `T00:00` to a plain date so that it is parsed as local time. JavaScript would otherwise
   // parse it as UTC.
-  return Date.parse(/^\d{4}-\d\d-\d\d$/.test(text) ? `${text}T00:00` : text);
+  if (/^\d{4}-\d\d-\d\d$/.test(text)) return Date.parse(`${text}T00:00`);
+  // A query string turns the plus sign of a time zone into a space.
+  return Date.parse(text.replace(/(?<=:\d\d(?:\.\d{1,9})?) (?=\d\d:?\d\d$)/, '+'));
 }

@@ -24,13 +24,28 @@ export type Connect = (urls: readonly string[]) => Promise<Connection>;
 export class NoBrokerReachable extends CliError {
   /** `cause` is the connection error. */
   constructor(urls: readonly string[], cause?: unknown) {
-    const { sentence, next } = tlsFaultIn(cause) ?? {
-      sentence: `No broker is responding at ${urls.join(', ')}`,
-      next: 'start a cluster with: npx flotilla dev, or name its brokers with --broker ws://HOST:PORT,...',
-    };
+    const { sentence, next } = tlsFaultIn(cause) ??
+      rejectionIn(cause) ?? {
+        sentence: `No broker is responding at ${urls.join(', ')}`,
+        next: 'start a cluster with: npx flotilla dev, or name its brokers with --broker ws://HOST:PORT,...',
+      };
     super(sentence, next);
     this.cause = cause;
   }
+}
+
+/**
+ * Finds a server that rejected the WebSocket handshake. A proxy's 5xx means that the broker is down,
+ * and its HTML error page is omitted.
+ */
+function rejectionIn(cause: unknown): { sentence: string; next: string } | undefined {
+  const failures = cause instanceof Error ? cause.message.split(/ (?=Cannot connect to )/) : [];
+  const failure = failures.find((text) => /: answered [2-4]\d\d: /.test(text));
+  if (failure === undefined) return undefined;
+  return {
+    sentence: failure.replace(/: <[^]*/, '.'),
+    next: 'check the URL, and that any proxy forwards the Upgrade and Connection headers',
+  };
 }
 
 /** Runs one call on whichever broker is connected. */

@@ -15,7 +15,7 @@ export function checkHost(
 ): void {
   if (isHostAllowed(listener, headers.host, isBrowser(headers))) return;
   const reason =
-    'Use an IP address or localhost in the URL, or name the host in advertised.host or allowed.origins of the broker.';
+    'Use an IP address or localhost in the URL, or name the host in advertised.host or allowed.origins of the broker. A proxy must pass on the Host header of its client.';
   rejections.tell(`host ${headers.host}`, {
     remote: socket.remoteAddress,
     reason: `A request for the host ${headers.host}: ${reason}`,

@@ -16,6 +16,7 @@ import {
   principalBy,
   type LoginPolicy,
 } from '../authenticate-http-request.ts';
+import { allowedHeaders } from './request-handling/cors-and-security-headers.ts';
 import { httpError, httpFailure, json, type HttpResponse } from './response-builders.ts';
 
 export const LOGIN_PATH = '/v1/login';
@@ -99,13 +100,14 @@ function cookie(token: string, lifetimeMs: number | undefined): string {
  * Returns the CORS headers. Requests from untrusted origins were rejected earlier, so it is safe to
  * echo the origin.
  */
-function corsFor({ origin }: IncomingHttpHeaders): Readonly<Record<string, string>> {
+function corsFor(headers: IncomingHttpHeaders): Readonly<Record<string, string>> {
+  const { origin } = headers;
   if (origin === undefined) return {};
   return {
     'Access-Control-Allow-Origin': origin,
     'Access-Control-Allow-Credentials': 'true',
     'Access-Control-Allow-Methods': METHODS,
-    'Access-Control-Allow-Headers': 'authorization',
+    'Access-Control-Allow-Headers': allowedHeaders('authorization', headers),
     Vary: 'Origin',
   };
 }

@@ -149,6 +149,7 @@ export type ListenForHttp = (server: Server) => Promise<Address>;
 export interface HttpGatewayLimits extends SessionLimits, GatewayLimits, BodyLimits {
   /** The maximum total size of the in-flight requests of all WebSocket and HTTP clients. */
   readonly bytesInFlightOfAllMax: number;
+  readonly keepAliveMs: number;
 }
 
 export interface HttpGateway {
@@ -172,12 +173,6 @@ const BODY_MS_MAX = 30_000;
  */
 const REQUEST_MS_MAX = 45_000;
 /**
- * The idle timeout of a keep-alive connection. It is longer than the 60 s that load balancers use,
- * so that the load balancer closes an idle connection first. If the broker closed it, a request
- * that the load balancer was just sending could be lost.
- */
-const KEEP_ALIVE_MS = 65_000;
-/**
  * Connections allowed in addition to the limit for WebSockets and HTTP readers, so that /livez still
  * responds when that limit is reached.
  */
@@ -193,6 +188,7 @@ export async function startHttpGateway(options: HttpGatewayOptions): Promise<Htt
     ...GATEWAY_LIMITS,
     bytesInFlightOfAllMax: SETTINGS['inflight.max.bytes'].default,
     bodyMsMax: BODY_MS_MAX,
+    keepAliveMs: SETTINGS['http.keep.alive.timeout.ms'].default,
     ...options.limits,
   };
   const refusals = new RejectionLog(options);
@@ -225,7 +221,7 @@ export async function startHttpGateway(options: HttpGatewayOptions): Promise<Htt
       return { ...usual, pathPrefix, certifiedName };
     };
     addresses.guard(server, tls !== undefined);
-    if (tls === undefined) handleBadRequests(server, refusals);
+    handleBadRequests(server, refusals);
     // An accept can fail, for example if the process is out of file descriptors. That connection is
     // lost, but the broker keeps running.
     server.on('error', (error) => options.logger.warn('http-accept-failed', { error }));
@@ -287,7 +283,7 @@ async function openListeners(
       guardServer(server, options.logger);
       server.headersTimeout = HEADERS_MS_MAX;
       server.requestTimeout = REQUEST_MS_MAX;
-      server.keepAliveTimeout = KEEP_ALIVE_MS;
+      server.keepAliveTimeout = limits.keepAliveMs;
       server.maxConnections = limits.connectionsMax + PLAIN_CONNECTIONS_MAX;
       const address = await (options.listen?.(server) ?? listen(server, listener));
       const { host, name = UNNAMED_LISTENER.http, protocol = 'PLAINTEXT', tls } = listener;
@@ -423,6 +419,10 @@ async function handleHttpRequest(
   listenerContext: ListenerContext,
   { request, path }: { readonly request: IncomingMessage; readonly path: string },
 ): Promise<HttpResponse> {
+  if ('sec-websocket-key' in request.headers) {
+    const body = 'A proxy removed the Upgrade or Connection header of this WebSocket handshake.\n';
+    return { status: 400, type: 'text/plain; charset=utf-8', body };
+  }
   const route = findRoute(path);
   if (route === undefined)
     return httpError(404, 'NOT_FOUND', `There is nothing at this path. ${PREFIX_HINT}`);

@@ -7,7 +7,11 @@ import {
   parseReadQuery,
   parseStreamName,
 } from '../../../src/gateway/http/streams/parse-stream-request-headers.ts';
-import { parseReadOptions, parseRecords } from '../../../src/gateway/http/topics/parse-request.ts';
+import {
+  parseReadOptions,
+  parseRecords,
+  parseWriteOptions,
+} from '../../../src/gateway/http/topics/parse-request.ts';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';
 import { iterateRecords } from '../../../src/record/iterate-records.ts';
 import { Finding } from '../finding.ts';
@@ -43,7 +47,9 @@ export const httpRecords: Target = {
       '{"topic":"orders","offset":7,"value":"\\u00e9","headers":{"source":"web"}}',
     ),
   run: (input) => {
-    const options = { isJsonLines: true, key: null, partition: undefined };
+    const options = parseWriteOptions(new URLSearchParams(), {
+      'content-type': 'application/jsonl',
+    });
     const lines = parseRecords(Buffer.from(input), options, NOW_MS);
     const builder = new BatchBuilder();
     for (const { record } of lines) builder.append(record);
@@ -68,6 +74,7 @@ export const httpReadQuery: Target = {
       'since=24h&until=now&key=ann',
       'since=0:17,1:4&keyPrefix=a%2F&partition=1',
       'since=2026-01-31T08:00:00Z',
+      'since=2026-01-31T08:00:00+01:00',
       'since=now\n0:5,2:999999999999999',
     ),
   run: (input) => {

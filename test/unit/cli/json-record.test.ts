@@ -80,8 +80,8 @@ describe('a handwritten JSON input line', () => {
     ['[]', 'not a JSON object'],
     ['{"total": 12}', '"total" is not a field of a record'],
     ['{"key": "k"}', 'no "value" or "valueBase64" (without --format json'],
-    ['{"value": {"a": 1}}', 'its "value" cannot be {"a":1}'],
-    ['{"value": 5}', 'its "value" cannot be 5'],
+    ['{"value": {"a": 1}}', 'its "value" must be a string'],
+    ['{"value": 5}', 'its "value" must be a string'],
     ['{"value": "\\ud800"}', 'its "value" cannot be'],
     ['{"value": "v", "valueBase64": "dg=="}', 'both "value" and "valueBase64"'],
     ['{"valueBase64": "d*g="}', '"valueBase64" is not Base64'],
@@ -101,9 +101,9 @@ describe('a handwritten JSON input line', () => {
   });
 
   it('with a deeply nested value is rejected', () => {
-    const line = `{"value":${'['.repeat(99_999)}${']'.repeat(99_999)}}`;
+    const line = `{"value":"v","partition":${'['.repeat(99_999)}${']'.repeat(99_999)}}`;
     // Newer versions of Node can print the value, because their JSON.stringify is not recursive.
-    expect(() => parse(line)).toThrow(/its "value" (?:is nested too deeply|cannot be \[\[)/);
+    expect(() => parse(line)).toThrow(/its "partition" (?:is nested too deeply|cannot be \[\[)/);
   });
 
   it('in Latin-1 is rejected, because its text would be corrupted', () => {

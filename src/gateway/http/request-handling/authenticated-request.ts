@@ -15,10 +15,11 @@ import type { ConnectionGuard } from '../../../platform/connection-guard.ts';
 import { SessionAccess } from '../../session-authorization.ts';
 import type { ListenerContext } from '../../ws/upgrade-handler.ts';
 import type { HttpHeaders } from '../response-builders.ts';
-import { browserHeaders } from './cors-and-security-headers.ts';
+import { browserHeaders, CACHE_CONTROL } from './cors-and-security-headers.ts';
 import { ENDED, type RequestBodies } from './request-body-reader.ts';
 import { RequestQuota, type QuotaModules } from './request-quota.ts';
 import { EVENT_STREAM, KEEP_ALIVE_COMMENT } from './server-sent-events.ts';
+import { watchSlowReader } from './slow-reader.ts';
 
 export interface DataCallModules extends QuotaModules {
   /**
@@ -93,6 +94,11 @@ export class DataCall {
 
   get path(): string {
     return pathOf(this.exchange.request);
+  }
+
+  /** False for HTTP/1.0, where a streamed response ends when the connection closes, for any reason. */
+  get supportsChunks(): boolean {
+    return this.exchange.request.httpVersion === '1.1';
   }
 
   get query(): URLSearchParams {
@@ -183,23 +189,24 @@ export class DataCall {
   startResponse(type: string, headers: HttpHeaders = {}): void {
     const { request, response, listener } = this.exchange;
     this.signal.throwIfAborted();
-    // X-Accel-Buffering stops nginx from holding records back.
+    // X-Accel-Buffering stops nginx from holding records back, and no-transform does the same for
+    // proxies that compress.
     response.writeHead(200, {
       ...browserHeaders(request.headers, listener),
       'Content-Type': type,
+      'Cache-Control': `${CACHE_CONTROL}, no-transform`,
       'X-Accel-Buffering': 'no',
       ...headers,
     });
     response.flushHeaders();
     this.isEventStream = type === EVENT_STREAM;
-    if (this.isEventStream) this.scheduleKeepAlive();
+    if (this.isEventStream) this.keepAliveWith(KEEP_ALIVE_COMMENT);
     else request.socket.setKeepAlive(true, this.modules.limits.pingMs);
   }
 
   /**
-   * Writes part of a streamed response, and resolves when the caller can write the next part. If
-   * the client reads too slowly to drain the socket's buffer within `stallMsMax`, it is
-   * disconnected.
+   * Writes part of a streamed response, and resolves when the caller can write the next part. A
+   * client that stops reading is disconnected.
    */
   async send(text: string, authorize: () => void): Promise<void> {
     // Encode the text here. If it were passed as a string, Node would keep both the string and its
@@ -213,20 +220,21 @@ export class DataCall {
   private drained(): Promise<void> {
     const { response } = this.exchange;
     return abortable((resolve) => {
-      const timer = this.clock.setTimer(this.modules.limits.stallMsMax, () => response.destroy());
+      const stop = watchSlowReader(response, this.clock, this.modules.limits.stallMsMax);
       response.once('drain', () => {
-        timer.cancel();
+        stop();
         resolve();
       });
-      return () => timer.cancel();
+      return stop;
     }, this.signal);
   }
 
-  private scheduleKeepAlive(): void {
+  /** Writes `filler` at intervals, because proxies close a response that stays silent. */
+  keepAliveWith(filler: string): void {
     const { response } = this.exchange;
     this.keepAlive = this.clock.setTimer(this.modules.limits.pingMs, () => {
-      if (response.writableLength === 0) response.write(KEEP_ALIVE_COMMENT);
-      this.scheduleKeepAlive();
+      if (response.writableLength === 0) response.write(filler);
+      this.keepAliveWith(filler);
     });
   }
 

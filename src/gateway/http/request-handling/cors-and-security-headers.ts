@@ -11,9 +11,11 @@ import type { RejectionLog } from '../../rejected-client-logger.ts';
 import { isTrustedPage } from '../../authenticate-http-request.ts';
 import { HttpError, type HttpHeaders } from '../response-builders.ts';
 
+export const CACHE_CONTROL = 'private, no-cache, no-store';
+
 /** Sent with every response. */
 const SECURITY_HEADERS: HttpHeaders = {
-  'Cache-Control': 'private, no-cache, no-store',
+  'Cache-Control': CACHE_CONTROL,
   'X-Content-Type-Options': 'nosniff',
   'Content-Security-Policy': "sandbox; default-src 'none'; frame-ancestors 'none'",
   // Tags such as <script> and <img> send no Origin header, so this response header is needed to
@@ -72,11 +74,20 @@ export function browserHeaders(headers: IncomingHttpHeaders, policy: HostPolicy)
   };
 }
 
-export function preflightHeaders(methods: string): HttpHeaders {
+/**
+ * Allows the `usual` headers and all that a preflight asks for, such as those of tracing libraries.
+ * A page whose origin is not allowed is blocked regardless of this list.
+ */
+export function allowedHeaders(usual: string, headers: IncomingHttpHeaders): string {
+  const requested = headers['access-control-request-headers'];
+  return requested ? `${usual}, ${requested}` : usual;
+}
+
+export function preflightHeaders(methods: string, headers: IncomingHttpHeaders): HttpHeaders {
   return {
     Allow: methods,
     'Access-Control-Allow-Methods': methods,
-    'Access-Control-Allow-Headers': REQUEST_HEADERS,
+    'Access-Control-Allow-Headers': allowedHeaders(REQUEST_HEADERS, headers),
     'Access-Control-Max-Age': '600',
   };
 }

@@ -136,6 +136,10 @@ export class RequestBodies {
 }
 
 function checkEncoding({ headers }: IncomingMessage): void {
+  // Node decodes only `chunked`, and passes the body on with any other coding still applied.
+  if ((headers['transfer-encoding'] ?? 'chunked').toLowerCase() !== 'chunked') {
+    throw new HttpError(501, 'NOT_IMPLEMENTED', 'The only supported Transfer-Encoding is chunked.');
+  }
   if ((headers['content-encoding'] ?? 'identity').toLowerCase() === 'identity') return;
   const reason = 'Compressed request bodies are not supported; omit Content-Encoding.';
   throw new HttpError(415, 'UNSUPPORTED_MEDIA_TYPE', reason);

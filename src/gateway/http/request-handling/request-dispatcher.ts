@@ -3,7 +3,7 @@
  * origin checks, logins and connection limit as the WebSocket gateway, turns errors into responses,
  * and drains at shutdown.
  */
-import type { OutgoingHttpHeaders } from 'node:http';
+import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
 import { Condition } from '../../../platform/sleep-timeout-backoff.ts';
 import type { Logger } from '../../../platform/logger.ts';
@@ -25,6 +25,7 @@ import {
   type HttpExchange,
 } from './authenticated-request.ts';
 import { namedEvent } from './server-sent-events.ts';
+import { watchSlowReader } from './slow-reader.ts';
 
 export interface DataServerModules extends Omit<DataCallModules, 'admitReader' | 'waitForQuota'> {
   readonly apis: readonly DataApi[];
@@ -147,7 +148,7 @@ export class DataServer {
       checkBrowserRequest(request, listener, rejections);
       checkHost(request, listener, rejections);
       const handler = route.methods.get(request.method ?? '');
-      if (handler === undefined) return this.respond(exchange, otherMethod(route, request.method));
+      if (handler === undefined) return this.respond(exchange, otherMethod(route, request));
       if (this.isStopping) throw STOPPING;
       call = new DataCall(this.modules, exchange, await authenticate(request, listener));
       const reply = await handler(call);
@@ -181,8 +182,7 @@ export class DataServer {
   private closeIfUnread({ response }: HttpExchange): void {
     if (response.destroyed || response.writableFinished) return;
     const { clock, limits } = this.modules;
-    const timer = clock.setTimer(limits.stallMsMax, () => response.destroy());
-    response.once('close', () => timer.cancel());
+    response.once('close', watchSlowReader(response, clock, limits.stallMsMax));
   }
 
   private admitReader(call: DataCall): () => void {
@@ -200,9 +200,9 @@ export class DataServer {
 }
 
 /** Responds to a preflight request, and throws for any other method that has no handler. */
-function otherMethod({ methods }: DataRoute, method: string | undefined): HttpResponse {
+function otherMethod({ methods }: DataRoute, { method, headers }: IncomingMessage): HttpResponse {
   const allowed = [...methods.keys(), 'OPTIONS'].join(', ');
-  if (method === 'OPTIONS') return noContent(preflightHeaders(allowed));
+  if (method === 'OPTIONS') return noContent(preflightHeaders(allowed, headers));
   const reason = `This path supports only ${allowed}.`;
   throw new HttpError(405, 'METHOD_NOT_ALLOWED', reason, { Allow: allowed });
 }

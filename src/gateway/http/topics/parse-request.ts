@@ -1,6 +1,8 @@
 /** Parses the query strings and bodies of the topics API. Invalid input throws an HttpError. */
+import type { IncomingHttpHeaders } from 'node:http';
 import { durationMsOf } from '../../../model/duration.ts';
 import { timeOf } from '../../../model/parse-time.ts';
+import type { RecordHeader } from '../../../record/record-cursor.ts';
 import { NoRecord, parseJsonRecord, type JsonRecord } from '../../parse-json-record-line.ts';
 import { HttpError, invalidRequest } from '../response-builders.ts';
 
@@ -10,6 +12,9 @@ import { HttpError, invalidRequest } from '../response-builders.ts';
  */
 const RECORDS_MAX = 10_000;
 const NEWLINE = 10;
+const BYTE_ORDER_MARK = Buffer.from('\uFEFF');
+/** Request headers that are never stored. A page could otherwise read its HttpOnly login cookie. */
+const CREDENTIALS = /^(?:(?:proxy-)?authorization|cookie)$/;
 const REASON_LENGTH_MAX = 300;
 const JSON_LINES_TYPE = /^application\/(?:x-ndjson|ndjson|jsonl)\s*(?:;|$)/i;
 
@@ -45,7 +50,10 @@ export function parseReadOptions(
   if (query.has('key') && query.has('keyPrefix')) {
     throw invalidRequest('"key" and "keyPrefix" cannot be combined; use one of them.');
   }
-  const since = lastEventId ? offsetsOf(lastEventId) : sinceOf(query.get('since'), nowMs);
+  const partition = partitionOf(query);
+  const since = lastEventId
+    ? offsetsOf(lastEventId)
+    : sinceOf(query.get('since'), partition, nowMs);
   if (since === undefined) {
     throw invalidRequest(
       lastEventId
@@ -57,15 +65,25 @@ export function parseReadOptions(
   return {
     since,
     isBounded: query.has('until'),
-    partition: partitionOf(query),
+    partition,
     keyPrefix: key === null ? undefined : Buffer.from(key),
     isExactKey: query.has('key'),
   };
 }
 
-function sinceOf(text: string | null, nowMs: number): Since | undefined {
+function sinceOf(
+  text: string | null,
+  partition: number | undefined,
+  nowMs: number,
+): Since | undefined {
   if (text === null || text === 'beginning') return { kind: 'offsets', offsets: new Map() };
   if (text === 'now') return { kind: 'now' };
+  // As a time, such a number would be in January 1970, and the read would repeat every record.
+  if (/^\d{1,9}$/.test(text) && Number(text) > 0) {
+    throw invalidRequest(
+      `An offset in "since" needs its partition, as in since=${partition ?? 0}:${text}.`,
+    );
+  }
   const durationMs = durationMsOf(text);
   const timestampMs = durationMs === undefined ? timeOf(text) : nowMs - durationMs;
   if (timestampMs === undefined) return offsetsOf(text);
@@ -85,36 +103,64 @@ function offsetsOf(text: string): Since | undefined {
 export interface WriteOptions {
   readonly isJsonLines: boolean;
   readonly key: Buffer | null;
+  readonly headers: readonly RecordHeader[];
   readonly partition: number | undefined;
 }
 
-export function parseWriteOptions(query: URLSearchParams, contentType = ''): WriteOptions {
-  checkParameters(query, ['key', 'partition']);
-  const isJsonLines = JSON_LINES_TYPE.test(contentType);
+export function parseWriteOptions(
+  query: URLSearchParams,
+  headers: IncomingHttpHeaders,
+): WriteOptions {
+  checkParameters(query, ['key', 'partition', 'headers']);
+  const isJsonLines = JSON_LINES_TYPE.test(headers['content-type'] ?? '');
   const key = query.get('key');
-  // Reject the `key` parameter for a JSON lines body, because copying that key into every record
-  // could make the batch far larger than the request.
-  if (isJsonLines && key !== null) {
-    throw invalidRequest('"key" cannot be used with JSON lines; put the key in each line.');
+  // Copying these into every record could make the batch far larger than the request.
+  const shared = ['key', 'headers'].find((name) => query.has(name));
+  if (isJsonLines && shared !== undefined) {
+    throw invalidRequest(
+      `"${shared}" cannot be used with JSON lines; put the ${shared} in each line.`,
+    );
   }
   return {
     isJsonLines,
     key: key === null ? null : Buffer.from(key),
+    headers: copyHeaders(query.get('headers'), headers),
     partition: partitionOf(query),
   };
 }
 
+/** Turns the listed request headers into record headers, and skips those that are absent. */
+function copyHeaders(list: string | null, headers: IncomingHttpHeaders): RecordHeader[] {
+  const names = new Set(list?.toLowerCase().split(','));
+  return [...names].flatMap((key) => {
+    if (!/^[\w.-]+$/.test(key)) {
+      throw invalidRequest('"headers" must list request headers, as in content-type,x-event.');
+    }
+    if (CREDENTIALS.test(key)) throw invalidRequest(`The header ${key} cannot be stored.`);
+    // Node reads headers as Latin-1.
+    return Object.hasOwn(headers, key)
+      ? [{ key, value: Buffer.from(String(headers[key]), 'latin1') }]
+      : [];
+  });
+}
+
 /** Returns one record for each JSON line, or a single record whose value is the whole body. */
 export function parseRecords(body: Buffer, options: WriteOptions, nowMs: number): JsonRecord[] {
-  const { isJsonLines, key, partition } = options;
-  if (!isJsonLines) return [{ record: { key, value: body, timestampMs: nowMs }, partition }];
+  const { isJsonLines, key, headers, partition } = options;
+  if (!isJsonLines)
+    return [{ record: { key, value: body, headers, timestampMs: nowMs }, partition }];
   const lines = parseJsonLines(body, nowMs);
   return partition === undefined ? lines : lines.map(({ record }) => ({ record, partition }));
 }
 
 function parseJsonLines(body: Buffer, nowMs: number): JsonRecord[] {
   const records: JsonRecord[] = [];
-  for (let start = 0, number = 1; start < body.length; number += 1) {
+  const hasMark = BYTE_ORDER_MARK.equals(body.subarray(0, BYTE_ORDER_MARK.length));
+  for (
+    let start = hasMark ? BYTE_ORDER_MARK.length : 0, number = 1;
+    start < body.length;
+    number += 1
+  ) {
     if (number > RECORDS_MAX) {
       const reason = `A request can have at most ${RECORDS_MAX} lines.`;
       throw new HttpError(413, 'MESSAGE_TOO_LARGE', reason);

@@ -42,11 +42,12 @@ export async function writeRecords(
 ): Promise<HttpResponse> {
   const { access, clock, headers, query } = call;
   access.check('write', topicOf({ topic }));
-  const options = parseWriteOptions(query, headers['content-type']);
+  const options = parseWriteOptions(query, headers);
   const partitionCount = (await findOrCreateTopic(call, topic, modules)).partitions.length;
   const configs = await modules.broker.describeTopicConfig(topic);
   const bytesMax = Number(configs.find(({ name }) => name === 'max.message.bytes')!.value);
   return call.withBody(bytesMax, (body) => {
+    for (const { value } of options.headers) call.quota.charge('producer_byte_rate', value!.length);
     const records = parseRecords(body, options, clock.now());
     const { requests, placements } = buildBatches(topic, partitionCount, records);
     // Authorize every batch before writing any. If the client is not allowed to write one of the

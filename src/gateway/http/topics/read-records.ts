@@ -85,6 +85,12 @@ export async function readRecords(
   const options = parseReadOptions(call.query, lastEventId, call.clock.now());
   call.becomeReader();
   const reader = new TopicReader(call, topic, options, modules);
+  // Only the last chunk shows that an export in JSON lines is complete. SSE has the `end` event.
+  if (options.isBounded && !reader.sendsEvents && !call.supportsChunks) {
+    const reason =
+      'until=now needs HTTP/1.1, because over HTTP/1.0 a truncated response looks complete. In nginx, set proxy_http_version 1.1.';
+    throw new HttpError(505, 'HTTP_VERSION_NOT_SUPPORTED', reason);
+  }
   // An EventSource gives up after a 429, so its events are only delayed.
   if (!reader.sendsEvents) call.quota.check('consumer_byte_rate');
   try {
@@ -142,13 +148,20 @@ class TopicReader {
     const { call, cursors, sendsEvents, options } = this;
     call.startResponse(sendsEvents ? EVENT_STREAM : 'application/x-ndjson');
     // Send an event id right away, so that the client can resume even if it is disconnected before
-    // the first record.
-    if (sendsEvents) await this.send(`retry: ${RECONNECT_MS}\nid: ${this.eventId()}\n\n`);
+    // the first record. Some clients ignore the id of an event without data.
+    if (sendsEvents) {
+      await this.send(
+        `retry: ${RECONNECT_MS}\nid: ${this.eventId()}\n${namedEvent('start', '{}')}`,
+      );
+    }
     if (options.isBounded) {
       await Promise.all(cursors.map((cursor) => this.follow(cursor)));
       if (sendsEvents) await this.send(`id: ${this.eventId()}\n${namedEvent('end', '{}')}`);
       return;
     }
+    // JSON allows spaces before the next record, whereas an empty line is not valid JSON. Exports
+    // get none, because they could end with a line of spaces.
+    if (!sendsEvents) call.keepAliveWith(' ');
     for (let added = [...cursors]; ;) {
       for (const cursor of added) this.follow(cursor).catch((error) => call.abort(error));
       await sleep(call.clock, NEW_PARTITIONS_CHECK_MS, call.signal);

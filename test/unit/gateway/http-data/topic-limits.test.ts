@@ -30,7 +30,7 @@ const logLines: string[] = [];
 beforeAll(async () => {
   cluster = await startCluster({
     brokers: 1,
-    topics: { orders: 1, keyed: 2, backlog: 1, throttled: 1, wide: 8 },
+    topics: { orders: 1, keyed: 2, backlog: 1, paused: 1, throttled: 1, wide: 8 },
     log: (line) => logLines.push(line),
   });
   await addAcls(cluster, 'allow User:shop read topic *', 'allow User:shop write topic *');
@@ -325,3 +325,37 @@ it('at shutdown, the HTTP listener completes a write in progress, closes an SSE 
   await eventually(() => expect(upload.received()).toContain('"offsets"'));
   await eventually(() => expect(lines.received()).toMatch(/BROKER_STOPPING.*\}\n\r\n$/s));
 });
+
+it('an idle reader of JSON lines gets spaces, which leave its next line valid', async () => {
+  await using listener = await startListener(cluster, { limits: { pingMs: HOUR_MS } });
+  const response = await fetch(`${listener.url}${PATH}?since=now`);
+  const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
+  await listener.clock.advance(HOUR_MS);
+  expect((await reader.read()).value).toBe(' ');
+  await post(listener.url + PATH, 'tea');
+  expect(JSON.parse(` ${(await reader.read()).value}`)).toMatchObject({ value: 'tea' });
+  await reader.cancel();
+});
+
+it('an export survives if socket buffers hide its progress for longer than the slow reader timeout', async () => {
+  const path = '/v1/topics/paused/records';
+  for (let i = 0; i < 8; i += 1) await post(httpUrlOf(cluster) + path, '\u0001'.repeat(500_000));
+  await using listener = await startListener(cluster, { limits: { stallMsMax: HOUR_MS } });
+  const setTimer = vi.spyOn(listener.clock, 'setTimer');
+  const response = await fetch(`${listener.url}${path}?until=now`);
+  await eventually(() => expect(setTimer.mock.calls.some(([ms]) => ms >= HOUR_MS)).toBe(true));
+  await listener.clock.advance(3 * HOUR_MS);
+  expect(await response.text()).toContain('"offset":7');
+});
+
+it.each([PATH, '/v1/stream/a', '/v1/login'])(
+  'an allowed origin may send tracing headers to %s',
+  async (path) => {
+    const origin = 'https://app.example.org';
+    await using listener = await startListener(cluster, { allowedOrigins: [origin] });
+    const headers = { Origin: origin, 'Access-Control-Request-Headers': 'baggage,traceparent' };
+    const response = await fetch(listener.url + path, { method: 'OPTIONS', headers });
+    expect(response.headers.get('access-control-allow-origin')).toBe(origin);
+    expect(response.headers.get('access-control-allow-headers')).toContain('baggage,traceparent');
+  },
+);

@@ -32,6 +32,8 @@ beforeAll(async () => {
       empty: 1,
       piped: 1,
       split: 1,
+      hooks: 2,
+      marked: 1,
     },
   });
 });
@@ -115,6 +117,9 @@ it.each([
   ['a misspelled parameter', 'kye=ann', {}],
   ['a key that is not UTF-8', 'key=%FF', {}],
   ['a key for JSON lines', 'key=ann', JSON_LINES],
+  ['headers for JSON lines', 'headers=x-event', JSON_LINES],
+  ['a header with credentials', 'headers=x-event,Cookie', {}],
+  ['an empty header name', 'headers=a,,b', {}],
 ])(
   'a POST with an invalid query (here %s) is rejected and does not create the topic',
   async (_, query, headers) => {
@@ -237,6 +242,65 @@ it.each([
     const request = fetch(recordsUrl('empty'), { method: 'POST', body, headers: JSON_LINES });
     expect(await failureOf(request)).toBe(failure);
     expect(await valuesOf('empty')).toEqual([]);
+  },
+);
+
+it('a POST stores the request headers that it lists, and its key is form-encoded', async () => {
+  const query = 'partition=1&key=a+b%2Bc&headers=X-Event,content-type,x-event,x-absent,constructor';
+  await write(recordsUrl('hooks', query), '{}', {
+    'X-Event': 'push',
+    'Content-Type': 'a/b',
+    'X-Other': '1',
+  });
+  const headers = [
+    { key: 'x-event', value: 'push' },
+    { key: 'content-type', value: 'a/b' },
+  ];
+  expect(await read('hooks')).toMatchObject([{ key: 'a b+c', headers }]);
+});
+
+it('JSON lines may start with a byte order mark, and a time zone with a plus sign', async () => {
+  const timestampMs = Date.now();
+  await write(recordsUrl('marked'), `\uFEFF{"value":"a","timestampMs":${timestampMs}}`, JSON_LINES);
+  const inParis = (ms: number) => new Date(ms + 3_600_000).toISOString().replace('Z', '+01:00');
+  expect(await valuesOf('marked', `since=${inParis(timestampMs)}`)).toEqual(['a']);
+  expect(await valuesOf('marked', `since=${inParis(timestampMs + 1)}`)).toEqual([]);
+});
+
+it.each([
+  ['a bare offset', 'GET ?partition=0&since=5 HTTP/1.1', '', /^HTTP.1.1 400.*since=0:5/s],
+  ['a raw non-ASCII URL', 'POST ?key=José HTTP/1.1', '', /^HTTP.1.1 400.*Percent-encode/s],
+  ['an export over HTTP/1.0', 'GET ?until=now HTTP/1.0', '', /^HTTP.1.1 505.*proxy_http_version/s],
+  [
+    'a gzip transfer coding',
+    'POST  HTTP/1.1\r\nTransfer-Encoding: gzip, chunked',
+    '1\r\nx\r\n0\r\n\r\n',
+    /^HTTP.1.1 501.*Transfer-Encoding/s,
+  ],
+  [
+    'an object as the value',
+    'POST  HTTP/1.1\r\nContent-Type: application/jsonl\r\nContent-Length: 12',
+    '{"value":{}}',
+    /^HTTP.1.1 400.*must be a string/s,
+  ],
+])('a request with %s gets an error that names the cause', async (_, head, body, expected) => {
+  const text = `${head.replace(' ', ' /v1/topics/empty/records')}\r\nHost: localhost\r\n\r\n${body}`;
+  using client = await rawRequest(httpUrlOf(cluster), text);
+  await expect.poll(() => client.received()).toMatch(expected);
+  expect(await valuesOf('empty')).toEqual([]);
+});
+
+it.each([
+  ['', '0:0,1:0'],
+  ['partition=1', '1:0'],
+])(
+  'SSE with the query "%s" opens with an event that has data and the id %s, and forbids compression',
+  async (query, id) => {
+    const response = await fetch(recordsUrl('events', query), { headers: SSE });
+    expect(response.headers.get('cache-control')).toContain('no-transform');
+    const events = eventsOf(response);
+    expect((await events.next()).value).toEqual({ event: 'start', id, data: '{}' });
+    await events.return(undefined);
   },
 );
 
