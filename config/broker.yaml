@@ -654,6 +654,10 @@
 # How long a new WebSocket has to send its hello and, if required, to authenticate.
 # websocket.hello.timeout.ms: 5000
 
+# How long the broker keeps an idle HTTP connection open. Set it above the idle timeout of your
+# load balancer, or a request that arrives just as the broker closes the connection gets 502.
+# http.keep.alive.timeout.ms: 65000
+
 # The longest time that a stopping broker waits for in-flight WebSocket requests to complete.
 # websocket.drain.ms: 1000
 

@@ -86,6 +86,12 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     command: script('test/fuzz/main.ts'),
     ci: [['--inputs', '300000', '--seed', '1']],
   },
+  proxy: {
+    finds: 'clients that break, or fail silently, behind a real nginx',
+    takes: '30 s',
+    command: tests('proxy'),
+    ci: IN_FULL,
+  },
   archive: {
     finds:
       'records that a backup or restore loses, on real brokers and MinIO (or --drill, --seeds, --recovery)',

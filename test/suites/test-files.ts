@@ -99,13 +99,14 @@ const EXTENDED_TESTS: ReadonlySet<string> = new Set([
 export const LISTED_FILES: readonly string[] = [...SMOKE_TESTS, ...SLOW_TESTS, ...EXTENDED_TESTS];
 
 /** `quick` is what `npm test` runs; the others are names of suites. */
-export type TestGroup = 'quick' | 'scenarios' | 'processes' | 'console' | 'extended';
+export type TestGroup = 'quick' | 'scenarios' | 'processes' | 'console' | 'proxy' | 'extended';
 
 function groupOf(path: string): TestGroup {
   if (SMOKE_TESTS.has(path)) return 'quick';
   if (EXTENDED_TESTS.has(path)) return 'extended';
   if (SLOW_TESTS.has(path) || path.startsWith('test/sim/')) return 'scenarios';
   if (path.startsWith('test/e2e/console/')) return 'console';
+  if (path === 'test/e2e/nginx.test.ts') return 'proxy';
   return path.startsWith('test/e2e/') ? 'processes' : 'quick';
 }
 
