@@ -115,7 +115,7 @@ describe('the producer', () => {
         [{}, 'either delay or at'],
         [{ delay: 1, at: 1 }, 'either delay or at'],
         [{ delay: 'soon' }, 'delay must be'],
-        [{ delay: -1 }, 'delay must be'],
+        [{ delay: '-1s' }, 'delay must be'],
         [{ at: new Date('never') }, 'at must be'],
         [{ delay: '367d' }, 'at most 366 days'],
         [{ delay: 1, messages: [{}] }, 'needs a value'],

@@ -1,5 +1,4 @@
 /** The kafkajs-compatible producer. */
-import { durationMsOf } from '../../model/duration.ts';
 import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';
 import type { ClientContext, ClientParts } from '../client-context.ts';
 import { createParts } from '../client-context.ts';
@@ -9,10 +8,11 @@ import { wholeNumber } from '../parse-numbers.ts';
 import type { Abortable } from '../types/config.ts';
 import type { Producer, ProducerConfig, ProducerEvents, Transaction } from '../types/producer.ts';
 import { CheckedSender } from './validate-and-send-messages.ts';
-import { bytesInside, encodeMessage } from './convert-message-to-record.ts';
+import { bytesInside } from './convert-message-to-record.ts';
 import { defaultPartitioner, type Partitioner } from './partitioners.ts';
 import { type ProducerSettings, producerSettings } from './producer-settings.ts';
 import { RecordSender } from './route-records-to-partition-queues.ts';
+import { cancelCall, scheduleCall } from './schedule-arguments.ts';
 import type * as Schedule from './scheduled-records.ts';
 import { Transactions } from './transaction/transaction-lifecycle.ts';
 
@@ -30,9 +30,20 @@ export function createProducer(context: ClientContext, config: ProducerConfig): 
     disconnect: () => producer.disconnect(),
     send: (record) => producer.checked.send(record),
     sendBatch: (batch) => producer.checked.sendBatch(batch),
-    schedule: (record) => producer.scheduling((all, sending) => all.schedule(sending, record)),
-    cancelScheduled: (request) =>
-      producer.scheduling((all, sending) => all.cancel(sending, request)),
+    schedule: async (record) => {
+      const call = scheduleCall(record, () => producer.newId());
+      const ids = call.messages.map(({ id }) => id);
+      await producer
+        .scheduling((all, sending) => all.schedule(sending, call))
+        .catch((error: Error) => {
+          throw withIds(error, ids);
+        });
+      return { ids };
+    },
+    cancelScheduled: async (request) => {
+      const call = cancelCall(request);
+      return producer.scheduling((all, sending) => all.cancel(sending, call));
+    },
     flush: () => producer.flush(),
     get ready() {
       return producer.sender.buffer.ready();
@@ -48,11 +59,21 @@ export function createProducer(context: ClientContext, config: ProducerConfig): 
   };
 }
 
+/** Copies the error, because calls that wait for the same connection fail with the same object. */
+function withIds(error: Error, ids: string[]): Error {
+  const copy = Object.defineProperties(new Error(), Object.getOwnPropertyDescriptors(error));
+  return Object.assign(Object.setPrototypeOf(copy, Object.getPrototypeOf(error)) as Error, {
+    stack: error.stack,
+    ids,
+  });
+}
+
 class FlotillaProducer {
   readonly settings: ProducerSettings;
   readonly parts: ClientParts<'producer', object>;
   readonly sender: RecordSender;
   readonly checked: CheckedSender;
+  private readonly hasDefaultPartitioner: boolean;
   private readonly transactions: Transactions | undefined;
   /** Calls of `schedule` and `cancelScheduled` that have not ended. */
   private readonly scheduled = new Set<Promise<unknown>>();
@@ -67,6 +88,7 @@ class FlotillaProducer {
     });
     const { toBytes, random } = context.platform;
     const custom = config.createPartitioner?.();
+    this.hasDefaultPartitioner = custom === undefined;
     const partitioner: Partitioner =
       custom === undefined
         ? defaultPartitioner(random)
@@ -154,8 +176,8 @@ class FlotillaProducer {
       cluster,
       sender,
       signal: ended.signal,
-      encodeMessage,
-      durationMsOf,
+      hasDefaultPartitioner: this.hasDefaultPartitioner,
+      newId: () => this.newId(),
       wholeNumber,
       Invalid: KafkaJSNonRetriableError,
     };
@@ -165,6 +187,11 @@ class FlotillaProducer {
     result.catch((error: unknown) => ended.abort(error));
     this.scheduled.add(result);
     return result.finally(() => this.scheduled.delete(result));
+  }
+
+  newId(): string {
+    const bytes = this.parts.cluster.options.platform.random.bytes(16);
+    return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
   }
 
   private checkState(): void {

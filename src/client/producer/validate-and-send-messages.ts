@@ -24,6 +24,9 @@ export interface CheckedSenderOptions {
   readonly transaction?: TransactionClaim;
 }
 
+/** The options of `schedule`, which `send` must not ignore. */
+type Timed = { readonly delay?: unknown; readonly at?: unknown };
+
 const TIMEOUT_MS = 30_000;
 const KNOWN_COMPRESSIONS: ReadonlySet<unknown> = new Set(Object.values(CompressionTypes));
 
@@ -79,6 +82,7 @@ export class CheckedSender {
     const { settings, transaction } = this.options;
     const acks = optionalNumber(batch, 'acks', -1, -1);
     const timeoutMs = optionalNumber(batch, 'timeout', TIMEOUT_MS);
+    if ((batch as Timed).delay !== undefined || (batch as Timed).at !== undefined) throw noDelay();
     const compression = batch.compression ?? CompressionTypes.None;
     if (acks !== -1 && acks !== 0 && acks !== 1) {
       throw new KafkaJSNonRetriableError('acks must be -1 (all), 1 (the leader) or 0 (none).');
@@ -109,11 +113,16 @@ function checkMessages({ topic, messages }: TopicMessages): void {
     throw new KafkaJSNonRetriableError(`The messages for topic "${topic}" must be an array.`);
   }
   for (const message of messages) {
+    if ((message as Timed | undefined)?.delay !== undefined) throw noDelay();
     if (message?.value !== undefined) continue;
     throw new KafkaJSNonRetriableError(
       `A message for topic "${topic}" has no value; set it to null to write a tombstone.`,
     );
   }
+}
+
+function noDelay(): Error {
+  return new KafkaJSNonRetriableError('send cannot delay a message; call schedule.');
 }
 
 /** Merges entries for the same topic, preserving the message order. */

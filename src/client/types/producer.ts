@@ -218,8 +218,8 @@ export interface ScheduledMessage extends Omit<Message, 'timestamp'> {
 
 export type ScheduleRecord = { topic: string; messages: ScheduledMessage[] } & (
   | { delay: Duration; at?: undefined }
-  /** A date, or milliseconds since 1970. A time in the past is due immediately. */
-  | { at: Date | number; delay?: undefined }
+  /** A date, milliseconds since 1970, or an ISO time with a zone. A past time is due immediately. */
+  | { at: Date | number | string; delay?: undefined }
 );
 
 export interface Producer extends Sender {
@@ -247,6 +247,7 @@ export interface Producer extends Sender {
   /**
    * Flotilla extension: schedules messages to be appended to the topic at a later time. Resolves
    * with the message ids as soon as the brokers have stored the messages for later delivery.
+   * If some may have been stored although the call fails, the error has the `ids` of all of them.
    */
   schedule(record: ScheduleRecord): Promise<{ ids: string[] }>;
   /**
