@@ -480,10 +480,18 @@ export class Broker implements LocalBroker {
     const askedMs = clock.now();
     const load = await askBroker(this.answering, nodeId, ownLoad, {}).catch(() => undefined);
     if (load === undefined) return undefined;
-    const { obstacle, uncompacted, archive, timeMs, pendingGrowths, setAside } = load;
+    const { obstacle, uncompacted, archive, timeMs, pendingGrowths, setAside, overdue } = load;
     if (timeMs === undefined) return { obstacle, uncompacted };
     const ahead = clockAheadMs(timeMs, { askedMs, answeredMs: clock.now() });
-    return { obstacle, uncompacted, archive, pendingGrowths, setAside, clockAheadMs: ahead };
+    return {
+      obstacle,
+      uncompacted,
+      archive,
+      pendingGrowths,
+      setAside,
+      overdue,
+      clockAheadMs: ahead,
+    };
   }
 
   ask<Request, Answer>(

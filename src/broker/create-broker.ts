@@ -70,6 +70,7 @@ import { WantedPartitions } from './replicas/assigned-partitions.ts';
 import { ClientQuotas } from './access-control/quotas/client-quotas.ts';
 import { RecentTraffic } from './diagnostics/traffic/per-second-traffic-counters.ts';
 import { ProducerIds } from './metadata/producer-id-block-allocator.ts';
+import { ClusterTime } from './cluster-time.ts';
 import { Schedulers } from './scheduled-records/run-schedulers-on-partition-leaders.ts';
 import { hostShares } from './share/create-share-services.ts';
 import type { ShareRouter } from './share/share-group-request-router.ts';
@@ -160,6 +161,7 @@ export class BrokerNode {
   private readonly transactions: TransactionRouter;
   private readonly shares: ShareRouter;
   private readonly schedulers: Schedulers;
+  private readonly clusterTime: ClusterTime;
   private readonly admit: Admit = async (query) =>
     (await this.transactions.route({ ...query, kind: 'admit' })).transactionNumber;
   private readonly history: BrokerHistory;
@@ -228,6 +230,7 @@ export class BrokerNode {
     const producerIds = new ProducerIds(() => this.admin.allocateProducerIds());
     this.transactions = this.hostTransactions(producerIds);
     const fetches = observeFetches(modules.meter, traffic);
+    this.clusterTime = new ClusterTime(clock, () => this.broker);
     this.shares = this.hostShares(fetches);
     this.schedulers = this.hostSchedulers(producerIds);
     this.streams = this.hostStreams(streamTuning);
@@ -465,6 +468,7 @@ export class BrokerNode {
       takeProducerId: () => producerIds.take(),
       metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
       askBroker: (to, query, requested) => this.broker.askBroker(to, query, requested),
+      clusterTime: this.clusterTime,
     });
   }
 

@@ -27,6 +27,14 @@ export interface Counter {
   add(amount: number, labels?: Readonly<Record<string, string>>): void;
 }
 
+/**
+ * Exports 0 for each known value of a counter's label. Prometheus cannot see the first increase of
+ * a series that did not exist before it.
+ */
+export function startAtZero(counter: Counter, label: string, values: readonly string[]): void {
+  for (const value of values) counter.add(0, { [label]: value });
+}
+
 export interface Histogram {
   observe(seconds: number): void;
 }

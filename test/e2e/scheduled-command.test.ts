@@ -22,4 +22,9 @@ it('`flotilla scheduled` lists and cancels pending records', async () => {
   expect((await run('scheduled cancel mails a')).stderr).toContain('Cancelled 1 scheduled record.');
   expect((await run('scheduled cancel mails a')).stderr).toContain('not pending in mails: a.');
   expect((await run('scheduled list mails')).stdout.toString()).toMatch(/^ID .*\nb .*\n$/);
+
+  const messages = Array.from({ length: 1500 }, () => ({ value: 'hi' }));
+  await producer.schedule({ topic: 'mails', at, messages });
+  expect((await run('scheduled cancel mails')).stderr).toContain('either ids or --all');
+  expect((await run('scheduled cancel mails --all')).stderr).toContain('Cancelled 1501 ');
 });

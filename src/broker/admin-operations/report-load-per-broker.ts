@@ -9,6 +9,7 @@ import type { Growth } from '../../metadata/internal-topic-growth.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { BrokerApi } from '../../api/broker-api.ts';
 import type { RecentTraffic } from '../diagnostics/traffic/per-second-traffic-counters.ts';
+import type { Overdue } from '../scheduled-records/scheduled-record-request-types.ts';
 import type { BrokerQuery } from './operation-context.ts';
 import { resultsFromWire, resultsToWire } from './per-broker-query-result.ts';
 import { listBrokers } from './list-brokers.ts';
@@ -25,19 +26,21 @@ import {
 interface OwnLoad extends Load {
   readonly pendingGrowths?: readonly Growth[];
   readonly setAside?: string | undefined;
+  readonly overdue?: Overdue | undefined;
 }
 
 export const ownLoad: BrokerQuery<Empty, OwnLoad> = {
   isWatched: true,
   asked: { toWire: () => ({ load: {} }), fromWire: ({ load }) => (load == null ? undefined : {}) },
   own: textIn('load'),
-  answer: async ({ host, traffic, clock, program, archive, pendingGrowths }) => {
+  answer: async ({ host, traffic, clock, program, archive, pendingGrowths, scheduling }) => {
     const growths = pendingGrowths();
     const space = program?.recentDiskSpace?.();
     return {
       ...loadOf(host.allReplicas(), traffic),
       archive: archive()?.status(),
       setAside: host.setAside.directory,
+      overdue: scheduling.mostOverdue(),
       timeMs: clock.now(),
       ...(growths.length > 0 && { pendingGrowths: growths }),
       ...(program && { version: program.version }),
@@ -61,7 +64,12 @@ export const listLoads = operation({
   execute: async ({ queryEach }) =>
     (await queryEach(ownLoad, {})).map((result) => {
       if (!('own' in result)) return result;
-      const { pendingGrowths: _growths, setAside: _setAside, ...own } = result.own;
+      const {
+        pendingGrowths: _growths,
+        setAside: _setAside,
+        overdue: _overdue,
+        ...own
+      } = result.own;
       return { ...result, own };
     }),
 });

@@ -64,7 +64,7 @@ export class Dispatcher {
     this.log = log;
     this.state = state;
     this.modules = modules;
-    this.delivery = new Delivery(log, state, modules);
+    this.delivery = new Delivery(log, state, modules, (target) => this.wake(target));
   }
 
   /**
@@ -99,9 +99,11 @@ export class Dispatcher {
   }
 
   private msUntilDue({ topicId, heap, claimOffset }: Target): number {
-    const { clock, image } = this.modules;
+    const { clusterTime, image } = this.modules;
     if (claimOffset !== undefined || image().topicById(topicId as Uuid) === undefined) return 0;
-    return this.state.index.nextDueMs(heap) - Math.floor(clock.now());
+    // `step` measures the time, and does nothing more if no record is due.
+    if (!clusterTime.isKnown) return 0;
+    return this.state.index.nextDueMs(heap) - Math.floor(clusterTime.estimate().earliestMs);
   }
 
   private async run(target: Target, progress: Progress): Promise<void> {
@@ -128,13 +130,17 @@ export class Dispatcher {
   }
 
   private async step(target: Target): Promise<void> {
-    const { image, metadataCaughtUp, append } = this.modules;
+    const { image, metadataCaughtUp, append, clusterTime } = this.modules;
     const topicId = target.topicId as Uuid;
     // The topic might have just been created, so wait for this broker's metadata to catch up before
     // treating it as deleted.
     if (image().topicById(topicId) === undefined) await metadataCaughtUp();
     const topic = image().topicById(topicId);
     if (topic === undefined) return this.limited(() => this.delivery.drop(target));
+    if (target.claimOffset === undefined) {
+      const { earliestMs } = await clusterTime.read();
+      if (this.state.index.nextDueMs(target.heap) > earliestMs) return;
+    }
     // Check that the target partition accepts writes by sending it an empty append. If it does not,
     // the append throws before the delivery starts. An unavailable partition therefore takes none
     // of the DELIVERIES_MAX slots, and its scheduled records can still be canceled.

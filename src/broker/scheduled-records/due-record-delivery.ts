@@ -27,6 +27,8 @@ import {
   stampProducer,
   type BatchProducer,
 } from '../../record/batch-header.ts';
+import { murmur2 } from '../../record/murmur2.ts';
+import type { ClusterTime } from '../cluster-time.ts';
 import type { AppendRequest, AppendResponse } from './append-due-records-once.ts';
 import type { Entry } from './pending-record-index.ts';
 import type { ScheduledMessage } from './scheduled-record-request-types.ts';
@@ -37,6 +39,7 @@ import {
   decodeClaim,
   decodeStored,
   encodeClaim,
+  encodeStored,
   messageOf,
   pendingKey,
   type Claim,
@@ -48,6 +51,7 @@ export type Outcome = 'delivered' | 'dropped' | 'postponed' | 'unverified';
 export interface DeliveryModules {
   readonly config: BrokerConfig;
   readonly clock: Clock;
+  readonly clusterTime: ClusterTime;
   readonly logger: Logger;
   readonly count: (outcome: Outcome, records: number) => void;
   readonly takeProducerId: () => Promise<ProducerIdentity>;
@@ -75,9 +79,17 @@ export class Delivery {
   private readonly log: SchedulerLog;
   private readonly state: SchedulerState;
   private readonly modules: DeliveryModules;
+  private readonly wake: (target: Target) => void;
   private producer = { id: 0, epoch: PRODUCER_EPOCH_MAX };
 
-  constructor(log: SchedulerLog, state: SchedulerState, modules: DeliveryModules) {
+  /** `wake` is called for a target to which records have been moved. */
+  constructor(
+    log: SchedulerLog,
+    state: SchedulerState,
+    modules: DeliveryModules,
+    wake: (target: Target) => void,
+  ) {
+    this.wake = wake;
     this.log = log;
     this.state = state;
     this.modules = modules;
@@ -152,19 +164,25 @@ export class Delivery {
   }
 
   private async claim(target: Target, topic: Topic, fromOffset: number): Promise<void> {
-    const { clock, config } = this.modules;
+    const { clusterTime, config } = this.modules;
     const { topicId, partition } = target;
     const topicConfig = topicConfigOf(topic.configs, config);
     const producer = await this.nextProducer();
-    const timestampMs = Math.floor(clock.now());
+    const timestampMs = Math.floor((await clusterTime.read()).earliestMs);
     const bytesMax = Math.min(CLAIM_BYTES, topicConfig.maxMessageBytes);
     const due = await this.readDue(target, timestampMs, bytesMax);
     const builder = new BatchBuilder();
     const tombstones = [];
     const rejected = [];
-    for (const { entry, message } of due.toSorted((a, b) => a.dueMs - b.dueMs)) {
+    const moved: Due[] = [];
+    for (const one of due.toSorted((a, b) => a.dueMs - b.dueMs)) {
+      const { entry, message, dueMs } = one;
       // The record may have been replaced or cancelled during the read.
       if (!this.state.index.isCurrent(entry)) continue;
+      if (partitionOf(message, topic) !== partition) {
+        moved.push(one);
+        continue;
+      }
       const rejection = rejectionOf(message, topicConfig);
       if (rejection === undefined) {
         const { key, value, headers } = message;
@@ -173,8 +191,11 @@ export class Delivery {
       } else {
         this.state.index.postpone(entry, timestampMs + POSTPONE_MS);
         rejected.push(rejection.message);
+        const known = target.rejected;
+        if (!known || !this.state.index.isCurrent(known.entry)) target.rejected = { entry, dueMs };
       }
     }
+    if (moved.length > 0) this.move(moved, topic);
     if (rejected.length > 0) {
       const details = { topic: topic.name, partition, records: rejected.length };
       this.modules.logger.warn('scheduled-records-postponed', { ...details, reason: rejected[0] });
@@ -184,6 +205,20 @@ export class Delivery {
     const batch = builder.finish(producer);
     const value = encodeClaim({ topic: topic.name, partition, fromOffset, batch });
     this.state.write([{ key: claimKey(topicId, partition), value }, ...tombstones]);
+  }
+
+  /** Stores the records again, for the partitions that their keys have since the topic grew. */
+  private move(records: readonly Due[], topic: Topic): void {
+    const { topicId } = topic;
+    const partitions = new Set<number>();
+    const changes = records.map((due) => {
+      const message = { ...due.message, partition: partitionOf(due.message, topic) };
+      partitions.add(message.partition);
+      const value = encodeStored({ ...due, token: '' }, message);
+      return { key: pendingKey(topicId, message.id), value };
+    });
+    this.state.write(changes);
+    for (const partition of partitions) this.wake(this.state.target(topicId, partition));
   }
 
   /** Reads as many records as fit into a batch of `bytesMax`, but at least one. */
@@ -248,4 +283,11 @@ export class Delivery {
     this.producer.epoch += 1;
     return { id, epoch, baseSequence: 0 };
   }
+}
+
+function partitionOf({ partition, key, followsKey }: ScheduledMessage, topic: Topic): number {
+  // Partitions are only ever added. A record beyond the last one means that `topic` is outdated.
+  const count = topic.partitions.length;
+  if (!followsKey || key === null || partition >= count) return partition;
+  return (murmur2(key) & 0x7fff_ffff) % count;
 }

@@ -6,6 +6,7 @@
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { flotilla } from '../../protocol/generated/cluster.js';
 import { flotilla as storage } from '../../protocol/generated/schedule.js';
+import type { RecordHeader } from '../../record/record-cursor.ts';
 import { messageFromWire, messageToWire } from './schedule-request-codec.ts';
 import type { ScheduledMessage } from './scheduled-record-request-types.ts';
 
@@ -51,6 +52,7 @@ export interface Claim {
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 const [PENDING, CLAIM] = encoder.encode('pc');
+const CANCEL_HEADER = 'cancel';
 const TOPIC_ID_START = 2;
 const TOPIC_ID_END = 24;
 
@@ -69,6 +71,23 @@ export function isClaimKey(key: Uint8Array): boolean {
 
 export function topicIdOf(key: Uint8Array): string {
   return decoder.decode(key.subarray(TOPIC_ID_START, TOPIC_ID_END));
+}
+
+export function idOfPending(key: Uint8Array): string {
+  return decoder.decode(key.subarray(TOPIC_ID_END + 1));
+}
+
+/**
+ * The headers of the tombstones that a cancel request writes. They let a new leader give a retry
+ * the same response.
+ */
+export function cancelHeaders(requestId: string): RecordHeader[] {
+  return requestId === '' ? [] : [{ key: CANCEL_HEADER, value: encoder.encode(requestId) }];
+}
+
+export function cancelRequestIn(headers: readonly RecordHeader[]): string | undefined {
+  const value = headers.find(({ key }) => key === CANCEL_HEADER)?.value;
+  return value ? decoder.decode(value) : undefined;
 }
 
 export function partitionOfClaim(key: Uint8Array): number {

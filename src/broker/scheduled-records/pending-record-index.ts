@@ -26,6 +26,8 @@ export class DueHeap {
   id = NONE;
   slots = new Int32Array(4);
   size = 0;
+  /** The total size of the records in the log. */
+  bytes = 0;
 }
 
 const NONE = -1;
@@ -34,7 +36,7 @@ const NONE = -1;
  * integer fields, and INTS is the number of those fields. NEXT links to the next slot in the same
  * hash bucket or in the free list.
  */
-const [HASH, HASH_2, HASH_3, NEXT, HEAP, POSITION, INTS] = [0, 1, 2, 3, 4, 5, 6];
+const [HASH, HASH_2, HASH_3, NEXT, HEAP, POSITION, BYTES, INTS] = [0, 1, 2, 3, 4, 5, 6, 7];
 const [DUE_MS, OFFSET, FLOATS] = [0, 1, 2];
 /**
  * Slots are allocated in fixed-size pages instead of one growing array, because the memory
@@ -71,12 +73,13 @@ export class DueIndex {
   }
 
   /** Adds the record, or replaces the one with the same key. */
-  set(key: Uint8Array, heap: DueHeap, dueMs: number, offset: number): void {
+  set(key: Uint8Array, heap: DueHeap, dueMs: number, offset: number, bytes = 0): void {
     let slot = this.slotOf(key);
     if (slot === NONE) slot = this.allocate();
     else this.leaveHeap(slot);
     this.setFloat(slot, DUE_MS, dueMs);
     this.setFloat(slot, OFFSET, offset);
+    this.setInt(slot, BYTES, bytes);
     this.enterHeap(heap, slot);
   }
 
@@ -108,6 +111,10 @@ export class DueIndex {
     const heap = this.leaveHeap(slot);
     this.setFloat(slot, DUE_MS, dueMs);
     this.enterHeap(heap, slot);
+  }
+
+  bytesOf({ slot }: Entry): number {
+    return this.int(slot, BYTES);
   }
 
   nextDueMs(heap: DueHeap): number {
@@ -198,6 +205,7 @@ export class DueIndex {
     }
     this.setInt(slot, HEAP, heap.id);
     heap.size += 1;
+    heap.bytes += this.int(slot, BYTES);
     this.settle(heap, slot, heap.size - 1);
   }
 
@@ -205,6 +213,7 @@ export class DueIndex {
     const heap = this.heaps.get(this.int(slot, HEAP))!;
     const position = this.int(slot, POSITION);
     heap.size -= 1;
+    heap.bytes -= this.int(slot, BYTES);
     if (heap.size === 0) this.heaps.delete(heap.id);
     if (position < heap.size) this.settle(heap, heap.slots[heap.size]!, position);
     return heap;

@@ -15,13 +15,14 @@ import {
   type PartitionId,
   type TopicPartition,
 } from '../../model/topic-partition.ts';
-import type { Meter } from '../../platform/metrics.ts';
+import { startAtZero, type Meter } from '../../platform/metrics.ts';
 import { StateTopic, type StateTopicModules } from '../coordinator/internal-state-topic.ts';
 import type { LimitMonitor } from '../limit-monitor.ts';
 import type { LeaderLookup } from '../leaders/leader-lookup.ts';
 import type { BrokerQuery } from '../admin-operations/operation-context.ts';
 import { appendOnce } from './append-due-records-once.ts';
 import type {
+  Overdue,
   SchedulerCall,
   SchedulerHost,
   SchedulerResponse,
@@ -33,7 +34,7 @@ import { Scheduler, type SchedulerModules } from './scheduler.ts';
 export interface SchedulersModules
   extends
     StateTopicModules,
-    Pick<SchedulerModules, 'clock' | 'logger' | 'random' | 'takeProducerId'> {
+    Pick<SchedulerModules, 'clock' | 'clusterTime' | 'logger' | 'random' | 'takeProducerId'> {
   readonly meter: Meter;
   readonly host: Host;
   readonly lookup: LeaderLookup;
@@ -78,10 +79,12 @@ export class Schedulers implements SchedulerHost {
       'Scheduled records that this broker has handled, by outcome: delivered, dropped, postponed or unverified.',
       ['outcome'],
     );
+    startAtZero(outcomes, 'outcome', ['delivered', 'dropped', 'postponed', 'unverified']);
     this.shared = {
       ...modules,
       config,
       recordsMax: Math.ceil(config.scheduledRecordsMax / STORE.partitionCount),
+      topicBytesMax: Math.ceil(config.scheduledTopicBytesMax / STORE.partitionCount),
       image: () => modules.metadata.image,
       count: (outcome, records) => outcomes.add(records, { outcome }),
       append: (request) => this.callLeader(request, appendOnce, request),
@@ -100,6 +103,12 @@ export class Schedulers implements SchedulerHost {
     const scheduler = this.running.get(call.partition);
     if (scheduler === undefined) throw new BrokerError('NOT_LEADER_OR_FOLLOWER');
     return scheduler.handle(call);
+  }
+
+  mostOverdue(): Overdue | undefined {
+    return [...this.running.values()]
+      .flatMap(({ log, mostOverdue }) => (log.isActive && mostOverdue) || [])
+      .toSorted((a, b) => b.ms - a.ms)[0];
   }
 
   metadataChanged(): void {
@@ -147,7 +156,7 @@ export class Schedulers implements SchedulerHost {
   /** The partitions share the limit equally, so the fullest one decides when it is reached. */
   watchLimit(limits: LimitMonitor): void {
     limits.watch('scheduled-records', this.shared.recordsMax, () =>
-      Math.max(0, ...Array.from(this.running.values(), ({ pending }) => pending)),
+      Math.max(0, ...Array.from(this.running.values(), ({ recordsUsed }) => recordsUsed)),
     );
   }
 
@@ -164,7 +173,7 @@ export class Schedulers implements SchedulerHost {
       'flotilla_scheduled_records_overdue_seconds',
       'How long the earliest pending scheduled record has been overdue.',
       [],
-      () => [{ labels: {}, value: Math.max(0, ...active().map((one) => one.overdueMs)) / 1000 }],
+      () => [{ labels: {}, value: (this.mostOverdue()?.ms ?? 0) / 1000 }],
     );
   }
 }

@@ -18,7 +18,7 @@ type WireListRequest = flotilla.cluster.v1.ListScheduled.$Properties;
 type WireList = flotilla.cluster.v1.PendingRecords.$Properties;
 
 export function messageToWire(message: ScheduledMessage): WireMessage {
-  return { ...message, headers: [...message.headers] };
+  return { ...message, headers: [...message.headers], followsKey: message.followsKey ?? null };
 }
 
 export function messageFromWire(wire: WireMessage): ScheduledMessage {
@@ -31,6 +31,7 @@ export function messageFromWire(wire: WireMessage): ScheduledMessage {
       key: key ?? '',
       value: value ?? null,
     })),
+    ...(wire.followsKey && { followsKey: true }),
   };
 }
 

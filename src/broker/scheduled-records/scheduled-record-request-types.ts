@@ -12,6 +12,8 @@ export interface ScheduledMessage {
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;
   readonly headers: readonly RecordHeader[];
+  /** True if `partition` is that of the default partitioner, and must change if the topic grows. */
+  readonly followsKey?: boolean | undefined;
 }
 
 interface TopicRequest {
@@ -30,7 +32,7 @@ interface ChangeRequest extends TopicRequest {
 
 export interface ScheduleRequest extends ChangeRequest {
   /**
-   * When the records are due. A delay is measured on the broker's clock, because the client's clock
+   * When the records are due. A delay is measured on the brokers' clocks, because the client's clock
    * may be wrong.
    */
   readonly time: { readonly atMs: number } | { readonly delayMs: number };
@@ -82,10 +84,17 @@ export interface SchedulerResponse {
   readonly list?: PendingList | undefined;
 }
 
+export interface Overdue {
+  readonly topic: string;
+  readonly ms: number;
+}
+
 export interface SchedulerHost extends Scheduling {
   /**
    * Handles a schedule, cancel or list request locally. Note that `call.partition` is a partition
    * of the internal topic that stores scheduled records, not of the user's topic.
    */
   handle(call: SchedulerCall): Promise<SchedulerResponse>;
+  /** The most overdue record in the partitions that this broker leads, if any is overdue. */
+  mostOverdue(): Overdue | undefined;
 }

@@ -10,15 +10,17 @@ import { BrokerError } from '../../model/errors.ts';
 import type { Term } from '../../model/branded-id-and-offset-types.ts';
 import { readNow } from '../../partition/read-records-below-high-watermark.ts';
 import type { Replica } from '../../partition/replica.ts';
-import type { Clock } from '../../platform/clock.ts';
+import type { Clock, Timer } from '../../platform/clock.ts';
 import { BatchBuilder } from '../../record/batch-builder.ts';
 import { iterateRecords, type RecordView } from '../../record/iterate-records.ts';
+import type { RecordHeader } from '../../record/record-cursor.ts';
 import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
 
 export interface Change {
   readonly key: Uint8Array;
   /** The record's value, or null for a tombstone. */
   readonly value: Uint8Array | null;
+  readonly headers?: readonly RecordHeader[];
 }
 
 export const COMMIT_MS_MAX = 5000;
@@ -27,11 +29,21 @@ export const COMMIT_MS_MAX = 5000;
  * synchronously, so the broker serves no requests in the meantime.
  */
 const REPLAY_BYTES = 128 * 1024;
+/**
+ * One batch holds records for many target partitions, which read it one after the other. Decoded
+ * batches are cached for a short time, so that it is decoded only once.
+ */
+const CACHE_BYTES_MAX = 4 * 1024 * 1024;
+const CACHE_MS = 2000;
 
 export class SchedulerLog {
   readonly replica: Replica;
   private readonly clock: Clock;
   private readonly term: Term;
+  private readonly cache = new Map<number, RecordView>();
+  private cacheBytes = 0;
+  private cacheTimer: Timer | undefined;
+  private lastRead: Promise<unknown> = Promise.resolve();
   private isClosed = false;
 
   constructor(replica: Replica, clock: Clock) {
@@ -46,6 +58,7 @@ export class SchedulerLog {
 
   close(): void {
     this.isClosed = true;
+    this.clearCache();
   }
 
   /** Visits every record that earlier leaders committed. */
@@ -67,7 +80,7 @@ export class SchedulerLog {
     this.requireActive();
     const timestampMs = Math.floor(this.clock.now());
     const builder = new BatchBuilder();
-    for (const { key, value } of changes) builder.append({ key, value, timestampMs });
+    for (const change of changes) builder.append({ ...change, timestampMs });
     const offsetCount = builder.count;
     const bytes = builder.finish();
     return this.replica.append({ bytes, offsetCount, wait: undefined }).baseOffset;
@@ -96,17 +109,35 @@ export class SchedulerLog {
   async *read<Location extends { readonly offset: number }>(
     locations: readonly Location[],
   ): AsyncGenerator<readonly [Location, RecordView | undefined]> {
-    let records = new Map<number, RecordView>();
-    let end = 0;
     for (const place of locations.toSorted((a, b) => a.offset - b.offset)) {
-      if (place.offset >= end) {
-        await this.committed(place.offset + 1);
-        const [batch] = await this.batchesFrom(place.offset, 1);
-        records = new Map(Array.from(iterateRecords(batch!), (one) => [one.offset, one]));
-        end = endOffsetOf(batch!);
-      }
-      yield [place, records.get(place.offset)];
+      yield [place, this.cache.get(place.offset) ?? (await this.load(place.offset))];
     }
+  }
+
+  /** Reads one batch at a time, so that concurrent readers of a batch share one read. */
+  private async load(offset: number): Promise<RecordView | undefined> {
+    await this.committed(offset + 1);
+    const record = this.lastRead.then(async () => {
+      if (!this.cache.has(offset)) this.addToCache((await this.batchesFrom(offset, 1))[0]!);
+      return this.cache.get(offset);
+    });
+    this.lastRead = record.catch(() => undefined);
+    return record;
+  }
+
+  private addToCache(batch: Uint8Array): void {
+    if (this.cacheBytes + batch.length > CACHE_BYTES_MAX) this.clearCache();
+    // Copy the batch, because it may be a view into a much larger buffer.
+    for (const one of iterateRecords(new Uint8Array(batch))) this.cache.set(one.offset, one);
+    this.cacheBytes += batch.length;
+    this.cacheTimer ??= this.clock.setTimer(CACHE_MS, () => this.clearCache());
+  }
+
+  private clearCache(): void {
+    this.cacheTimer?.cancel();
+    this.cacheTimer = undefined;
+    this.cache.clear();
+    this.cacheBytes = 0;
   }
 
   private async batchesFrom(offset: number, bytesMax: number): Promise<readonly Uint8Array[]> {

@@ -3,10 +3,12 @@
  * that are not committed yet.
  */
 import type { KeyedHash } from '../../base/sip-hash.ts';
-import { DueHeap, DueIndex } from './pending-record-index.ts';
+import { DueHeap, DueIndex, type Entry } from './pending-record-index.ts';
 import type { Change, SchedulerLog } from './scheduler-log.ts';
 import {
+  cancelRequestIn,
   decodeStored,
+  idOfPending,
   isClaimKey,
   partitionOfClaim,
   topicIdOf,
@@ -26,6 +28,11 @@ export interface Target {
    * is in progress.
    */
   claimOffset: number | undefined;
+  /**
+   * The earliest record that the topic has rejected, with its original due time. The index has the
+   * time of its next attempt instead. The entry is stale once that record is gone.
+   */
+  rejected?: { readonly entry: Entry; readonly dueMs: number };
 }
 
 /**
@@ -34,6 +41,8 @@ export interface Target {
  * are kept.
  */
 const TOKENS_KEPT = 25_000;
+/** The number of cancelled ids that are remembered for the responses to retries. */
+const CANCELLED_IDS_KEPT = 10_000;
 
 export class SchedulerState {
   readonly index: DueIndex;
@@ -41,6 +50,9 @@ export class SchedulerState {
   private readonly topics = new Map<string, Map<number, Target>>();
   private tokens = new Set<string>();
   private olderTokens = new Set<string>();
+  /** The ids that recent cancel requests have removed, by request id, the oldest request first. */
+  private readonly cancellations = new Map<string, string[]>();
+  private cancelledCount = 0;
 
   constructor(log: SchedulerLog, hasher: KeyedHash) {
     this.log = log;
@@ -48,13 +60,13 @@ export class SchedulerState {
   }
 
   load(): Promise<void> {
-    return this.log.replay(({ key, value, offset }) => this.apply(key!, value, offset));
+    return this.log.replay((record) => this.apply(record as Change, record.offset));
   }
 
   /** Appends one batch and applies it. If it throws, nothing has changed. */
   write(changes: readonly Change[]): void {
     const baseOffset = this.log.append(changes);
-    for (const [at, { key, value }] of changes.entries()) this.apply(key, value, baseOffset + at);
+    for (const [at, change] of changes.entries()) this.apply(change, baseOffset + at);
   }
 
   get targets(): Target[] {
@@ -93,16 +105,50 @@ export class SchedulerState {
     this.tokens.add(token);
   }
 
-  private apply(key: Uint8Array, value: Uint8Array | null, offset: number): void {
+  cancelledBy(requestId: string): readonly string[] {
+    return this.cancellations.get(requestId) ?? [];
+  }
+
+  /** The number and size of a topic's pending records. */
+  usageOf(topicId: string): { records: number; bytes: number } {
+    const usage = { records: 0, bytes: 0 };
+    for (const { heap } of this.targetsOf(topicId)) {
+      usage.records += heap.size;
+      usage.bytes += heap.bytes;
+    }
+    return usage;
+  }
+
+  get topicIds(): string[] {
+    return [...this.topics.keys()];
+  }
+
+  private rememberCancelled(requestId: string, id: string): void {
+    if (!this.cancellations.has(requestId)) this.cancellations.set(requestId, []);
+    this.cancellations.get(requestId)!.push(id);
+    this.addToken(requestId);
+    this.cancelledCount += 1;
+    for (const [oldest, ids] of this.cancellations) {
+      if (this.cancelledCount <= CANCELLED_IDS_KEPT) break;
+      this.cancellations.delete(oldest);
+      this.cancelledCount -= ids.length;
+    }
+  }
+
+  private apply(change: Change, offset: number): void {
+    const { key, value } = change;
     if (isClaimKey(key)) {
       const target = this.target(topicIdOf(key), partitionOfClaim(key));
       target.claimOffset = value === null ? undefined : offset;
     } else if (value === null) {
       const entry = this.index.find(key);
       if (entry !== undefined) this.index.remove(entry);
+      const requestId = cancelRequestIn(change.headers ?? []);
+      if (requestId !== undefined) this.rememberCancelled(requestId, idOfPending(key));
     } else {
       const { dueMs, partition, token } = decodeStored(value);
-      this.index.set(key, this.target(topicIdOf(key), partition).heap, dueMs, offset);
+      const { heap } = this.target(topicIdOf(key), partition);
+      this.index.set(key, heap, dueMs, offset, key.length + value.length);
       this.addToken(token);
     }
   }

@@ -14,6 +14,7 @@ import { Dispatcher, type DispatcherModules } from './delivery-timers.ts';
 import type {
   CancelRequest,
   ListRequest,
+  Overdue,
   PendingList,
   PendingRecord,
   ScheduledMessage,
@@ -22,8 +23,9 @@ import type {
   SchedulerResponse,
 } from './scheduled-record-request-types.ts';
 import { COMMIT_MS_MAX, SchedulerLog } from './scheduler-log.ts';
-import { SchedulerState } from './scheduler-state.ts';
+import { SchedulerState, type Target } from './scheduler-state.ts';
 import {
+  cancelHeaders,
   decodeStored,
   encodeStored,
   messageOf,
@@ -35,6 +37,8 @@ export interface SchedulerModules extends DispatcherModules {
   readonly random: Random;
   /** The maximum number of undelivered scheduled records in this partition. */
   readonly recordsMax: number;
+  /** The maximum size of one topic's undelivered records in this partition. */
+  readonly topicBytesMax: number;
 }
 
 /**
@@ -43,7 +47,11 @@ export interface SchedulerModules extends DispatcherModules {
  */
 const BATCH_BYTES = 16 * 1024;
 const LOAD_RETRY_MS = 1000;
+/** A delay is rejected if the clocks are this far apart and no majority decides between them. */
+const CLOCKS_APART_MS_MAX = 60_000;
 const KEY_CHECKS_MAX = 5;
+/** A replacement may be larger by a token without counting as growth. */
+const TOKEN_BYTES_MAX = 40;
 const LISTED_KEY_BYTES_MAX = 256;
 
 export class Scheduler {
@@ -69,11 +77,27 @@ export class Scheduler {
     return this.state.index.size;
   }
 
-  /** How long the most overdue scheduled record has been waiting past its due time. */
-  get overdueMs(): number {
+  /** The value that `checkCapacity` compares with `recordsMax`, for the topic with most records. */
+  get recordsUsed(): number {
+    const { state } = this;
+    const most = state.topicIds.reduce((max, id) => Math.max(max, state.usageOf(id).records), 0);
+    return this.pending + most;
+  }
+
+  /** The record that has been waiting longest past its due time. */
+  get mostOverdue(): Overdue | undefined {
     const { index, targets } = this.state;
-    const nowMs = this.modules.clock.now();
-    return targets.reduce((max, { heap }) => Math.max(max, nowMs - index.nextDueMs(heap)), 0);
+    let [first, firstMs]: [Target | undefined, number] = [undefined, Infinity];
+    for (const target of targets) {
+      const { heap, rejected } = target;
+      const rejectedMs = rejected && index.isCurrent(rejected.entry) ? rejected.dueMs : Infinity;
+      const dueMs = Math.min(index.nextDueMs(heap), rejectedMs);
+      if (dueMs < firstMs) [first, firstMs] = [target, dueMs];
+    }
+    const topic = first && this.modules.image().topicById(first.topicId as Uuid)?.name;
+    if (topic === undefined) return undefined;
+    const ms = this.modules.clusterTime.lastKnown().latestMs - firstMs;
+    return ms > 0 ? { topic, ms } : undefined;
   }
 
   stop(): void {
@@ -136,6 +160,7 @@ export class Scheduler {
     const { topic, requestId, time, messages, allowedKeys } = request;
     const { state } = this;
     const keys = new Map(messages.map(({ id }) => [id, pendingKey(topicId, id)]));
+    const dueMs = 'atMs' in time ? time.atMs : (await this.startOfDelay()) + time.delayMs;
     await this.withForeignIds(keys, allowedKeys, (foreign) => {
       // If this request is a retry, skip the batches that an earlier attempt already wrote. Their
       // records might have been delivered since then, so scheduling them again would create
@@ -151,15 +176,20 @@ export class Scheduler {
           `This token may not use the id "${taken}" in ${topic}; begin ids with the token's key or key prefix.`,
         );
       }
-      this.checkCapacity([...ids].map((id) => keys.get(id)!));
-      const dueMs = 'atMs' in time ? time.atMs : Math.ceil(this.modules.clock.now()) + time.delayMs;
-      for (const { batch, token } of batches) {
-        state.write(
-          batch.map((message, at) => ({
-            key: keys.get(message.id)!,
-            value: encodeStored({ dueMs, topic, token: at === 0 ? token : '' }, message),
-          })),
-        );
+      const writes = batches.map(({ batch, token }) => ({
+        batch,
+        changes: batch.map((message, at) => ({
+          key: keys.get(message.id)!,
+          value: encodeStored({ dueMs, topic, token: at === 0 ? token : '' }, message),
+        })),
+      }));
+      this.checkCapacity(
+        topicId,
+        topic,
+        writes.flatMap(({ changes }) => changes),
+      );
+      for (const { batch, changes } of writes) {
+        state.write(changes);
         for (const partition of new Set(batch.map((message) => message.partition))) {
           this.dispatcher!.wake(state.target(topicId, partition));
         }
@@ -168,15 +198,46 @@ export class Scheduler {
     await this.log.committed();
   }
 
-  private checkCapacity(keys: readonly Uint8Array[]): void {
+  private async startOfDelay(): Promise<number> {
+    const { earliestMs, latestMs } = await this.modules.clusterTime.read();
+    if (latestMs - earliestMs <= CLOCKS_APART_MS_MAX) return Math.ceil(latestMs);
+    throw new BrokerError(
+      'INVALID_TIMESTAMP',
+      "The brokers' clocks disagree, so they cannot measure a delay; synchronize them with NTP.",
+    );
+  }
+
+  /**
+   * A topic may have only as many records as remain free, so one topic gets half of `recordsMax`,
+   * and there is always room for another. A request that adds nothing is never rejected.
+   */
+  private checkCapacity(
+    topicId: string,
+    topic: string,
+    changes: readonly { readonly key: Uint8Array; readonly value: Uint8Array }[],
+  ): void {
     const { index } = this.state;
-    const { recordsMax, config } = this.modules;
-    if (index.size + keys.length <= recordsMax) return;
-    const added = keys.filter((key) => index.find(key) === undefined).length;
-    if (added === 0 || index.size + added <= recordsMax) return;
+    const { recordsMax, topicBytesMax, config } = this.modules;
+    const added = { records: 0, bytes: 0 };
+    // Equal ids share one key object, and the last of them wins.
+    for (const [key, value] of new Map(changes.map((one) => [one.key, one.value]))) {
+      const replaced = index.find(key);
+      if (replaced === undefined) added.records += 1;
+      added.bytes += key.length + value.length;
+      if (replaced !== undefined) added.bytes -= index.bytesOf(replaced) + TOKEN_BYTES_MAX;
+    }
+    const used = this.state.usageOf(topicId);
+    const freeAfter = recordsMax - index.size - added.records;
+    // The topic's first record needs no reserve, so that the last free place can be used.
+    const isCountFull = added.records > 0 && used.records + added.records - 1 > freeAfter;
+    const isSizeFull = added.bytes > 0 && used.bytes + added.bytes > topicBytesMax;
+    if (!isCountFull && !isSizeFull) return;
+    const setting = isCountFull
+      ? `scheduled.records.max, which is ${config.scheduledRecordsMax}`
+      : `scheduled.topic.bytes.max, which is ${config.scheduledTopicBytesMax}`;
     throw new BrokerError(
       'POLICY_VIOLATION',
-      `The cluster has reached its limit of scheduled records; cancel some, or raise scheduled.records.max, which is ${config.scheduledRecordsMax}.`,
+      `Topic ${topic} has reached its limit of scheduled records; cancel some, or raise ${setting}.`,
     );
   }
 
@@ -191,9 +252,10 @@ export class Scheduler {
       // Ignore a request that was already handled. Suppose that a cancel request is delayed, its
       // retry succeeds, and the client then schedules a new record with the same id. When the
       // delayed request arrives, it must not cancel the new record.
-      if (state.hasToken(requestId)) return [];
+      if (state.hasToken(requestId)) return state.cancelledBy(requestId);
       const found = [...keys].filter(([id, key]) => !foreign.has(id) && state.index.find(key));
-      if (found.length > 0) state.write(found.map(([, key]) => ({ key, value: null })));
+      const headers = cancelHeaders(requestId);
+      if (found.length > 0) state.write(found.map(([, key]) => ({ key, value: null, headers })));
       state.addToken(requestId);
       return found.map(([id]) => id);
     });

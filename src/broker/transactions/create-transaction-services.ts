@@ -5,7 +5,7 @@ import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import { TRANSACTIONS_TOPIC } from '../../model/topic-partition.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
-import type { Meter } from '../../platform/metrics.ts';
+import { startAtZero, type Meter } from '../../platform/metrics.ts';
 import type { GroupRouter } from '../groups/group-router.ts';
 import type { LimitMonitor } from '../limit-monitor.ts';
 import { StateTopic } from '../coordinator/internal-state-topic.ts';
@@ -66,6 +66,7 @@ export function hostTransactions(
     'Transactions completed by this coordinator, by outcome: commit, abort or time-out.',
     ['outcome'],
   );
+  startAtZero(ended, 'outcome', ['commit', 'abort', 'time-out']);
   const coordinatorOptions = {
     waitMsMax: COMMIT_MS_MAX,
     expirationMs: config.transactionalIdExpirationMs,

@@ -46,7 +46,8 @@ export function registerScheduled(program: Command): void {
       .command('cancel')
       .description('cancel pending records')
       .argument('<topic>')
-      .argument('<id...>'),
+      .argument('[id...]')
+      .option('--all', "cancel all of the topic's pending records"),
   ).action(cancel);
 }
 
@@ -68,16 +69,44 @@ async function list(topic: string, options: ReadingOptions & { limit: number }):
   }
 }
 
-async function cancel(topic: string, ids: string[], options: BrokerOption): Promise<void> {
+async function cancel(
+  topic: string,
+  ids: string[],
+  options: BrokerOption & { all?: true },
+): Promise<void> {
+  if ((ids.length === 0) !== (options.all === true)) {
+    throw new CliError(
+      'Give either ids or --all.',
+      `see what is pending with: npx flotilla scheduled list ${topic}`,
+    );
+  }
+  if (options.all) return printCancelled(await cancelAll(topic, options));
   const request = { topic, requestId: newId(), ids };
   const cancelled = await changeCluster(options, (broker) => broker.ask(cancelScheduled, request));
-  printNotice(
-    `Cancelled ${cancelled.length} scheduled ${cancelled.length === 1 ? 'record' : 'records'}.`,
-  );
+  printCancelled(cancelled.length);
   const missing = ids.filter((id) => !cancelled.includes(id));
   if (missing.length === 0) return;
   throw new CliError(
     `These ids are not pending in ${topic}: ${oneLine(missing.join(', '))}.`,
     `see what is pending with: npx flotilla scheduled list ${topic}`,
   );
+}
+
+async function cancelAll(topic: string, options: BrokerOption): Promise<number> {
+  let count = 0;
+  await changeCluster(options, async (broker) => {
+    for (;;) {
+      const { records } = await broker.ask(listScheduled, { topic, limit: COUNT_MAX });
+      const request = { topic, requestId: newId(), ids: records.map(({ id }) => id) };
+      const { length } = await broker.ask(cancelScheduled, request);
+      count += length;
+      // A token may be allowed to list records that it cannot cancel.
+      if (records.length < COUNT_MAX || length === 0) return;
+    }
+  });
+  return count;
+}
+
+function printCancelled(count: number): void {
+  printNotice(`Cancelled ${count} scheduled ${count === 1 ? 'record' : 'records'}.`);
 }

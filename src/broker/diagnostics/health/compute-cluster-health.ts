@@ -21,6 +21,7 @@ import { absenceReasons } from './unreachable-brokers.ts';
 import type { ClusterHealth } from '../../../api/broker-api.ts';
 import { clockReasons } from './clock-skew.ts';
 import { METADATA_PARTITION } from '../../metadata/metadata-partition.ts';
+import type { Overdue } from '../../scheduled-records/scheduled-record-request-types.ts';
 import { rackReasons } from './rack-violations.ts';
 import {
   Moves,
@@ -34,6 +35,7 @@ import { archiveReasons } from './archive-problems.ts';
 import type { ArchiveStatus } from '../../../api/archive-status.ts';
 
 const REASONS_MAX = 20;
+const OVERDUE_MS_MAX = 5 * 60_000;
 const NO_METADATA = 'The metadata partition has no leader.';
 const SHOW_METADATA = `npx flotilla raft describe ${METADATA_TOPIC}/0`;
 
@@ -70,6 +72,7 @@ export interface BrokerState {
   /** Set if a partition on this broker cannot be compacted. Names the partition and the reason. */
   readonly uncompacted?: UncompactedPartition | undefined;
   readonly archive?: ArchiveStatus | undefined;
+  readonly overdue?: Overdue | undefined;
   readonly clockAheadMs?: number | undefined;
   /** The directory with the records that a recovery has removed from this broker's logs. */
   readonly setAside?: string | undefined;
@@ -163,12 +166,14 @@ async function stateReasons(
   const archives = new Map<NodeId, ArchiveStatus | undefined>();
   const growths: Reason[] = [];
   const copies: Reason[] = [];
+  const overdue: Overdue[] = [];
   const obstacles = await reasonsOf(brokers, async (nodeId) => {
     const state = await stateOf(nodeId);
     if (state !== undefined) archives.set(nodeId, state.archive);
     const { obstacle, uncompacted, clockAheadMs, pendingGrowths = [] } = state ?? {};
     growths.push(...pendingGrowths.map(growthReason));
     if (state?.setAside !== undefined) copies.push(setAsideReason(nodeId, state.setAside));
+    if (state?.overdue !== undefined) overdue.push(state.overdue);
     if (clockAheadMs !== undefined) ahead.set(nodeId, clockAheadMs);
     // Report the reason for rejected writes first, because a full disk also explains why compaction
     // fails.
@@ -179,6 +184,7 @@ async function stateReasons(
     ...obstacles,
     ...copies,
     ...growths,
+    ...overdueReasons(overdue),
     ...clockReasons(ahead),
     ...archiveReasons(archives, image),
   ];
@@ -204,6 +210,13 @@ function setAsideReason(nodeId: NodeId, directory: string): Reason {
     text: `A recovery removed records from broker ${nodeId}, which kept them in ${directory}; export those that you need, then delete that directory.`,
     command: `npx flotilla log export --data ${shellOperand(`${directory}/1`)} --topic TOPIC`,
   };
+}
+
+function overdueReasons(all: readonly Overdue[]): Reason[] {
+  const [worst] = all.toSorted((a, b) => b.ms - a.ms);
+  if (worst === undefined || worst.ms < OVERDUE_MS_MAX) return [];
+  const text = `A scheduled record for ${worst.topic} is ${Math.floor(worst.ms / 60_000)} min overdue; the brokers' logs say why.`;
+  return [{ text, command: `npx flotilla scheduled list ${shellOperand(worst.topic)}` }];
 }
 
 function growthReason({ topic, replicationFactor }: Growth): Reason {
