@@ -30,7 +30,8 @@ export class Kafka extends IsomorphicKafka {
         : nodePlatform,
     );
     wantNativeChecksum();
-    this.spans = config.tracing === false ? undefined : new Spans(this.context.clientId);
+    this.spans =
+      config.tracing === false ? undefined : new Spans(this.context.clientId, this.context.brokers);
   }
 
   override producer(config?: ProducerConfig): Producer {

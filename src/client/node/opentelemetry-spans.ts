@@ -69,9 +69,11 @@ export function isTracing(): boolean {
 
 export class Spans {
   private readonly clientId: string;
+  private readonly server: Attributes;
 
-  constructor(clientId: string) {
+  constructor(clientId: string, brokers: unknown) {
     this.clientId = clientId;
+    this.server = serverOf(brokers);
   }
 
   /**
@@ -170,11 +172,21 @@ export class Spans {
       'messaging.operation.type': operation,
       'messaging.client.id': this.clientId,
       'messaging.destination.name': topic,
+      ...this.server,
       ...attributes,
     };
     const tracer = sdk()!.trace!.getTracer('flotilla', CLIENT_VERSION);
     return tracer.startSpan(name, { kind, links, attributes: all }, parent);
   }
+}
+
+/** The first configured broker stands for the cluster, because one call may use several. */
+function serverOf(brokers: unknown): Attributes {
+  const first = Array.isArray(brokers) ? String(brokers[0]) : '';
+  const address = first.includes('://') ? first : `ws://${first}`;
+  if (!URL.canParse(address)) return {};
+  const { hostname, port } = new URL(address);
+  return { 'server.address': hostname, 'server.port': Number(port) || undefined };
 }
 
 function sdk(): Sdk | undefined {
@@ -205,8 +217,10 @@ async function endAfter<Result>(span: Span, work: () => Result | Promise<Result>
     return await work();
   } catch (error) {
     const { type, name, message } = Object(error) as Record<string, unknown>;
+    // A subclass of Error inherits the name 'Error' unless it sets its own.
+    const className = name === 'Error' ? (error as Error).constructor.name || name : name;
     // A protocol error has Kafka's error name as its `type`.
-    span.setAttribute('error.type', textOf(type) ?? textOf(name) ?? '_OTHER');
+    span.setAttribute('error.type', textOf(type) ?? textOf(className) ?? '_OTHER');
     span.setStatus({ code: ERROR, message: textOf(message) ?? '' });
     if (error instanceof Error) span.recordException(error);
     throw error;

@@ -7,7 +7,7 @@
  */
 import type { Consumer, ConsumerRunConfig } from '../types/consumer.ts';
 import type { Producer, Transaction } from '../types/producer.ts';
-import type { ShareConsumer } from '../types/share-consumer-and-group-types.ts';
+import type { ShareConsumer, SharedMessage } from '../types/share-consumer-and-group-types.ts';
 import { isTracing, type Spans } from './opentelemetry-spans.ts';
 
 type Sender = Pick<Producer, 'send' | 'sendBatch'>;
@@ -23,6 +23,16 @@ export function traceProducer(producer: Producer, spans: Spans): Producer {
       : begin().then((transaction) =>
           traceTransaction(transaction, spans),
         )) as Producer['transaction'];
+  const schedule = producer.schedule.bind(producer);
+  producer.schedule = async (record) => {
+    if (!isTracing() || !hasMessages(record)) return schedule(record);
+    let ids: string[] = [];
+    await spans.send([record], async ([traced]) => {
+      ({ ids } = await schedule(copyOf<typeof record>(record, traced)));
+      return [];
+    });
+    return { ids };
+  };
   return traceSender(producer, spans);
 }
 
@@ -107,13 +117,30 @@ function traceHandlers(
 
 export function traceQueue(worker: ShareConsumer, spans: Spans, groupId: string): ShareConsumer {
   const run = worker.run.bind(worker);
+  const failures = new WeakMap<SharedMessage, Error>();
+  worker.on('failed', ({ payload }) => void failures.set(payload.message, payload.error));
+
+  /**
+   * A span shows the outcome of the attempt, which can fail although the handler returns, or ends
+   * although the handler hangs. The worker itself sees only the result of the handler.
+   */
+  const handle = (job: SharedMessage, handler: (job: SharedMessage) => unknown): unknown => {
+    let handled: Promise<unknown> | undefined;
+    const attempt = async (): Promise<void> => {
+      const { signal } = job;
+      const aborted = new Promise((resolve) => signal.addEventListener('abort', resolve));
+      handled = (async () => handler(job))();
+      await Promise.race([handled, aborted]);
+      signal.throwIfAborted();
+      if (failures.has(job)) throw failures.get(job)!;
+    };
+    void markHandled(spans.process(job, job, groupId, attempt));
+    return handled;
+  };
+
   worker.run = (handler) => {
     if (typeof handler !== 'function') return run(handler);
-    return run((message) =>
-      isTracing()
-        ? spans.process(message, message, groupId, () => handler(message))
-        : handler(message),
-    );
+    return run((job) => (isTracing() ? handle(job, handler) : handler(job)));
   };
   return worker;
 }

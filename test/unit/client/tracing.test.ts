@@ -111,6 +111,8 @@ it.each([
         'messaging.operation.name': operation,
         'messaging.operation.type': operation,
         'messaging.client.id': 'shop',
+        'server.address': expect.any(String) as string,
+        'server.port': expect.any(Number) as number,
         'messaging.destination.name': 'orders',
         'messaging.destination.partition.id': '0',
         'messaging.kafka.message.key': 'ann',
@@ -295,4 +297,41 @@ it('the client adds no spans or trace headers if `tracing` is false or no tracer
     await producer.send({ topic: 'orders', messages: [{ value: '2' }] });
     expect(await storedTraceparents(kafka, 2)).toEqual([undefined, undefined]);
     expect(exporter.getFinishedSpans()).toEqual([]);
+  }));
+
+it('the span of a job ends with the outcome of its attempt', () =>
+  withCluster(async ({ cluster, kafka, producer }) => {
+    class MailboxFull extends Error {}
+    const keys = ['throws', 'rejects', 'retries', 'hangs', 'works'];
+    await producer.send({ topic: 'orders', messages: keys.map((key) => ({ key, value: '' })) });
+    await using worker = kafka.shareConsumer({ groupId: 'w', attempts: 1, handlerTimeout: 100 });
+    await worker.subscribe({ topics: ['orders'] });
+    await worker.run((job) => {
+      const key = String(job.key);
+      if (key === 'throws') throw new MailboxFull();
+      if (key === 'hangs') return new Promise(() => undefined);
+      return key === 'works' || (key === 'rejects' ? job.reject('No.') : job.retry());
+    });
+    await cluster.sleep('2s');
+    const outcomes = spans('process orders').map(({ attributes, status }) => [
+      attributes['messaging.kafka.message.key'],
+      status.code === SpanStatusCode.ERROR && attributes['error.type'],
+    ]);
+    expect(Object.fromEntries(outcomes)).toEqual({
+      throws: 'MailboxFull',
+      rejects: 'Error',
+      retries: 'Error',
+      hangs: 'KafkaJSError',
+      works: false,
+    });
+    const { hostname } = new URL(cluster.url);
+    expect(spans('process orders')[0]!.attributes['server.address']).toBe(hostname);
+  }));
+
+it('a scheduled record keeps its id and continues the trace', () =>
+  withCluster(async (fixture) => {
+    const record = { topic: 'orders', delay: 100, messages: [{ id: 'a', value: 'tea' }] };
+    expect(await fixture.producer.schedule(record)).toEqual({ ids: ['a'] });
+    const span = await consume(fixture, { eachMessage: async () => undefined });
+    expect(idsOf(span.parentSpanContext)).toBe(idsOf(spans('send orders')[0]!.spanContext()));
   }));
