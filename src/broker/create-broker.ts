@@ -344,6 +344,7 @@ export class BrokerNode {
       this.producerEviction.run();
       this.groups.pruneLagHistory();
       if (!this.registration.isCaughtUp) return;
+      void this.shares.checkIdleGroups();
       const isAssigned = (key: PartitionKey): boolean => this.wanted.all.has(key);
       this.groups.runtime.releaseMoved(isAssigned);
       this.transactions.runtime.releaseMoved(isAssigned);
@@ -451,6 +452,7 @@ export class BrokerNode {
       lookup,
       groups,
       fetches,
+      clusterTime: this.clusterTime,
       broker: () => this.broker,
       replicaOf: (tp) => this.broker.own.replicaOf(tp),
       metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),

@@ -4,6 +4,7 @@
  * often come from environment variables. `null`, '', [] and `true` are not treated as numbers,
  * although JavaScript coerces them to 0 or 1.
  */
+import { durationMsOf, type Duration } from '../model/duration.ts';
 import { KafkaJSNonRetriableError } from './errors.ts';
 
 /** Returns NaN if the value is not a number. */
@@ -35,6 +36,17 @@ export function optionalNumber<Name extends string, Default extends number | und
   const number = toNumber(value);
   if (Number.isNaN(number)) throw notValid(name, value, 'a number');
   return Math.min(Math.max(number, min), Number.MAX_SAFE_INTEGER);
+}
+
+/** Like `optionalNumber`, for a number of ms that may also be a duration such as '90s'. */
+export function optionalDuration<Name extends string, Default extends number | undefined>(
+  options: { readonly [name in Name]?: Duration | null | undefined },
+  name: Name,
+  otherwise: Default,
+  min = 0,
+): number | Default {
+  const value = durationMsOf(options[name]) ?? options[name];
+  return optionalNumber<string, Default>({ [name]: value as number }, name, otherwise, min);
 }
 
 function notValid(what: string, value: unknown, wanted: string): KafkaJSNonRetriableError {

@@ -17,11 +17,12 @@
  * topic, and would accept writes to a topic that is being restored.
  * Level 10: data directories are marked so that no older version opens them. Older brokers would
  * accept fenced brokers, and delete dropped objects from the archive at once.
+ * Level 11: share groups store delayed records in pages. Older brokers would halt on those records.
  */
 import { BrokerError, type ErrorName } from '../model/errors.ts';
 
 /** The highest metadata level (the cluster's feature version) that this release writes. */
-export const METADATA_LEVEL = 10;
+export const METADATA_LEVEL = 11;
 
 /**
  * The first metadata level at which brokers can use the journal, a write-ahead log that their
@@ -74,12 +75,16 @@ export const TRANSACTION_CUT_LEVEL = 10;
 
 const FORMAT_6_LEVEL = 10;
 
+/** From this level on, share groups store their delayed records in pages. */
+export const DELAY_PAGES_LEVEL = 11;
+
 /**
  * Returns the version of the data directory format that brokers use at this metadata level. Once
  * the cluster has reached the level, a broker can be downgraded only to a release that can read
  * this format. A new level needs a new format, or older brokers still start after the upgrade.
  */
 export function formatOfLevel(level: number): number {
+  if (level >= DELAY_PAGES_LEVEL) return 7;
   if (level >= FORMAT_6_LEVEL) return 6;
   if (level >= GROUPS_LEVEL) return 5;
   if (level >= TRANSACTIONS_LEVEL) return 4;

@@ -18,6 +18,7 @@ import {
   encodeShareResponse,
 } from '../api/share/codec.ts';
 import type { ShareRequest, ShareResponse } from '../api/share/requests.ts';
+import type { EncodedPage } from './persisted-delivery-state.ts';
 
 const { CoordinatorCall: WireCall, CoordinatorAnswer: WireAnswer } = flotilla.delivery.v1;
 
@@ -29,10 +30,12 @@ export interface StateWrite extends PartitionId {
    */
   readonly version: number;
   /**
-   * The partition's complete delivery state, as encoded by persisted-delivery-state.ts. If undefined, the
+   * The partition's delivery state, as encoded by persisted-delivery-state.ts. If undefined, the
    * call only checks that the fencing token is still valid.
    */
   readonly state: Uint8Array | undefined;
+  /** The pages that have changed. They are stored atomically with `state`. */
+  readonly pages?: readonly EncodedPage[] | undefined;
 }
 
 export interface Opened {
@@ -43,6 +46,7 @@ export interface Opened {
    * partition.
    */
   readonly state: Uint8Array | undefined;
+  readonly pages?: readonly EncodedPage[] | undefined;
   /**
    * Set if the group should read this partition from the beginning. The value gives the reason:
    *
@@ -60,7 +64,7 @@ export interface Written {
    * is no longer valid.
    */
   readonly isTaken: readonly boolean[];
-  /** True if the coordinator's state is close to its size limit. */
+  /** True if the coordinator's state, or the group's part of it, has reached its size limit. */
   readonly isFull: boolean;
 }
 
@@ -76,7 +80,11 @@ export function encodeCall(call: CoordinatorCall): Uint8Array {
     plainBytes(WireCall.encode(wire).finish());
   if (call.kind === 'open') return finish({ open: call });
   if (call.kind !== 'write') return finish({ request: encodeShareRequest(call) });
-  const writes = call.writes.map((write) => ({ ...write, state: write.state ?? null }));
+  const writes = call.writes.map((write) => ({
+    ...write,
+    state: write.state ?? null,
+    pages: pagesToWire(write.pages),
+  }));
   return finish({ write: { writes } });
 }
 
@@ -90,6 +98,7 @@ export function decodeCall(bytes: Uint8Array): CoordinatorCall {
     token: one.token ?? '',
     version: one.version ?? 0,
     state: one.state ?? undefined,
+    pages: pagesOf(one.pages),
   }));
   return { kind: 'write', writes };
 }
@@ -109,7 +118,7 @@ export function encodeAnswer(reply: CoordinatorAnswer): Uint8Array {
   if (reply.kind === 'write') return finish({ write: { ...reply, isTaken: [...reply.isTaken] } });
   if (reply.kind !== 'open') return finish({ response: encodeShareResponse(reply) });
   const { token, state = null, begins = '' } = reply;
-  return finish({ open: { token, state, begins } });
+  return finish({ open: { token, state, begins, pages: pagesToWire(reply.pages) } });
 }
 
 /** Throws MalformedBytes. */
@@ -118,7 +127,24 @@ export function decodeAnswer(bytes: Uint8Array): CoordinatorAnswer {
   if (write) return { kind: 'write', isTaken: write.isTaken ?? [], isFull: write.isFull ?? false };
   if (!open) return decodeShareResponse(response ?? new Uint8Array());
   const begins = (['start', 'wished-start'] as const).find((word) => word === open.begins);
-  return { kind: 'open', token: open.token ?? '', state: open.state ?? undefined, begins };
+  return {
+    kind: 'open',
+    token: open.token ?? '',
+    state: open.state ?? undefined,
+    begins,
+    pages: pagesOf(open.pages),
+  };
+}
+
+type WirePage = flotilla.delivery.v1.Page.$Properties;
+
+function pagesToWire(pages: readonly EncodedPage[] = []): WirePage[] {
+  return pages.map(({ id, state = null }) => ({ id, state }));
+}
+
+function pagesOf(pages: readonly WirePage[] | null | undefined): EncodedPage[] | undefined {
+  if (!pages?.length) return undefined;
+  return pages.map(({ id, state }) => ({ id: id ?? 0, state: state ?? undefined }));
 }
 
 function idOf({ topicId, partition }: flotilla.delivery.v1.Place.$Properties): PartitionId {

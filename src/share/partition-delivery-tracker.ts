@@ -28,6 +28,7 @@ import {
   type RecordState,
   type Removed,
 } from '../api/share/requests.ts';
+import { DelayPages } from './delay-pages.ts';
 import type { Attempts, StoredDelivery, StoredRange } from './persisted-delivery-state.ts';
 
 /** The lock details that are shared by all records that one fetch has acquired. */
@@ -60,11 +61,14 @@ export interface Lease {
    */
   readonly isProvisional?: boolean | undefined;
   /**
-   * Set after the member's connection has closed or the partition's leader has changed. The lock
-   * then expires soon, unless the member renews it.
+   * Set after the member has lost its connection or a broker has failed. The lock then expires
+   * soon, unless the member renews it.
    */
-  readonly detachedBy?: 'connection' | 'failover' | undefined;
+  readonly detachedBy?: Detachment | undefined;
 }
+
+/** `failover` means that the partition's leader or the member's broker is gone. */
+export type Detachment = 'connection' | 'failover';
 
 /**
  * The member that is renewing a record lock, and the lock duration that it asks for. Only members
@@ -94,6 +98,8 @@ export interface DeliveryRules {
    */
   readonly delayedMax: number;
   readonly hasDeadLetters: boolean;
+  /** True if all brokers can read delayed records that are stored in pages (delay-pages.ts). */
+  readonly hasPages: boolean;
 }
 
 /** How a delivery attempt ended. This is used for metrics. */
@@ -144,26 +150,33 @@ export class Delivery {
   private readonly entries = new Map<number, Entry>();
   private readonly available = new Map<number, Entry>();
   private readonly archiving = new Map<number, Entry>();
+  private readonly pages = new DelayPages();
+  /** The unfinished records that are in no page, in no particular order. */
+  private readonly unpaged = new Map<number, Entry>();
   private delayedCount = 0;
   private logStart = 0;
   private removed: Removed | undefined;
   private readonly modules: DeliveryModules;
 
-  constructor(stored: StoredDelivery, modules: DeliveryModules) {
+  /** `wallMs` is the time up to which the stored delays have elapsed. */
+  constructor(stored: StoredDelivery, modules: DeliveryModules, wallMs = modules.clock.now()) {
     this.nextOffset = stored.nextOffset;
     this.removed = stored.removed;
     this.modules = modules;
     const nowMs = modules.clock.monotonic();
-    // The time since the state was stored. It is subtracted from each retry delay. If the previous
-    // leader's clock was ahead, the difference can be negative, so use at least 0.
-    const elapsedMs = Math.max(0, modules.clock.now() - (stored.writtenAtMs ?? 0));
-    for (const range of stored.unfinished) {
-      const { attempts, silence, reason, isArchiving, memberId, dueInMs = 0 } = range;
+    for (const [id, page] of stored.pages ?? []) this.pages.restore(id, offsetsOf(page.unfinished));
+    const ranges = [stored, ...(stored.pages?.values() ?? [])].flatMap((part) => {
+      // The difference is negative if the previous leader's time was ahead.
+      const elapsedMs = Math.max(0, wallMs - (part.writtenAtMs ?? 0));
+      return part.unfinished.map((one) => ({ ...one, dueInMs: (one.dueInMs ?? 0) - elapsedMs }));
+    });
+    for (const range of ranges.toSorted((a, b) => a.firstOffset - b.firstOffset)) {
+      const { attempts, silence, reason, isArchiving, memberId, dueInMs } = range;
       for (let offset = range.firstOffset; offset <= range.lastOffset; offset += 1) {
         const entry = this.add(offset);
         Object.assign(entry, { attempts, silence, reason });
         if (isArchiving) this.move(offset, entry, 'archiving');
-        else if (dueInMs > elapsedMs) this.delay(offset, entry, nowMs + dueInMs - elapsedMs);
+        else if (dueInMs > 0) this.delay(offset, entry, nowMs + dueInMs);
         else this.move(offset, entry, 'available');
         if (memberId === undefined || entry.state !== 'available') continue;
         const lease = { holder: { memberId }, serial: NO_FETCH, lockMs: LOCK_GRACE_MS };
@@ -212,6 +225,8 @@ export class Delivery {
     invariant(entry !== undefined, 'only an available record is acquired');
     this.nextOffset = Math.max(this.nextOffset, offset + 1);
     this.move(offset, entry, 'acquired');
+    this.pages.remove(offset, this.version + 1);
+    this.unpaged.set(offset, entry);
     entry.lease = lease;
     entry.acquiredAtMs = nowMs;
     entry.attempts += 1;
@@ -245,7 +260,9 @@ export class Delivery {
     if (!this.entries.delete(offset)) return;
     this.available.delete(offset);
     this.archiving.delete(offset);
+    this.unpaged.delete(offset);
     this.version += 1;
+    this.pages.remove(offset, this.version);
   }
 
   /** Called when the group gives up on the record and has no dead letter topic. */
@@ -341,14 +358,14 @@ export class Delivery {
    * stay valid for a short grace period, so that it can reconnect. Otherwise they are released
    * immediately.
    */
-  release(holder: Lease['holder']): void {
+  release(holder: Lease['holder'], cause: Detachment = 'connection'): void {
     const graceEndMs = this.modules.clock.monotonic() + LOCK_GRACE_MS;
-    for (const [offset, entry] of this.entries) {
+    for (const [offset, entry] of this.unpaged) {
       if (entry.lease?.holder !== holder) continue;
       entry.lease = {
         ...entry.lease,
         holder: { memberId: holder.memberId },
-        detachedBy: 'connection',
+        detachedBy: entry.lease.isKept ? cause : 'connection',
       };
       if (entry.lease.isKept) this.wakeAt(entry, Math.min(entry.untilMs, graceEndMs));
       else this.abandon(offset, entry);
@@ -360,9 +377,21 @@ export class Delivery {
    * the member. This does not count as a delivery attempt.
    */
   takeBack(holder: Lease['holder'], serial: number): void {
-    for (const [offset, entry] of this.entries) {
+    for (const [offset, entry] of this.unpaged) {
       if (entry.lease?.holder === holder && entry.lease.serial === serial)
         this.unacquire(offset, entry);
+    }
+  }
+
+  /**
+   * Like `takeBack`, for the fetches from `first` up to `end` whose responses the member has not
+   * received. They may have been sent on an earlier connection.
+   */
+  takeBackLost(memberId: string, first: number, end: number): void {
+    for (const [offset, entry] of this.unpaged) {
+      const { holder, serial, fetchNumber = 0 } = entry.lease ?? {};
+      if (holder?.memberId !== memberId || serial === NO_FETCH) continue;
+      if (fetchNumber >= first && fetchNumber < end) this.unacquire(offset, entry);
     }
   }
 
@@ -380,13 +409,26 @@ export class Delivery {
   /**
    * Returns the delivery state to persist. A record's lock is included only if its member fetched
    * with `keepsLocks`. After a leader change, all other acquired records are redelivered
-   * immediately.
+   * immediately. Pages are included only if they have changed since `storedVersion`.
    */
   toStored(): StoredDelivery {
+    const { nextOffset, removed } = this;
+    const pages = new Map<number, StoredDelivery>();
+    for (const { id, offsets } of this.pages.changedAfter(this.storedVersion)) {
+      pages.set(id, { nextOffset, ...this.rangesOf(offsets) });
+    }
+    const [startOffset = 0] = this.entries.keys();
+    const count = this.pages.recordCount;
+    const paged = count === 0 ? undefined : { count, startOffset };
+    return { nextOffset, ...this.rangesOf(this.unpaged.keys()), removed, paged, pages };
+  }
+
+  private rangesOf(offsets: Iterable<number>): Pick<StoredDelivery, 'unfinished' | 'writtenAtMs'> {
     const unfinished: { -readonly [Field in keyof StoredRange]: StoredRange[Field] }[] = [];
     const { clock } = this.modules;
     const nowMs = clock.monotonic();
-    for (const [offset, entry] of this.entries) {
+    for (const offset of [...offsets].sort((a, b) => a - b)) {
+      const entry = this.entries.get(offset)!;
       const { state, silence, reason, attempts: begun, lease } = entry;
       const memberId = lease?.isKept ? lease.holder.memberId : undefined;
       const dueInMs =
@@ -417,8 +459,8 @@ export class Delivery {
         });
       }
     }
-    const writtenAtMs = Math.max(0, Math.ceil(clock.now()));
-    return { nextOffset: this.nextOffset, unfinished, writtenAtMs, removed: this.removed };
+    if (unfinished.every(({ dueInMs }) => dueInMs === undefined)) return { unfinished };
+    return { unfinished, writtenAtMs: Math.max(0, Math.ceil(clock.now())) };
   }
 
   /**
@@ -462,6 +504,7 @@ export class Delivery {
 
   private postpone(offset: number, entry: Entry, untilMs: number): void {
     entry.attempts -= 1;
+    entry.silence = undefined;
     this.delay(offset, entry, untilMs);
     entry.changedIn = this.version += 1;
   }
@@ -484,6 +527,10 @@ export class Delivery {
   private delay(offset: number, entry: Entry, untilMs: number): void {
     this.move(offset, entry, 'delayed');
     this.wakeAt(entry, untilMs);
+    // The record stays in its page until it is acquired, so the end of a delay needs no write.
+    if (this.modules.rules().hasPages && this.unpaged.delete(offset)) {
+      this.pages.add(offset, this.version + 1);
+    }
   }
 
   private noteRemoved(firstOffset: number, count: number): void {
@@ -520,6 +567,7 @@ export class Delivery {
       changedIn: 0,
     };
     this.entries.set(offset, entry);
+    if (!this.pages.has(offset)) this.unpaged.set(offset, entry);
     return entry;
   }
 
@@ -537,6 +585,12 @@ export class Delivery {
     entry.untilMs = untilMs;
     this.deadlineMs = Math.min(this.deadlineMs, untilMs);
   }
+}
+
+function offsetsOf(ranges: readonly StoredRange[]): number[] {
+  return ranges.flatMap(({ firstOffset, lastOffset }) =>
+    Array.from({ length: lastOffset - firstOffset + 1 }, (_, at) => firstOffset + at),
+  );
 }
 
 function isFromLaterFetch({ fetchNumber = 0 }: Lease, { upToFetch }: Acknowledgement): boolean {

@@ -36,13 +36,26 @@ export interface StoredRange extends OffsetRange, Attempts {
 }
 
 export interface StoredDelivery {
-  /** Every record before this offset is finished, except those in `unfinished`. */
+  /** Every record before this offset is finished, except those in `unfinished` and in pages. */
   readonly nextOffset: number;
   /** The ranges of unfinished records, in ascending offset order. */
   readonly unfinished: readonly StoredRange[];
-  /** When this state was written, according to the partition leader's wall clock. */
+  /** When this state was written, by the brokers' clocks. Set only if there are delays. */
   readonly writtenAtMs?: number | undefined;
   readonly removed?: Removed | undefined;
+  /**
+   * Set if there are records in pages (delay-pages.ts), so that the lag is known without reading
+   * them. `startOffset` is that of the first unfinished record, in a page or not.
+   */
+  readonly paged?: { readonly count: number; readonly startOffset: number } | undefined;
+  /** The pages by id. `encodePages` encodes them, and `encodeDelivery` everything else. */
+  readonly pages?: ReadonlyMap<number, StoredDelivery> | undefined;
+}
+
+export interface EncodedPage {
+  readonly id: number;
+  /** Undefined if the page is empty, and must be deleted. */
+  readonly state: Uint8Array | undefined;
 }
 
 /**
@@ -51,6 +64,7 @@ export interface StoredDelivery {
  * stored first. Reasons that do not fit stay in memory only, and are lost when the leader changes.
  */
 const REASONS_LENGTH_MAX = 16_000;
+const PAGE_REASONS_LENGTH_MAX = 500;
 /**
  * The limit on the total length of the stored member ids. It is enough for a thousand typical ids.
  * If a member's id does not fit, that member loses its record locks when the leader changes.
@@ -64,8 +78,25 @@ const UNFINISHED_MAX = 1_000_000;
  * smaller, which helps when the coordinator has reached its state size limit.
  */
 export function encodeDelivery(stored: StoredDelivery, { withReasons = true } = {}): Uint8Array {
-  const { nextOffset, unfinished, removed } = stored;
-  const reasons = numbered(withReasons ? reasonsIn(unfinished) : [], REASONS_LENGTH_MAX);
+  return encode(stored, withReasons ? REASONS_LENGTH_MAX : 0);
+}
+
+export function encodePages({ pages }: StoredDelivery, { withReasons = true } = {}): EncodedPage[] {
+  const reasonsLengthMax = withReasons ? PAGE_REASONS_LENGTH_MAX : 0;
+  return Array.from(pages ?? [], ([id, page]) => ({
+    id,
+    state: page.unfinished.length === 0 ? undefined : encode(page, reasonsLengthMax),
+  }));
+}
+
+/** Throws MalformedBytes. */
+export function decodePages(pages: readonly EncodedPage[]): Map<number, StoredDelivery> {
+  return new Map(pages.flatMap(({ id, state }) => (state ? [[id, decodeDelivery(state)]] : [])));
+}
+
+function encode(stored: StoredDelivery, reasonsLengthMax: number): Uint8Array {
+  const { nextOffset, unfinished, removed, paged } = stored;
+  const reasons = numbered(reasonsIn(unfinished), reasonsLengthMax);
   const members = numbered(
     unfinished.map(({ memberId }) => memberId),
     MEMBERS_LENGTH_MAX,
@@ -93,6 +124,8 @@ export function encodeDelivery(stored: StoredDelivery, { withReasons = true } = 
     writtenAtMs: hasDelays(unfinished) ? (stored.writtenAtMs ?? null) : null,
     removed: removed?.count ?? null,
     removedAtMs: removed?.atMs ?? null,
+    paged: paged?.count ?? null,
+    startOffset: paged?.startOffset ?? null,
   };
   return plainBytes(DeliveryState.encode(wire).finish());
 }
@@ -122,14 +155,24 @@ export function decodeDelivery(bytes: Uint8Array): StoredDelivery {
   }
   const removed = wire.removed ? { count: wire.removed, atMs: wire.removedAtMs ?? 0 } : undefined;
   const writtenAtMs = (hasDelays(unfinished) && wire.writtenAtMs) || undefined;
-  return { nextOffset, unfinished, writtenAtMs, removed };
+  const paged = wire.paged ? { count: wire.paged, startOffset: wire.startOffset ?? 0 } : undefined;
+  return { nextOffset, unfinished, writtenAtMs, removed, paged };
+}
+
+/** The first unfinished offset and the number of unfinished records, including those in pages. */
+export function progressOf({ nextOffset, unfinished, paged }: StoredDelivery) {
+  return {
+    startOffset: paged?.startOffset ?? unfinished[0]?.firstOffset ?? nextOffset,
+    nextOffset,
+    unfinished: countOf(unfinished) + (paged?.count ?? 0),
+  };
 }
 
 function hasDelays(ranges: readonly StoredRange[]): boolean {
   return ranges.some(({ dueInMs }) => dueInMs !== undefined);
 }
 
-export function countOf(ranges: readonly OffsetRange[]): number {
+function countOf(ranges: readonly OffsetRange[]): number {
   return ranges.reduce((sum, range) => sum + range.lastOffset - range.firstOffset + 1, 0);
 }
 

@@ -5,6 +5,7 @@
  * attempt is delivered alone.
  */
 import type { Attempts } from './persisted-delivery-state.ts';
+import { hasRoomFor, type SuspectLoad } from './suspect-limit.ts';
 
 export interface FetchBudgetLimits {
   readonly recordsMax: number;
@@ -22,11 +23,22 @@ export interface FetchBudgetLimits {
    * already has one.
    */
   readonly takesLast: boolean;
+  readonly suspects: SuspectLoad;
 }
 
 /** True if the record is suspected of crashing consumers and has only one delivery attempt left. */
-export function isLastOfSuspect({ attempts, silence }: Attempts, attemptsMax: number): boolean {
+function isLastOfSuspect({ attempts, silence }: Attempts, attemptsMax: number): boolean {
   return silence !== undefined && attempts + 1 >= attemptsMax;
+}
+
+/** True if the suspects that a worker holds leave room for this record. */
+export function mayRedeliver(
+  record: Attempts,
+  { takesLast, suspects }: Pick<FetchBudgetLimits, 'takesLast' | 'suspects'>,
+  attemptsMax: number,
+): boolean {
+  if (isLastOfSuspect(record, attemptsMax)) return takesLast;
+  return hasRoomFor(record, suspects, attemptsMax);
 }
 
 export class FetchBudget {
@@ -36,12 +48,15 @@ export class FetchBudget {
    */
   isLast = false;
   private readonly limits: FetchBudgetLimits;
+  /** The worker's suspects, including those of this fetch. */
+  private readonly suspects: { readonly capacity: number; readonly held: number[] };
   private recordsMax: number;
   private records = 0;
   private bytes = 0;
 
   constructor(limits: FetchBudgetLimits) {
     this.limits = limits;
+    this.suspects = { capacity: limits.suspects.capacity, held: [...limits.suspects.held] };
     this.recordsMax = this.sizeFor(0);
   }
 
@@ -60,7 +75,7 @@ export class FetchBudget {
   /** True if the current fetch may acquire this record for redelivery. */
   admits(record: Attempts): boolean {
     const { takesLast, attemptsMax } = this.limits;
-    if (!takesLast && isLastOfSuspect(record, attemptsMax)) return false;
+    if (!mayRedeliver(record, { takesLast, suspects: this.suspects }, attemptsMax)) return false;
     return this.records < Math.min(this.recordsMax, this.sizeFor(record.attempts));
   }
 
@@ -77,6 +92,7 @@ export class FetchBudget {
     this.records += 1;
     this.bytes += bytes;
     if (record === undefined) return;
+    if (record.silence !== undefined) this.suspects.held.push(record.attempts);
     this.recordsMax = Math.min(this.recordsMax, this.sizeFor(record.attempts));
     this.isLast = isLastOfSuspect(record, this.limits.attemptsMax);
   }

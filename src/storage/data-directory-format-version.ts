@@ -11,6 +11,7 @@
  * - Format 4: transactions.
  * - Format 5: groups other than classic groups.
  * - Format 6: fenced brokers, and the features of metadata levels 7 to 9.
+ * - Format 7: pages of delayed records in `__consumer_offsets`.
  */
 import type { Clock, Timer } from '../platform/clock.ts';
 import type { Disk } from '../platform/disk.ts';

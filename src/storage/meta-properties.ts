@@ -31,7 +31,7 @@ export const FORMAT_REJECTED = 'format-rejected';
  * An existing directory keeps its earlier format for as long as the cluster can still be downgraded
  * (data-directory-format-version.ts).
  */
-export const FORMAT_VERSION = 6;
+export const FORMAT_VERSION = 7;
 /**
  * An earlier release kept one write-ahead journal per thread. While the directory still contains
  * such journals, this number is added to the format version in the file, so version 5 is written as

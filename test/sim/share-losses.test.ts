@@ -23,6 +23,7 @@ import { A, type Stage } from '../support/transaction-stage.ts';
 interface Watched {
   readonly lines: string[];
   readonly lost: () => Promise<string[] | null>;
+  readonly metrics: () => Promise<string>;
   readonly finding: (kind: string) => Promise<string | undefined>;
 }
 
@@ -32,6 +33,7 @@ function watching(script: (queue: ShareStage, stage: Stage, watched: Watched) =>
   const settings = { 'default.replication.factor': 1, 'log.cleaner.backoff.ms': 200 };
   const options = {
     brokers: 1,
+    virtualMsMax: 300_000,
     settings,
     meterOf: () => meter,
     onLogLine: (line: string) => lines.push(line),
@@ -40,7 +42,8 @@ function watching(script: (queue: ShareStage, stage: Stage, watched: Watched) =>
     script(queue, stage, {
       lines,
       lost: async () =>
-        (await meter.metricsText()).match(/^flotilla_share_records_lost_total\{.*/gm),
+        (await meter.metricsText()).match(/^flotilla_share_records_lost_total\{.* [1-9].*/gm),
+      metrics: () => meter.metricsText(),
       finding: async (kind) => {
         const { findings } = (await explanationOf(stage.broker, QUEUE))!;
         return findings.find((one) => one.kind === kind)?.text;
@@ -64,6 +67,30 @@ it('share group diagnostics report records that DeleteRecords removed before the
     expect(lines.filter((line) => line.includes('share-records-removed'))).toEqual([
       expect.stringContaining('"firstOffset":0,"count":92'),
     ]);
+  }));
+
+it('a new broker exports 0 for every outcome, so that the first increase is visible', () =>
+  watching(async (_queue, _stage, { metrics }) => {
+    expect((await metrics()).split('\n')).toEqual(
+      expect.arrayContaining([
+        'flotilla_share_records_lost_total{how="dropped"} 0',
+        'flotilla_share_records_lost_total{how="removed"} 0',
+        'flotilla_share_attempts_total{outcome="exhausted"} 0',
+        'flotilla_scheduled_records_total{outcome="dropped"} 0',
+      ]),
+    );
+  }));
+
+it('records that are removed while no worker runs are reported without waiting for one', () =>
+  watching(async (queue, stage, { lost }) => {
+    await queue.add(numbered(100));
+    const member = await queue.join('ann');
+    await member.tell('accept', await member.fetch(10));
+    await member.leave();
+    await stage.pause(120_000);
+    await stage.broker.deleteRecords({ ...A, beforeOffset: 100 });
+    await stage.pause(70_000);
+    expect(await lost()).toEqual(['flotilla_share_records_lost_total{how="removed"} 90']);
   }));
 
 it('a record is reported as lost if it is deleted from the log while a share group member holds its lock', () =>

@@ -71,6 +71,7 @@ export class QueueWorld {
   async supervised(
     config: Partial<ShareConsumerConfig>,
     handler: (job: SharedMessage, crash: () => Promise<never>) => unknown,
+    restartMs = 0,
   ): Promise<() => Promise<void>> {
     let current: Promise<ShareConsumer>;
     const start = async (): Promise<ShareConsumer> => {
@@ -82,7 +83,7 @@ export class QueueWorld {
           isDead = true;
           for (const socket of sockets) socket.close('the worker has crashed');
           void worker.stop({ graceMs: 0 });
-          current = start();
+          current = restartMs > 0 ? this.cluster.sleep(restartMs).then(start) : start();
         }
         return new Promise(() => undefined);
       };

@@ -82,6 +82,7 @@ function requestToWire(request: ShareRequest): WireRequest {
         lockMs,
         aheadMax,
         fetchNumber: request.fetchNumber ?? null,
+        firstLostFetch: request.firstLostFetch ?? null,
         prefersCommitted: request.prefersCommitted ?? null,
         keepsLocks: request.keepsLocks ?? null,
       };
@@ -143,6 +144,7 @@ function requestFromWire(wire: WireRequest): ShareRequest {
       waitMsMax: fetch.waitMsMax ?? 0,
       aheadMax: fetch.aheadMax || undefined,
       fetchNumber: fetch.fetchNumber || undefined,
+      firstLostFetch: fetch.firstLostFetch || undefined,
       prefersCommitted: fetch.prefersCommitted || undefined,
       keepsLocks: fetch.keepsLocks || undefined,
     };
@@ -314,7 +316,11 @@ function outcomeOf(wire: WireOutcome): PartitionOutcome {
 
 function fetchedToWire(one: FetchedPartition): WireOutcome {
   const batches = [...one.batches];
-  const acquired = one.acquired.map((range) => ({ ...range, isSuspect: range.isSuspect ?? null }));
+  const acquired = one.acquired.map((range) => ({
+    ...range,
+    isSuspect: range.isSuspect ?? null,
+    wasAbandoned: range.wasAbandoned ?? null,
+  }));
   return { ...outcomeToWire(one), topicId: one.topicId ?? null, batches, acquired };
 }
 
@@ -323,6 +329,7 @@ function fetchedOf(wire: WireOutcome): FetchedPartition {
     ...rangeOf(one),
     attempt: one.attempt ?? 0,
     isSuspect: one.isSuspect || undefined,
+    wasAbandoned: one.wasAbandoned || undefined,
   }));
   return { ...partitionOf(wire), ...outcomeOf(wire), batches: wire.batches ?? [], acquired };
 }

@@ -312,6 +312,11 @@ export interface FetchRequest extends ShareMember {
    */
   readonly fetchNumber?: number | undefined;
   /**
+   * Set if the member has received no response to its earlier fetches from this number on. Their
+   * records are released without counting an attempt. Older brokers ignore this field.
+   */
+  readonly firstLostFetch?: number | undefined;
+  /**
    * If true, the fetch skips records of open and aborted transactions, unless the group sets
    * share.isolation.level. Older brokers ignore this field.
    */
@@ -370,6 +375,8 @@ export interface AcquiredRecords extends OffsetRange {
    * the attempt only when it receives that renewal.
    */
   readonly isSuspect?: boolean | undefined;
+  /** True if the previous attempt ended without an acknowledgement. */
+  readonly wasAbandoned?: boolean | undefined;
 }
 
 /**

@@ -5,7 +5,7 @@
 import type { ShareImage } from '../../group/share/share-group-state-image.ts';
 import { uuid } from '../../model/branded-id-and-offset-types.ts';
 import { partitionKey, type TopicPartition } from '../../model/topic-partition.ts';
-import { countOf, decodeDelivery } from '../../share/persisted-delivery-state.ts';
+import { decodeDelivery, progressOf } from '../../share/persisted-delivery-state.ts';
 import type { LogEnds } from '../replicas/high-watermark-and-log-start-cache.ts';
 import type { EmptyTails } from './exclude-txn-markers-from-lag.ts';
 
@@ -42,9 +42,8 @@ export function* sharePositionsOf(
 function progressIn(state: Uint8Array): Progress {
   let progress = decoded.get(state);
   if (progress === undefined) {
-    const { nextOffset, unfinished } = decodeDelivery(state);
-    const offset = unfinished[0]?.firstOffset ?? nextOffset;
-    progress = { offset, delivered: { nextOffset, unfinished: countOf(unfinished) } };
+    const { startOffset: offset, ...delivered } = progressOf(decodeDelivery(state));
+    progress = { offset, delivered };
     decoded.set(state, progress);
   }
   return progress;

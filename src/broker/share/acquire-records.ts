@@ -36,7 +36,7 @@ const LARGE_BATCH_BYTES = 256 * 1024;
  * records collected so far are still returned to the consumer.
  */
 export class FetchedRecords {
-  readonly acquired: { firstOffset: number; lastOffset: number; attempt: number }[] = [];
+  readonly acquired: (AcquiredRecords & { lastOffset: number })[] = [];
   private readonly parts: { batch: OpenBatch; offsets: number[] }[] = [];
 
   /**
@@ -56,12 +56,13 @@ export class FetchedRecords {
     return this.parts.at(-1)?.batch.baseOffset === batch.baseOffset;
   }
 
-  add(batch: OpenBatch, offset: number, attempt: number): void {
+  add(batch: OpenBatch, offset: number, attempt: number, wasAbandoned?: true): void {
     if (!this.has(batch)) this.parts.push({ batch, offsets: [] });
     this.parts.at(-1)!.offsets.push(offset);
     const last = this.acquired.at(-1);
-    if (last?.lastOffset === offset - 1 && last.attempt === attempt) last.lastOffset = offset;
-    else this.acquired.push({ firstOffset: offset, lastOffset: offset, attempt });
+    const isAlike = last?.attempt === attempt && last.wasAbandoned === wasAbandoned;
+    if (isAlike && last.lastOffset === offset - 1) last.lastOffset = offset;
+    else this.acquired.push({ firstOffset: offset, lastOffset: offset, attempt, wasAbandoned });
   }
 
   finish(): { batches: Uint8Array[]; acquired: readonly AcquiredRecords[] } {
@@ -126,8 +127,9 @@ function take(
 ): boolean {
   const bytes = collected.has(batch) ? 0 : batch.bytes.length;
   if (!budget.fits(bytes)) return false;
-  budget.add(bytes, delivery.unfinished.get(offset));
+  const record = delivery.unfinished.get(offset);
+  budget.add(bytes, record);
   const granted = lease.isKept && budget.isLast ? { ...lease, isProvisional: true } : lease;
-  collected.add(batch, offset, delivery.acquire(offset, granted, nowMs()));
+  collected.add(batch, offset, delivery.acquire(offset, granted, nowMs()), record?.silence && true);
   return true;
 }

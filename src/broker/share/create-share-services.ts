@@ -7,10 +7,10 @@ import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
-import type { Meter } from '../../platform/metrics.ts';
+import { startAtZero, type Meter } from '../../platform/metrics.ts';
 import { recordsCountAt } from '../../record/batch-header.ts';
 import type { Ending, Loss } from '../../share/partition-delivery-tracker.ts';
-import type { SharedPartition } from '../../api/share/requests.ts';
+import { RECORD_STATES, type SharedPartition } from '../../api/share/requests.ts';
 import type { GroupRouter } from '../groups/group-router.ts';
 import { RemoteBroker } from '../forwarded-request-codec.ts';
 import type { LeaderLookup } from '../leaders/leader-lookup.ts';
@@ -27,6 +27,7 @@ import { StateWrites } from './delivery-state-persister.ts';
 
 export interface ShareHostingModules {
   readonly clock: Clock;
+  readonly clusterTime: LedSharesModules['clusterTime'];
   readonly logger: Logger;
   readonly meter: Meter;
   readonly host: Host;
@@ -52,6 +53,7 @@ export function hostShares(
   const led = new LeaderPartitions({
     ...modules,
     configOf,
+    level: () => metadata.image.level,
     callCoordinator: coordinators.anywhere,
     writes: new StateWrites(clock, coordinators.anywhere),
     recent: new RecentBatches(),
@@ -78,6 +80,12 @@ export function hostShares(
     led,
     configOf,
     coordinators,
+    idleGroups: () =>
+      groups.runtime.shards.flatMap(({ activeCoordinator, image: { shares } }) =>
+        [...shares.groupIds].filter(
+          (groupId) => activeCoordinator !== undefined && shares.all('member', groupId).size === 0,
+        ),
+      ),
     level: () => metadata.image.level,
     leaderAt: (broker) =>
       broker === self
@@ -124,6 +132,7 @@ function countEndings(meter: Meter): (ending: Ending) => void {
     'Completed share group deliveries, by outcome: accepted, released, abandoned (the lock expired or the connection closed), rejected, or exhausted (the last attempt failed).',
     ['outcome'],
   );
+  startAtZero(attempts, 'outcome', ['accepted', 'released', 'abandoned', 'rejected', 'exhausted']);
   return (outcome) => attempts.add(1, { outcome });
 }
 
@@ -133,6 +142,7 @@ function countLosses(meter: Meter): (how: Loss, count: number) => void {
     'Records that a share group neither finished nor dead-lettered, by cause: dropped (the group has no dead-letter topic) or removed (by retention, compaction or DeleteRecords).',
     ['how'],
   );
+  startAtZero(lost, 'how', ['dropped', 'removed']);
   return (how, count) => lost.add(count, { how });
 }
 
@@ -142,7 +152,7 @@ function showUnfinished(meter: Meter, led: LeaderPartitions): void {
     'Unfinished share group records in the partitions that this broker leads, by state: available, acquired, delayed, or archiving (the dead letter is being written).',
     ['state'],
     () => {
-      const counts = new Map<string, number>();
+      const counts = new Map(RECORD_STATES.map((state) => [state, 0]));
       for (const { delivery } of led.open) {
         for (const { state } of delivery?.unfinished.values() ?? []) {
           counts.set(state, (counts.get(state) ?? 0) + 1);

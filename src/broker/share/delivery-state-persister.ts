@@ -1,8 +1,8 @@
 /**
  * Writes the states of this broker's share partitions to their coordinators. Each group has at most
  * one write in flight, and the next write carries everything that changed in the meantime, so load
- * makes writes larger rather than more frequent. A write contains complete states and can be
- * retried, so a coordinator failover loses no locks.
+ * makes writes larger rather than more frequent. A write contains everything that is not stored yet
+ * and can be retried, so a coordinator failover loses no locks.
  */
 import { sleep } from '../../platform/sleep-timeout-backoff.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -102,7 +102,9 @@ function take(writers: Set<Writer>): Map<Writer, PreparedWrite> {
     const one = writer.prepareWrite();
     if (one === undefined) continue;
     prepared.set(writer, one);
-    bytes += KEY_BYTES + (one.write.state?.length ?? 0);
+    for (const { state } of [one.write, ...(one.write.pages ?? [])]) {
+      bytes += KEY_BYTES + (state?.length ?? 0);
+    }
   }
   return prepared;
 }

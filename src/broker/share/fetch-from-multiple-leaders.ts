@@ -13,6 +13,7 @@ import type {
   AcknowledgeRequest,
   FetchedPartition,
   FetchRequest,
+  FetchResponse,
   SharedPartition,
 } from '../../api/share/requests.ts';
 import {
@@ -32,6 +33,16 @@ export interface WorkerModules {
   readonly leadersOf: (
     topics: readonly string[],
   ) => ReadonlyMap<NodeId, readonly SharedPartition[]>;
+}
+
+interface HeldSuspect extends TopicPartition {
+  readonly offset: number;
+  /** The attempts that the record had used before this one. */
+  readonly attempts: number;
+  /** True on the last attempt. A member gets only one such record at a time. */
+  readonly isLast: boolean;
+  /** When the lock expires, unless it is renewed. */
+  readonly untilMs: number;
 }
 
 /** How often a fetch rechecks the member's topics, their partitions and the partition leaders. */
@@ -60,14 +71,10 @@ export class Worker {
   private readonly awaited = new Map<NodeId, { readonly partitions: readonly SharedPartition[] }>();
   private readonly changed: Condition;
   private serial = 0;
-  /**
-   * The record that this member is processing on its final delivery attempt, if any. Such a record
-   * might have crashed earlier consumers, so a member gets only one at a time. It can get the next
-   * one when it finishes this record, or when the lock expires at `untilMs`.
-   */
-  private last:
-    | (TopicPartition & { readonly offset: number; readonly untilMs: number })
-    | undefined;
+  /** The suspects (share/suspect-limit.ts) that the member has acquired and not acknowledged. */
+  private suspects: HeldSuspect[] = [];
+  /** The most records that the member has asked for at once. */
+  private capacity = 0;
   /**
    * Identifies the most recent request to acquire records. If the client disconnects and reports
    * that it ignored its last fetch response, `end` releases that request's records without counting
@@ -112,7 +119,9 @@ export class Worker {
     topics: readonly string[],
   ): Promise<readonly FetchedPartition[]> {
     const { clock, leadersOf } = this.modules;
-    const request = { ...requested, topics: undefined };
+    const request = { ...requested, topics: undefined, firstLostFetch: undefined };
+    this.capacity = Math.max(this.capacity, request.recordsMax);
+    if (requested.firstLostFetch !== undefined) this.reportLostFetches(requested, topics);
     const deadlineMs = clock.monotonic() + request.waitMsMax;
     this.latest = undefined;
     const errors = new Map<NodeId, readonly FetchedPartition[]>();
@@ -153,24 +162,22 @@ export class Worker {
   }
 
   acknowledges({ partitions }: AcknowledgeRequest): void {
-    const { last } = this;
-    if (last === undefined) return;
-    const isOver = partitions.some(
-      ({ topic, partition, acknowledgements }) =>
-        topic === last.topic &&
-        partition === last.partition &&
-        acknowledgements.some(
-          (one) =>
-            !one.types.includes('renew') &&
-            one.firstOffset <= last.offset &&
-            last.offset <= one.lastOffset,
-        ),
-    );
-    if (!isOver) return;
-    this.last = undefined;
-    // The member has acknowledged a record that was on its final delivery attempt. A member can
-    // hold only one such record at a time, so its long polls have been skipping any others. Restart
-    // the polls so that they can find the next one.
+    const isOver = (held: HeldSuspect): boolean =>
+      partitions.some(
+        ({ topic, partition, acknowledgements }) =>
+          topic === held.topic &&
+          partition === held.partition &&
+          acknowledgements.some(
+            (one) =>
+              !one.types.includes('renew') &&
+              one.firstOffset <= held.offset &&
+              held.offset <= one.lastOffset,
+          ),
+      );
+    if (!this.suspects.some(isOver)) return;
+    this.suspects = this.suspects.filter((held) => !isOver(held));
+    // The member's long polls have been skipping the suspects for which it had no room. Restart the
+    // polls so that they can find them.
     this.awaited.clear();
     this.changed.notifyAll();
   }
@@ -204,7 +211,7 @@ export class Worker {
     leader: NodeId,
     request: FetchRequest,
   ): Promise<readonly FetchedPartition[]> {
-    const { clock, leaderAt } = this.modules;
+    const { leaderAt } = this.modules;
     this.serial += 1;
     const fetch = this.fetchOf(request);
     this.requested.add(leader);
@@ -212,17 +219,9 @@ export class Worker {
     this.latest = { leader, serial: fetch.serial };
     try {
       const { response, isLast } = await leaderAt(leader).acquire(fetch);
-      const held = isLast && response.partitions.find(({ acquired }) => acquired.length > 0);
-      // If the acquired record is on its last delivery attempt, remember it. The member is allowed
-      // to hold only one such record at a time, so its later fetches must skip any others.
-      //
-      // Kafka clients are exempt, because they renew their locks and fetch from each leader
-      // separately. Their requests are the ones without `lockMs`.
-      if (held && request.lockMs !== undefined) {
-        const { topic, partition, acquired } = held;
-        const untilMs = clock.monotonic() + response.lockMs;
-        this.last = { topic, partition, offset: acquired[0]!.firstOffset, untilMs };
-      }
+      // Kafka clients have no limit on suspects, because they renew their locks and fetch from each
+      // leader separately. Their requests are the ones without `lockMs`.
+      if (request.lockMs !== undefined) this.rememberSuspects(response, isLast);
       if (!this.hasEnded) return response.partitions;
       void this.release(leader, fetch.serial);
       return [];
@@ -230,6 +229,32 @@ export class Worker {
       void this.release(leader, fetch.serial);
       const problem = { error: problemOf(error), batches: [], acquired: [] };
       return (request.partitions ?? []).map((tp) => ({ ...tp, ...problem }));
+    }
+  }
+
+  private rememberSuspects({ partitions, lockMs }: FetchResponse, isLast: boolean): void {
+    const untilMs = this.modules.clock.monotonic() + lockMs;
+    for (const { topic, partition, acquired } of partitions) {
+      for (const { firstOffset, lastOffset, attempt, wasAbandoned } of acquired) {
+        if (!wasAbandoned && !isLast) continue;
+        for (let offset = firstOffset; offset <= lastOffset; offset += 1) {
+          this.suspects.push({ topic, partition, offset, attempts: attempt - 1, isLast, untilMs });
+        }
+      }
+    }
+  }
+
+  /**
+   * Passes `firstLostFetch` to every leader, because any of them may have served the lost fetches.
+   * If this fails, their records lose an attempt when the locks expire.
+   */
+  private reportLostFetches(request: FetchRequest, topics: readonly string[]): void {
+    const { leaderAt, leadersOf } = this.modules;
+    for (const [leader, partitions] of leadersOf(topics)) {
+      const report = this.fetchOf({ ...request, topics: undefined, partitions, waitMsMax: 1 });
+      leaderAt(leader)
+        .ready(report)
+        .catch(() => undefined);
     }
   }
 
@@ -268,9 +293,12 @@ export class Worker {
   }
 
   private fetchOf(request: FetchRequest): WorkerFetch {
-    const takesLast =
-      this.last === undefined || this.last.untilMs <= this.modules.clock.monotonic();
-    return { ...this.id, serial: this.serial, takesLast, request };
+    const nowMs = this.modules.clock.monotonic();
+    this.suspects = this.suspects.filter(({ untilMs }) => untilMs > nowMs);
+    const takesLast = !this.suspects.some(({ isLast }) => isLast);
+    const held = this.suspects.map(({ attempts }) => attempts);
+    const suspects = { capacity: this.capacity, held };
+    return { ...this.id, serial: this.serial, takesLast, suspects, request };
   }
 }
 

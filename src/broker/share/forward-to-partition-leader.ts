@@ -42,11 +42,17 @@ export function remoteLeader(
   };
   return {
     acquire: async (fetch) => {
-      const reply = await ask({ ...fetch, acquire: encodeShareRequest(fetch.request) }, QUICK_MS);
+      const reply = await ask(
+        { ...callOf(fetch), acquire: encodeShareRequest(fetch.request) },
+        QUICK_MS,
+      );
       return { response: responseIn(reply, 'fetch'), isLast: reply.isLast ?? false };
     },
     ready: async (fetch) => {
-      await ask({ ...fetch, ready: encodeShareRequest(fetch.request) }, fetch.request.waitMsMax);
+      await ask(
+        { ...callOf(fetch), ready: encodeShareRequest(fetch.request) },
+        fetch.request.waitMsMax,
+      );
     },
     acknowledge: async (request) =>
       responseIn(
@@ -91,6 +97,7 @@ async function execute(leader: ShareLeader, call: WireCall): Promise<WireAnswer>
     ...worker,
     serial: call.serial ?? 0,
     takesLast: call.takesLast ?? false,
+    suspects: { capacity: call.capacity ?? 0, held: call.heldSuspects ?? [] },
     request: ofKind(decodeShareRequest(request), 'fetch'),
   });
   if (call.acquire) {
@@ -101,6 +108,11 @@ async function execute(leader: ShareLeader, call: WireCall): Promise<WireAnswer>
   else if (call.release) await leader.release(worker, call.serial ?? undefined);
   else throw new MalformedBytes('a call to a leader is of an unknown kind');
   return {};
+}
+
+function callOf({ broker, worker, serial, takesLast, suspects }: WorkerFetch): WireCall {
+  const { capacity, held } = suspects;
+  return { broker, worker, serial, takesLast, capacity, heldSuspects: [...held] };
 }
 
 function responseIn<Kind extends ShareResponse['kind']>({ response }: WireAnswer, kind: Kind) {

@@ -12,6 +12,7 @@ import type {
   PartitionProgress,
   Problem,
 } from '../../api/share/requests.ts';
+import type { SuspectLoad } from '../../share/suspect-limit.ts';
 
 /**
  * Identifies a worker, which is a share group member on one client connection. `broker` is the
@@ -34,6 +35,7 @@ export interface WorkerFetch extends WorkerId {
    * of crashing earlier consumers. See share/records-per-fetch-limit.ts.
    */
   readonly takesLast: boolean;
+  readonly suspects: SuspectLoad;
   /** The worker's fetch request. Its `partitions` field must be set. */
   readonly request: FetchRequest;
 }

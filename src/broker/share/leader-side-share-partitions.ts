@@ -8,6 +8,8 @@ import { showTopicPartition } from '../../model/topic-partition.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { Condition, sleep } from '../../platform/sleep-timeout-backoff.ts';
 import type { Timer } from '../../platform/clock.ts';
+import { readableStart } from '../../partition/remote-log.ts';
+import type { Detachment } from '../../share/partition-delivery-tracker.ts';
 import { FetchBudget } from '../../share/records-per-fetch-limit.ts';
 import type {
   AcknowledgeResponse,
@@ -91,7 +93,7 @@ export class LeaderPartitions implements ShareLeader {
   }
 
   async acquire(fetch: WorkerFetch): Promise<Acquired> {
-    const { request, serial, takesLast } = fetch;
+    const { request, serial, takesLast, suspects } = fetch;
     const { groupId, partitions: wanted = [] } = request;
     const config = this.modules.configOf(groupId);
     const holder = this.holderOf(fetch, request);
@@ -102,6 +104,7 @@ export class LeaderPartitions implements ShareLeader {
       takesWholeBatches: request.takesWholeBatches ?? false,
       attemptsMax: config.deliveryCountLimit,
       takesLast,
+      suspects,
       aheadMax: request.aheadMax,
       bytesMax: Math.min(request.bytesMax, this.modules.fetchBytesMax),
     });
@@ -161,6 +164,7 @@ export class LeaderPartitions implements ShareLeader {
     const holder = this.holderOf(fetch, fetch.request);
     const fetcher = fetcherOf(holder, fetch);
     const partitions = wanted.map((tp) => this.partitionOf(groupId, tp));
+    for (const partition of partitions) partition.takeBackLost(fetch.request);
     for (const partition of partitions) partition.visit(fetcher);
     // If records already seem to be available, still wait 1 ms. The caller has just failed to
     // acquire records and will try again. If that kept failing, returning immediately would cause a
@@ -214,7 +218,7 @@ export class LeaderPartitions implements ShareLeader {
     if (holder === undefined) return;
     if (serial === undefined) return this.end(key, holder);
     holder.running.delete(serial);
-    for (const partition of holder.partitions) partition.release(holder, serial);
+    for (const partition of holder.partitions) partition.takeBack(holder, serial);
   }
 
   async measure(
@@ -229,23 +233,31 @@ export class LeaderPartitions implements ShareLeader {
         // example because the previous leader did not finish the write. Opening the share partition
         // resumes these writes. Open it now, or they would be delayed until a member's next fetch.
         const hasLetters = progress.records?.some(({ state }) => state === 'archiving');
-        if (hasLetters) this.partitionOf(groupId, progress);
+        // Opening it also reports the records that retention has removed while no member fetched.
+        const hasLosses = (progress.startOffset ?? Infinity) < readableStart(replica);
+        if (hasLetters || hasLosses) this.partitionOf(groupId, progress);
       } catch (error) {
         return { ...progress, obstacle: problemOf(error).message };
       }
       const known = this.partitions.get(keyOf(groupId, replica));
       const nowMs = this.modules.clock.monotonic();
-      return measured(progress, { replica, nowMs, open: known?.isCurrent ? known : undefined });
+      const open = known?.isCurrent ? known : undefined;
+      const result = measured(progress, { replica, nowMs, open });
+      // Only now, so that the live records in the result still match the stored progress.
+      open?.dropRemoved();
+      return result;
     });
   }
 
   /**
    * Releases the records of all members that are connected through a lost broker, as decided by
    * `isLost`. Such a broker cannot report that its members have disconnected, so they are all
-   * assumed to be gone.
+   * assumed to be gone. It may not have passed on their last fetch responses, so stored locks are
+   * treated as after a leader change.
    */
   releaseThrough(isLost: (broker: NodeId) => boolean): void {
-    for (const [key, holder] of this.holders) if (isLost(holder.broker)) this.end(key, holder);
+    for (const [key, holder] of this.holders)
+      if (isLost(holder.broker)) this.end(key, holder, 'failover');
   }
 
   stop(): void {
@@ -256,10 +268,10 @@ export class LeaderPartitions implements ShareLeader {
     this.releaseThrough(() => true);
   }
 
-  private end(key: string, holder: Holder): void {
+  private end(key: string, holder: Holder, cause?: Detachment): void {
     this.holders.delete(key);
     holder.running.clear();
-    for (const partition of holder.partitions) partition.release(holder);
+    for (const partition of holder.partitions) partition.release(holder, cause);
     for (const wake of holder.waiters) wake();
   }
 
@@ -369,8 +381,8 @@ async function onceStored(
   return fetched.filter((_, at) => isSafe[at]);
 }
 
-function fetcherOf({ stamp }: Holder, { takesLast, request }: WorkerFetch): Fetcher {
-  return { stamp, takesLast, prefersCommitted: request.prefersCommitted ?? false };
+function fetcherOf({ stamp }: Holder, { takesLast, suspects, request }: WorkerFetch): Fetcher {
+  return { stamp, takesLast, suspects, prefersCommitted: request.prefersCommitted ?? false };
 }
 
 function holdsAny(holder: Holder): boolean {

@@ -4,7 +4,11 @@ import { findCommitted } from '../../partition/read-records-below-high-watermark
 import type { Replica } from '../../partition/replica.ts';
 import { highWatermark } from '../../partition/log-position-to-kafka-offset.ts';
 import type { Opened } from '../../share/coordinator-rpc-codec.ts';
-import { decodeDelivery, type StoredDelivery } from '../../share/persisted-delivery-state.ts';
+import {
+  decodeDelivery,
+  decodePages,
+  type StoredDelivery,
+} from '../../share/persisted-delivery-state.ts';
 import { confirmedStart } from '../../partition/remote-log.ts';
 
 export interface LoadedState {
@@ -42,9 +46,12 @@ export async function begin(
   // the previous token. Confirm leadership first, so that a deposed leader does not keep
   // invalidating the new leader's token.
   const endBefore = highWatermark(await replica.confirmLeadership());
-  const { token, state, begins } = await open();
+  const { token, state, pages = [], begins } = await open();
   const logEnd = highWatermark(await replica.confirmLeadership());
-  if (state !== undefined) return { token, stored: decodeDelivery(state), isNew: false, logEnd };
+  if (state !== undefined) {
+    const stored = { ...decodeDelivery(state), pages: decodePages(pages) };
+    return { token, stored, isNew: false, logEnd };
+  }
   const defaultStart = begins === undefined ? 'latest' : 'earliest';
   const reset = begins === 'start' ? undefined : (await currentConfig()).offsetReset;
   let nextOffset =

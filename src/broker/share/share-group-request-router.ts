@@ -42,6 +42,8 @@ export interface ShareRouterModules extends WorkerModules {
   /** Returns the partition's leader, or throws a BrokerError. */
   readonly leaderOf: (tp: SharedPartition) => NodeId;
   readonly coordinators: CoordinatorAccess;
+  /** The share groups without members that this broker coordinates. */
+  readonly idleGroups: () => readonly string[];
 }
 
 const WORKERS_OF_CONNECTION_MAX = 1000;
@@ -50,6 +52,7 @@ const WORKERS_OF_CONNECTION_MAX = 1000;
  * immediately.
  */
 const RENEW_MS_MAX = 1000;
+const IDLE_CHECK_MS = 60_000;
 const WAIT_MS_MAX = 300_000;
 /** Longer lock durations are capped. The response reports the actual duration. */
 const LOCK_MS_MAX = 86_400_000;
@@ -58,6 +61,7 @@ export class ShareRouter {
   private readonly modules: ShareRouterModules;
   private readonly connections = new WeakMap<AbortSignal, Map<string, Worker>>();
   private workerCount = 0;
+  private nextIdleCheckMs = 0;
 
   constructor(modules: ShareRouterModules) {
     this.modules = modules;
@@ -79,6 +83,20 @@ export class ShareRouter {
 
   handleForwarded(call: Uint8Array): Promise<Uint8Array> {
     return handleLeaderCall(this.modules.led, call);
+  }
+
+  /**
+   * Queries the progress of idle groups, at most once a minute. That makes the partition leaders
+   * report the records that retention has removed. Never rejects.
+   */
+  async checkIdleGroups(): Promise<void> {
+    const { clock, idleGroups } = this.modules;
+    if (clock.monotonic() < this.nextIdleCheckMs) return;
+    this.nextIdleCheckMs = Infinity;
+    for (const groupId of idleGroups()) {
+      await this.handle({ kind: 'offsets', groupId }).catch(() => undefined);
+    }
+    this.nextIdleCheckMs = clock.monotonic() + IDLE_CHECK_MS;
   }
 
   stop(): void {

@@ -9,6 +9,7 @@
  * Closing discards the locks that were not stored. The next fetch creates a new instance.
  */
 import type { GroupConfig } from '../../metadata/group-configs.ts';
+import { DELAY_PAGES_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Term, Uuid } from '../../model/branded-id-and-offset-types.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
@@ -22,14 +23,17 @@ import type { Opened } from '../../share/coordinator-rpc-codec.ts';
 import {
   Delivery,
   type DeliveryRules,
+  type Detachment,
   type Ending,
   type Lease,
   type Loss,
   type Renewer,
 } from '../../share/partition-delivery-tracker.ts';
-import { isLastOfSuspect, type FetchBudget } from '../../share/records-per-fetch-limit.ts';
-import type { Acknowledgement } from '../../api/share/requests.ts';
-import { encodeDelivery } from '../../share/persisted-delivery-state.ts';
+import { mayRedeliver, type FetchBudget } from '../../share/records-per-fetch-limit.ts';
+import type { SuspectLoad } from '../../share/suspect-limit.ts';
+import type { ClusterTime } from '../cluster-time.ts';
+import type { Acknowledgement, FetchRequest } from '../../api/share/requests.ts';
+import { encodeDelivery, encodePages } from '../../share/persisted-delivery-state.ts';
 import { acquire, type FetchedRecords } from './acquire-records.ts';
 import { begin } from './load-delivery-state.ts';
 import { DeadLetters } from './dead-letter-writer.ts';
@@ -50,7 +54,9 @@ export interface SharePartitionKey extends TopicPartition {
 
 export interface SharePartitionModules {
   readonly clock: Clock;
+  readonly clusterTime: ClusterTime;
   readonly logger: Logger;
+  readonly level: () => number;
   readonly configOf: (groupId: string) => GroupConfig['share'];
   readonly metadataCaughtUp: () => Promise<void>;
   readonly callCoordinator: CallCoordinator;
@@ -84,6 +90,7 @@ export interface Fetcher {
    */
   readonly stamp: number;
   readonly takesLast: boolean;
+  readonly suspects: SuspectLoad;
   readonly prefersCommitted: boolean;
 }
 
@@ -94,8 +101,7 @@ const TIMER_MS_MIN = 5;
 const UNFINISHED_MAX_WHEN_FULL = 50;
 /**
  * The maximum number of records that may be waiting for their retry delay to expire. The limit
- * exists because each such record adds about 15 bytes to every write of the delivery state to the
- * coordinator.
+ * exists because each such record takes memory here, and about 15 bytes of the coordinator's state.
  */
 const DELAYED_MAX = 10_000;
 const LOSS_EVENTS = { dropped: 'share-record-dropped', removed: 'share-records-removed' } as const;
@@ -177,7 +183,7 @@ export class SharePartition implements Writer {
   get obstacle(): string | undefined {
     const { delivery } = this;
     const limit = this.isCoordinatorFull
-      ? 'while the coordinator is full; delete unused groups, or raise peer.frame.max.bytes'
+      ? 'while the coordinator is full; delay fewer records, delete unused groups, or raise peer.frame.max.bytes'
       : '(share.partition.max.record.locks); new ones wait for them';
     const full = `${delivery?.unfinished.size} records are unfinished, the maximum ${limit}.`;
     return (
@@ -199,7 +205,7 @@ export class SharePartition implements Writer {
     if (delivery.hasRoom && delivery.nextOffset < end) return true;
     const { attemptsMax } = this.rules();
     for (const [offset, record] of delivery.retries()) {
-      if (offset < end && (fetcher.takesLast || !isLastOfSuspect(record, attemptsMax))) return true;
+      if (offset < end && mayRedeliver(record, fetcher, attemptsMax)) return true;
     }
     return false;
   }
@@ -309,9 +315,25 @@ export class SharePartition implements Writer {
     return delivery.storedVersion >= version;
   }
 
-  release(holder: Lease['holder'], serial?: number): void {
-    if (serial === undefined) this.delivery?.release(holder);
-    else this.delivery?.takeBack(holder, serial);
+  release(holder: Lease['holder'], cause?: Detachment): void {
+    this.delivery?.release(holder, cause);
+    this.changed();
+  }
+
+  takeBack(holder: Lease['holder'], serial: number): void {
+    this.delivery?.takeBack(holder, serial);
+    this.changed();
+  }
+
+  takeBackLost({ memberId, firstLostFetch, fetchNumber = 0 }: FetchRequest): void {
+    if (firstLostFetch === undefined) return;
+    this.delivery?.takeBackLost(memberId, firstLostFetch, fetchNumber);
+    this.changed();
+  }
+
+  /** Counts the unfinished records that are no longer in the log as lost. */
+  dropRemoved(): void {
+    this.delivery?.beginAt(readableStart(this.replica));
     this.changed();
   }
 
@@ -320,13 +342,13 @@ export class SharePartition implements Writer {
     if (this.isClosed || delivery === undefined) return undefined;
     const { topicId, partition } = this.place;
     const { version } = delivery;
-    const state =
-      version > delivery.storedVersion
-        ? encodeDelivery(delivery.toStored(), { withReasons: !this.isCoordinatorFull })
-        : undefined;
+    const stored = version > delivery.storedVersion ? delivery.toStored() : undefined;
+    const options = { withReasons: !this.isCoordinatorFull };
+    const state = stored && encodeDelivery(stored, options);
+    const pages = stored && encodePages(stored, options);
     const stamp = this.modules.nextStamp();
     return {
-      write: { topicId, partition, token, version, state },
+      write: { topicId, partition, token, version, state, pages },
       done: (isTaken, isCoordinatorFull) => {
         if (!isTaken) return this.close();
         delivery.storedVersion = version;
@@ -368,13 +390,22 @@ export class SharePartition implements Writer {
     try {
       const currentConfig = () => config;
       const begun = await begin(this.replica, { open, currentConfig, nowMs: clock.now() });
+      const { stored } = begun;
+      const { clusterTime } = modules;
+      const hasDelays = stored.paged !== undefined || stored.writtenAtMs !== undefined;
+      const { earliestMs } = hasDelays ? await clusterTime.read() : clusterTime.estimate();
       if (this.isClosed) return;
-      const delivery = new Delivery(begun.stored, {
-        clock,
-        rules: () => this.rules(),
-        ended: modules.ended,
-        lost: (how, firstOffset, count) => this.lost(how, firstOffset, count),
-      });
+      const delivery = new Delivery(
+        stored,
+        {
+          // A delay is stored with the latest time and loaded with the earliest, so it never shrinks.
+          clock: { now: () => clusterTime.estimate().latestMs, monotonic: () => clock.monotonic() },
+          rules: () => this.rules(),
+          ended: modules.ended,
+          lost: (how, firstOffset, count) => this.lost(how, firstOffset, count),
+        },
+        earliestMs,
+      );
       delivery.endAt(begun.logEnd);
       this.token = begun.token;
       this.delivery = delivery;
@@ -384,7 +415,7 @@ export class SharePartition implements Writer {
       // Ask the coordinator to confirm that the loaded delivery state is still current. A member
       // whose first fetch arrived while the partition was opening gets no records until then.
       this.confirm();
-      this.changed();
+      this.dropRemoved();
     } catch (error) {
       if (this.isClosed) return;
       if (error instanceof BrokerError && REJECTIONS.has(error.errorName)) this.refusal = error;
@@ -446,6 +477,7 @@ export class SharePartition implements Writer {
       unfinishedMax: Math.min(recordLocksMax, locksMax),
       delayedMax: this.isCoordinatorFull ? 0 : DELAYED_MAX,
       hasDeadLetters: deadLetters !== undefined || !this.knowsConfig,
+      hasPages: this.modules.level() >= DELAY_PAGES_LEVEL,
     };
   }
 

@@ -4,11 +4,11 @@
  */
 import { REASON_LENGTH_MAX, RETRY_AFTER_MS_MAX } from '../../api/share/requests.ts';
 import { backoffMs } from '../../platform/sleep-timeout-backoff.ts';
-import { durationMsOf } from '../../model/duration.ts';
+import { delayMsOf, durationMsOf } from '../../model/duration.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { isFinal, reasonOf } from '../consumer/handler-failure-policy.ts';
 import { KafkaJSError, KafkaJSNonRetriableError } from '../errors.ts';
-import { optionalNumber, toNumber } from '../parse-numbers.ts';
+import { optionalDuration, toNumber } from '../parse-numbers.ts';
 import type { KafkaMessage } from '../types/consumer.ts';
 import type { SharedMessage } from '../types/share-consumer-and-group-types.ts';
 import type { Disposition } from './acknowledgement-sender.ts';
@@ -166,11 +166,13 @@ export class Delivery {
     this.context.emitter.emit('failed', { message: this.message, error, isRejected });
   }
 
-  private retry(options: { afterMs?: number; reason?: string }): Promise<boolean> {
-    const afterMs = optionalNumber(options, 'afterMs', undefined);
+  private retry(given: NonNullable<Parameters<SharedMessage['retry']>[0]>): Promise<boolean> {
+    const options = typeof given === 'object' ? given : { delay: given };
+    const name = options.delay === undefined ? 'afterMs' : 'delay';
+    const afterMs = optionalDuration(options, name, undefined);
     if (afterMs !== undefined && afterMs > RETRY_AFTER_MS_MAX) {
       throw new KafkaJSNonRetriableError(
-        `Invalid afterMs ${afterMs}: a record can wait ${RETRY_AFTER_MS_MAX} ms at most.`,
+        `Invalid ${name} ${afterMs}: a record can wait ${RETRY_AFTER_MS_MAX} ms at most.`,
       );
     }
     const error = new Error(textOf(options.reason) ?? 'The handler asked for a retry.');
@@ -184,7 +186,7 @@ export class Delivery {
 }
 
 function checkedMs(what: string, duration: unknown): number {
-  const ms = durationMsOf(duration);
+  const ms = delayMsOf(duration);
   if (ms !== undefined && ms <= RETRY_AFTER_MS_MAX) return ms;
   throw new KafkaJSNonRetriableError(
     `Invalid ${what} '${String(duration)}': it must be a number of ms or a duration such as '10m', and at most 24 hours.`,
@@ -199,7 +201,8 @@ export function retryOf(context: ShareContext, attempt: number, thrown: unknown)
   const error = thrown instanceof Error ? thrown : new Error(reasonOf(thrown));
   let afterMs = backoffMs(attempt - 1, DEFAULT_BACKOFF);
   try {
-    const wanted = toNumber(context.retryDelay ? context.retryDelay(attempt, error) : afterMs);
+    const delay = context.retryDelay ? context.retryDelay(attempt, error) : afterMs;
+    const wanted = durationMsOf(delay) ?? toNumber(delay);
     if (Number.isNaN(wanted)) throw new Error('It must return a number of ms.');
     afterMs = Math.min(Math.max(Math.ceil(wanted), 0), RETRY_AFTER_MS_MAX);
   } catch (failure) {

@@ -1,10 +1,11 @@
 /** The lifecycle of a share consumer: it subscribes, runs, stops, and may run again. */
 import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 import { uuidToText } from '../../base/kafka-uuid-base64url.ts';
+import type { Duration } from '../../model/duration.ts';
 import { checkNames } from '../admin/validate-arguments.ts';
 import { type Deferred, deferred } from '../deferred.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
-import { optionalNumber } from '../parse-numbers.ts';
+import { optionalDuration } from '../parse-numbers.ts';
 import type { ShareConsumer, SharedMessage } from '../types/share-consumer-and-group-types.ts';
 import type { ShareContext } from './consumer-settings-and-state.ts';
 import { ShareRun } from './fetch-and-deliver-loop.ts';
@@ -101,8 +102,8 @@ export class ShareWorker {
     this.running?.run.wake();
   }
 
-  async stop(options: { graceMs?: number }): Promise<void> {
-    const graceMs = optionalNumber(options, 'graceMs', undefined);
+  async stop(options: { graceMs?: Duration }): Promise<void> {
+    const graceMs = optionalDuration(options, 'graceMs', undefined);
     this.stops += 1;
     await (this.running ? this.halt(this.running, graceMs) : this.context.cluster.disconnect());
   }

@@ -1,5 +1,6 @@
 /** The settings and state shared by the components of one share consumer. */
 import type { RateLimit } from '../../api/share/sliding-window-rate-limit.ts';
+import type { Duration } from '../../model/duration.ts';
 import { backoffMs } from '../../platform/sleep-timeout-backoff.ts';
 import type { Cluster } from '../cluster/broker-connections-and-metadata.ts';
 import type { EventEmitter } from '../instrumentation-events.ts';
@@ -12,7 +13,7 @@ export interface ShareSettings {
   readonly concurrency: number;
   readonly fetchAhead: number;
   readonly handlerTimeout: number;
-  readonly retryDelay: ((attempt: number, error: Error) => number) | undefined;
+  readonly retryDelay: ((attempt: number, error: Error) => Duration) | undefined;
   readonly deadLetterTopic: string | false | undefined;
   readonly attempts: number | undefined;
   readonly rateLimit: RateLimit | undefined;

@@ -8,7 +8,7 @@ import { checkName } from '../admin/validate-arguments.ts';
 import { type ClientContext, createParts } from '../client-context.ts';
 import { EventEmitter } from '../instrumentation-events.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
-import { optionalNumber, wholeNumber } from '../parse-numbers.ts';
+import { optionalDuration, wholeNumber } from '../parse-numbers.ts';
 import type {
   ShareConsumer,
   ShareConsumerConfig,
@@ -82,7 +82,7 @@ export function shareSettings(config: ShareConsumerConfig): ShareSettings {
     deadLetterTopic,
     concurrency: wholeNumber('concurrency', config.concurrency ?? 10, 1),
     fetchAhead: wholeNumber('fetchAhead', config.fetchAhead ?? 100, 0),
-    handlerTimeout: optionalNumber(config, 'handlerTimeout', 300_000, 1),
+    handlerTimeout: optionalDuration(config, 'handlerTimeout', 300_000, 1),
     attempts: config.attempts == null ? undefined : wholeNumber('attempts', config.attempts, 1),
     rateLimit: config.rateLimit == null ? undefined : rateLimitOf(config.rateLimit),
     allowAutoTopicCreation: config.allowAutoTopicCreation ?? true,

@@ -74,6 +74,8 @@ export class ShareRun {
   private timeoutMs = 0;
   private fetcher: Fetcher | undefined;
   private fetches = 0;
+  /** The number of the last fetch whose response has arrived. */
+  private received = 0;
   private failures = 0;
   private backoff: Timer | undefined;
   private isDue = false;
@@ -228,7 +230,11 @@ export class ShareRun {
       const delivery = this.waiting[0]!;
       const mayStart = (): boolean =>
         this.receiver.demand > 0 && (this.limiter?.take(this.waiting.length) ?? true);
-      if (!delivery.isOver && !mayStart()) return;
+      if (!delivery.isOver && !mayStart()) {
+        // A job that waited here for the rate limit would lose an attempt if the worker crashed.
+        if (this.limiter?.isThrottled) this.putBackUnstarted();
+        return;
+      }
       this.waiting.shift();
       if (delivery.isOver) {
         this.freeSlot(delivery);
@@ -273,6 +279,7 @@ export class ShareRun {
   private fetchIfDue(): void {
     const { fetcher, context, wasBlocked } = this;
     if (!fetcher?.isOpen || fetcher.isBusy || this.backoff || !this.takesJobs) return;
+    if (this.limiter?.isThrottled) return;
     if (this.suspect || (wasBlocked && this.acquiredRecords.unconfirmed > 0)) return;
     const unconfirmedMax =
       UNCONFIRMED_PER_SLOT * context.concurrency + UNCONFIRMED_AHEAD * this.prefetched.wanted;
@@ -292,9 +299,14 @@ export class ShareRun {
     const fetchNumber = (this.fetches += 1);
     let failure: Error | undefined;
     try {
-      const wanted = { recordsMax: capacity, aheadMax: this.prefetched.wanted, fetchNumber };
-      const response = await fetcher.fetch(wanted);
+      const response = await fetcher.fetch({
+        recordsMax: capacity,
+        aheadMax: this.prefetched.wanted,
+        fetchNumber,
+        firstLostFetch: this.received + 1 < fetchNumber ? this.received + 1 : undefined,
+      });
       if (response === undefined) return;
+      this.received = Math.max(this.received, fetchNumber);
       const fetched = await this.acquiredRecords.receive(response, fetchNumber);
       this.accept(fetched, capacity);
       if (fetched.deliveries.length === 0)

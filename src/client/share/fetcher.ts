@@ -17,6 +17,7 @@ export interface Wanted {
   readonly recordsMax: number;
   readonly aheadMax: number;
   readonly fetchNumber: number;
+  readonly firstLostFetch: number | undefined;
 }
 
 export class Fetcher {
@@ -44,7 +45,8 @@ export class Fetcher {
    * Sends one share fetch request and returns its response. Returns undefined if `release` was
    * called before the response arrived, in which case the broker has taken the records back.
    */
-  async fetch({ recordsMax, aheadMax, fetchNumber }: Wanted): Promise<FetchResponse | undefined> {
+  async fetch(wanted: Wanted): Promise<FetchResponse | undefined> {
+    const { recordsMax, aheadMax, fetchNumber, firstLostFetch } = wanted;
     const { cluster, groupId, memberId, topics } = this.context;
     const request = {
       kind: 'fetch',
@@ -54,6 +56,7 @@ export class Fetcher {
       recordsMax: Math.min(recordsMax, RECORDS_MAX),
       aheadMax: Math.min(aheadMax, RECORDS_MAX),
       fetchNumber,
+      firstLostFetch,
       bytesMax: FETCH_BYTES_MAX,
       waitMsMax: WAIT_MS_MAX,
       lockMs: lockMsOf(this.context),

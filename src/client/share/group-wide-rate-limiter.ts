@@ -14,6 +14,8 @@ import { type MemberContext, pauseMs } from './consumer-settings-and-state.ts';
 import type { ShareMembership } from './membership.ts';
 
 export class RateLimiter {
+  /** True from a refusal until the limit may allow another job. */
+  isThrottled = false;
   private readonly context: MemberContext;
   private readonly limit: RateLimit;
   private readonly membership: ShareMembership;
@@ -77,12 +79,14 @@ export class RateLimiter {
     }
     if (this.isStopped) return;
     this.permits = permits.granted;
+    this.isThrottled = permits.granted < count;
     this.proceed();
     // Discard unused permits. If one were kept, its job would start in a later rate limit period
     // than the one in which the coordinator counted it.
     this.permits = 0;
     this.timer = clock.setTimer(permits.waitMs, () => {
       this.isWaiting = false;
+      this.isThrottled = false;
       this.proceed();
     });
   }

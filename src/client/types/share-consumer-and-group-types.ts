@@ -22,11 +22,11 @@ export interface ShareConsumerConfig {
    */
   fetchAhead?: number;
   /**
-   * The timeout for one attempt, in ms. When it expires, the record's `signal` is aborted and the
+   * The timeout for one attempt, in ms or as a duration. When it expires, the record's `signal` is aborted and the
    * attempt fails.
    * @default 300000
    */
-  handlerTimeout?: number;
+  handlerTimeout?: Duration;
   /**
    * How many times a record is attempted before it becomes a dead letter. The worker sets this for
    * the whole group. If omitted, the group keeps its setting (5 at first).
@@ -39,10 +39,10 @@ export interface ShareConsumerConfig {
    */
   rateLimit?: { max: number; per: Duration };
   /**
-   * Returns the delay in ms before a failed record is redelivered. The maximum is 24 hours. By
+   * Returns the delay before a failed record is redelivered. The maximum is 24 hours. By
    * default, the delay starts at 1 second and doubles with each attempt, up to a minute.
    */
-  retryDelay?: (attempt: number, error: Error) => number;
+  retryDelay?: (attempt: number, error: Error) => Duration;
   /**
    * The topic for records that are rejected or out of attempts. Defaults to the dead-letter topic
    * that the group already has, or else to `dlq.` followed by the group id. The worker creates the
@@ -84,10 +84,12 @@ export interface SharedMessage extends KafkaMessage {
   /** Marks the record as successfully processed. */
   readonly ack: () => Promise<boolean>;
   /**
-   * Marks this attempt as failed, so that the record is redelivered after `afterMs` (at most 24
-   * hours). If `afterMs` is omitted, `retryDelay` determines the delay.
+   * Marks this attempt as failed, so that the record is redelivered after the delay (at most 24
+   * hours). Without one, `retryDelay` determines it. `afterMs` is an alias of `delay`.
    */
-  readonly retry: (options?: { afterMs?: number; reason?: string }) => Promise<boolean>;
+  readonly retry: (
+    options?: Duration | { delay?: Duration; afterMs?: Duration; reason?: string },
+  ) => Promise<boolean>;
   /**
    * Redelivers the record after `delay`, at most 24 hours. This is not a failure, so it does not
    * use up an attempt.
@@ -123,7 +125,7 @@ export interface ShareConsumer {
    * Stops fetching, waits up to `graceMs` for running handlers, releases the remaining records, and
    * disconnects.
    */
-  stop(options?: { graceMs?: number }): Promise<void>;
+  stop(options?: { graceMs?: Duration }): Promise<void>;
   /** An alias of `stop()`, for consistency with consumers. */
   disconnect(): Promise<void>;
   /**

@@ -17,10 +17,12 @@ import {
   type ShareResponseOf,
 } from '../../api/share/requests.ts';
 import {
-  countOf,
   decodeDelivery,
+  decodePages,
   encodeDelivery,
+  progressOf,
   reasonFor,
+  type EncodedPage,
   type StoredRange,
 } from '../../share/persisted-delivery-state.ts';
 import { utf8Length } from '../consumer-offsets-record-codec.ts';
@@ -36,6 +38,10 @@ const POSITION_BYTES_MAX = 120;
  * name but not the group id.
  */
 const TOPIC_BYTES_MAX = 400;
+/** The maximum size of the tombstone of a page, excluding the group id. */
+const PAGE_TOMBSTONE_BYTES_MAX = 55;
+/** The part of the coordinator's state that the delayed records of one group may fill. */
+const PAGES_SHARE_MAX = 0.5;
 
 export function openPartition(share: ShareStep, id: PartitionId): Opened {
   const topic = share.all('topic').get(id.topicId);
@@ -51,7 +57,26 @@ export function openPartition(share: ShareStep, id: PartitionId): Opened {
   share.write('partition', partitionKey(id), { token, version: 0, state: stored?.state });
   const wished = topic.fromBeginning ? 'wished-start' : undefined;
   const begins = id.partition >= topic.oldPartitions ? 'start' : wished;
-  return { kind: 'open', token, state: stored?.state, begins };
+  const pages = pagesOf(share).get(partitionKey(id));
+  return { kind: 'open', token, state: stored?.state, begins, pages };
+}
+
+/** Returns the group's pages by partition key. */
+function pagesOf(share: ShareStep): Map<string, EncodedPage[]> {
+  const byPartition = new Map<string, EncodedPage[]>();
+  for (const [name, { state }] of share.all('page')) {
+    const slash = name.lastIndexOf('/');
+    const key = name.slice(0, slash);
+    if (!byPartition.has(key)) byPartition.set(key, []);
+    byPartition.get(key)!.push({ id: Number(name.slice(slash + 1)), state });
+  }
+  return byPartition;
+}
+
+function writePages(share: ShareStep, id: PartitionId, pages: readonly EncodedPage[]): void {
+  for (const { id: pageId, state } of pages) {
+    share.write('page', `${partitionKey(id)}/${pageId}`, state === undefined ? null : { state });
+  }
 }
 
 /**
@@ -60,15 +85,19 @@ export function openPartition(share: ShareStep, id: PartitionId): Opened {
  * finished.
  */
 export function writeStates(share: ShareStep, writes: readonly StateWrite[]): Written {
-  const isTaken = writes.map(({ token, version, state, ...id }) => {
+  const isTaken = writes.map(({ token, version, state, pages = [], ...id }) => {
     const stored = share.all('partition').get(partitionKey(id));
     if (token === '' || stored?.token !== token) return false;
     if (state !== undefined && version > stored.version) {
       share.write('partition', partitionKey(id), { token, version, state });
+      writePages(share, id, pages);
     }
     return true;
   });
-  return { kind: 'write', isTaken, isFull: share.step.isStateFull };
+  const { step, groupId } = share;
+  const pageBytes = step.state.ahead.shares.pageBytesOf(groupId);
+  const isFull = step.isStateFull || pageBytes >= PAGES_SHARE_MAX * step.settings.stateBytesMax;
+  return { kind: 'write', isTaken, isFull };
 }
 
 export function showOffsets(
@@ -77,21 +106,29 @@ export function showOffsets(
 ): ShareResponseOf<'offsets'> {
   share.requireGroup();
   const partitions: PartitionProgress[] = [];
+  const pages = withRecords ? pagesOf(share) : undefined;
   for (const [id, { name, partitionCount }] of share.all('topic')) {
     for (let partition = 0; partition < partitionCount; partition += 1) {
       const place = { topic: name, topicId: uuid(id), partition };
       const state = share.all('partition').get(partitionKey(place))?.state;
-      partitions.push({ ...place, unfinished: 0, ...(state && progressIn(state, withRecords)) });
+      const shown = pages && (pages.get(partitionKey(place)) ?? []);
+      partitions.push({ ...place, unfinished: 0, ...(state && progressIn(state, shown)) });
     }
   }
   return { kind: 'offsets', partitions };
 }
 
-function progressIn(state: Uint8Array, withRecords: boolean): Partial<PartitionProgress> {
-  const { nextOffset, unfinished, removed } = decodeDelivery(state);
-  const startOffset = unfinished[0]?.firstOffset ?? nextOffset;
-  const progress = { startOffset, nextOffset, unfinished: countOf(unfinished), removed };
-  if (!withRecords) return progress;
+/** Lists the unfinished records only if `pages` is given. */
+function progressIn(
+  state: Uint8Array,
+  pages: readonly EncodedPage[] | undefined,
+): Partial<PartitionProgress> {
+  const stored = decodeDelivery(state);
+  const progress = { ...progressOf(stored), removed: stored.removed };
+  if (pages === undefined) return progress;
+  const unfinished = [stored, ...decodePages(pages).values()]
+    .flatMap((part) => part.unfinished)
+    .toSorted((a, b) => a.firstOffset - b.firstOffset);
   const records = unfinished.slice(0, RECORD_RANGES_SHOWN_MAX).map((range) => ({
     firstOffset: range.firstOffset,
     lastOffset: range.lastOffset,
@@ -124,7 +161,12 @@ export function setOffsets(
   const topicCount = new Set(request.partitions.map(({ topic }) => topic)).size;
   // If a partition is listed more than once, its last offset wins.
   const lastAt = new Map(request.partitions.map((tp, at) => [showTopicPartition(tp), at]));
-  requireOneBatch(share, lastAt.size, topicCount);
+  const pages = pagesOf(share);
+  const pageCount = request.partitions.reduce((sum, { topic, partition }) => {
+    const topicId = share.clusterContext.topic(topic)?.topicId;
+    return sum + ((topicId && pages.get(partitionKey({ topicId, partition }))?.length) || 0);
+  }, 0);
+  requireOneBatch(share, lastAt.size, topicCount, pageCount);
   const partitions = request.partitions.map((wanted, at): PartitionOutcome => {
     const { topic, partition, offset } = wanted;
     const { topicId, partitionCount = 0 } = share.clusterContext.topic(topic) ?? {};
@@ -147,6 +189,12 @@ export function setOffsets(
       version: 0,
       state,
     });
+    const discarded = pages.get(partitionKey({ topicId, partition })) ?? [];
+    writePages(
+      share,
+      { topicId, partition },
+      discarded.map(({ id }) => ({ id, state: undefined })),
+    );
     return { topic, partition };
   });
   return { kind: 'set-offsets', partitions };
@@ -165,9 +213,11 @@ export function deleteShareOffsets(
   const wanted = new Set(request.topics);
   const toDelete = [...share.all('topic')].filter(([, { name }]) => wanted.has(name));
   const positions = toDelete.reduce((sum, [, { partitionCount }]) => sum + partitionCount, 0);
-  requireOneBatch(share, positions, toDelete.length);
   const ids = new Set(toDelete.map(([id]) => id));
-  for (const name of positionsIn(share, ids)) share.write('partition', name, null);
+  const pages = namesIn(share, 'page', ids);
+  requireOneBatch(share, positions, toDelete.length, pages.length);
+  for (const name of pages) share.write('page', name, null);
+  for (const name of namesIn(share, 'partition', ids)) share.write('partition', name, null);
   for (const id of ids) share.write('topic', id, null);
   const found = new Set(toDelete.map(([, { name }]) => name));
   const topics = request.topics.map((topic) =>
@@ -189,9 +239,11 @@ export function dropDeletedTopic(share: ShareStep, name: string): boolean {
   const present = share.clusterContext.topic(name)?.topicId;
   for (const [id, topic] of share.all('topic')) {
     if (topic.name !== name || id === present) continue;
-    for (const position of positionsIn(share, new Set([id]))) {
-      if (share.step.isLong) return false;
-      share.write('partition', position, null);
+    for (const kind of ['partition', 'page'] as const) {
+      for (const key of namesIn(share, kind, new Set([id]))) {
+        if (share.step.isLong) return false;
+        share.write(kind, key, null);
+      }
     }
     share.write('topic', id, null);
   }
@@ -200,15 +252,24 @@ export function dropDeletedTopic(share: ShareStep, name: string): boolean {
 
 export function removeShareGroup(share: ShareStep): void {
   share.requireEmpty();
-  requireOneBatch(share, share.all('partition').size, share.all('topic').size);
-  for (const kind of ['partition', 'topic', 'group'] as const) {
+  requireOneBatch(
+    share,
+    share.all('partition').size,
+    share.all('topic').size,
+    share.all('page').size,
+  );
+  for (const kind of ['page', 'partition', 'topic', 'group'] as const) {
     for (const name of share.all(kind).keys()) share.write(kind, name, null);
   }
   share.step.note({ kind: 'group-removed', groupId: share.groupId });
 }
 
-function positionsIn(share: ShareStep, topicIds: ReadonlySet<string>): string[] {
-  const names = [...share.all('partition').keys()];
+function namesIn(
+  share: ShareStep,
+  kind: 'partition' | 'page',
+  topicIds: ReadonlySet<string>,
+): string[] {
+  const names = [...share.all(kind).keys()];
   return names.filter((name) => topicIds.has(name.slice(0, name.lastIndexOf(':'))));
 }
 
@@ -216,10 +277,17 @@ function positionsIn(share: ShareStep, topicIds: ReadonlySet<string>): string[] 
  * Throws if the records for changing this many partitions and topics might not fit in one batch.
  * The change must be atomic, so it cannot be split across batches.
  */
-function requireOneBatch({ step, groupId }: ShareStep, positions: number, topics: number): void {
+function requireOneBatch(
+  { step, groupId }: ShareStep,
+  positions: number,
+  topics: number,
+  pages: number,
+): void {
   const idBytes = utf8Length(groupId);
   const bytes =
-    positions * (POSITION_BYTES_MAX + idBytes) + (topics + 1) * (TOPIC_BYTES_MAX + idBytes);
+    positions * (POSITION_BYTES_MAX + idBytes) +
+    (topics + 1) * (TOPIC_BYTES_MAX + idBytes) +
+    pages * (PAGE_TOMBSTONE_BYTES_MAX + idBytes);
   if (bytes <= step.bytesLeft) return;
   throw new BrokerError(
     'POLICY_VIOLATION',

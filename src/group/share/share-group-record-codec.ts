@@ -45,12 +45,14 @@ export interface StoredPartition {
 /**
  * The value of each kind of share group record. The `name` in a record's key is empty for `group`,
  * the member id for `member`, the topic id for `topic`, and the `partitionKey` for `partition`.
+ * For `page`, it is the `partitionKey`, a slash and the page's id.
  */
 export interface ShareValues {
   readonly group: { readonly epoch: number };
   readonly member: StoredMember;
   readonly topic: StoredTopic;
   readonly partition: StoredPartition;
+  readonly page: { readonly state: Uint8Array };
 }
 
 export type ShareKind = keyof ShareValues;
@@ -61,7 +63,7 @@ export interface ShareKey<Kind extends ShareKind = ShareKind> {
   readonly name: string;
 }
 
-export const SHARE_KINDS = ['group', 'member', 'topic', 'partition'] as const;
+export const SHARE_KINDS = ['group', 'member', 'topic', 'partition', 'page'] as const;
 const FIRST_KEY_TYPE = 1000;
 const VALUE_VERSION = 0;
 
@@ -114,6 +116,10 @@ const CODECS: {
         state: state ? new Uint8Array(state) : undefined,
       };
     },
+  },
+  page: {
+    encode: (value) => wire.StoredPage.encode(value),
+    decode: (bytes) => ({ state: new Uint8Array(wire.StoredPage.decode(bytes).state) }),
   },
 };
 

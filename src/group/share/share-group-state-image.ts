@@ -18,7 +18,8 @@ import {
  * record that stores it.
  */
 type Entries<Kind extends ShareKind> = Map<string, ShareValues[Kind] & { readonly size: number }>;
-type OfGroup = { readonly [Kind in ShareKind]: Entries<Kind> };
+type ByKind = { readonly [Kind in ShareKind]: Entries<Kind> };
+type OfGroup = ByKind & { pageBytes: number };
 
 const NONE: ReadonlyMap<string, never> = new Map<string, never>();
 
@@ -47,7 +48,13 @@ export class ShareImage {
    * partition keys, depending on `kind`. The single `group` entry has an empty key.
    */
   all<Kind extends ShareKind>(kind: Kind, groupId: string): ReadonlyMap<string, ShareValues[Kind]> {
-    return this.groups.get(groupId)?.[kind] ?? NONE;
+    const byKind: ByKind | undefined = this.groups.get(groupId);
+    return byKind?.[kind] ?? NONE;
+  }
+
+  /** The total size of the log records of the group's pages. */
+  pageBytesOf(groupId: string): number {
+    return this.groups.get(groupId)?.pageBytes ?? 0;
   }
 
   /** The total size of the log records of all the group's members except `memberId`. */
@@ -92,8 +99,10 @@ export class ShareImage {
   ): void {
     const value = bytes && { ...decodeShareValue(kind, bytes), size: keyBytes + bytes.length };
     const ofGroup = this.groups.get(groupId) ?? copyOf(undefined);
-    const entries: Entries<Kind> = ofGroup[kind];
-    this.sizeBytes += (value?.size ?? 0) - (entries.get(name)?.size ?? 0);
+    const entries: Entries<Kind> = (ofGroup as ByKind)[kind];
+    const addedBytes = (value?.size ?? 0) - (entries.get(name)?.size ?? 0);
+    this.sizeBytes += addedBytes;
+    if (kind === 'page') ofGroup.pageBytes += addedBytes;
     if (value === null) entries.delete(name);
     else entries.set(name, value);
     if (SHARE_KINDS.some((one) => ofGroup[one].size > 0)) this.groups.set(groupId, ofGroup);
@@ -107,5 +116,7 @@ function copyOf(ofGroup: OfGroup | undefined): OfGroup {
     member: new Map(ofGroup?.member),
     topic: new Map(ofGroup?.topic),
     partition: new Map(ofGroup?.partition),
+    page: new Map(ofGroup?.page),
+    pageBytes: ofGroup?.pageBytes ?? 0,
   };
 }

@@ -11,9 +11,22 @@ import {
   type Lease,
 } from '../../../src/share/partition-delivery-tracker.ts';
 import { ACKNOWLEDGE_TYPES, type AcknowledgeType } from '../../../src/api/share/requests.ts';
-import { decodeDelivery, encodeDelivery } from '../../../src/share/persisted-delivery-state.ts';
+import {
+  decodeDelivery,
+  decodePages,
+  encodeDelivery,
+  encodePages,
+  progressOf,
+  type EncodedPage,
+} from '../../../src/share/persisted-delivery-state.ts';
 
-const RULES = { attemptsMax: 3, unfinishedMax: 8, delayedMax: 0, hasDeadLetters: true };
+const RULES = {
+  attemptsMax: 3,
+  unfinishedMax: 8,
+  delayedMax: 0,
+  hasDeadLetters: true,
+  hasPages: true,
+};
 const LOCK_MS = 100;
 const HOLDERS = [{ memberId: 'a' }, { memberId: 'b' }];
 
@@ -50,6 +63,16 @@ class Pair {
     modules(() => this.nowMs),
   );
   readonly model: Modelled[] = [];
+  private readonly pages = new Map<number, EncodedPage>();
+
+  /** Does what the coordinator does with a write, and returns all that it has stored. */
+  store() {
+    const changes = this.delivery.toStored();
+    for (const page of encodePages(changes)) this.pages.set(page.id, page);
+    this.delivery.storedVersion = this.delivery.version;
+    const pages = decodePages([...this.pages.values()]);
+    return { ...decodeDelivery(encodeDelivery(changes)), pages };
+  }
 
   fetch(holder: number, count: number): void {
     const { delivery, model } = this;
@@ -107,7 +130,7 @@ class Pair {
   }
 
   reopen(): void {
-    const stored = decodeDelivery(encodeDelivery(this.delivery.toStored()));
+    const stored = this.store();
     this.delivery = new Delivery(
       stored,
       modules(() => this.nowMs),
@@ -153,7 +176,10 @@ test('the delivery tracker agrees with a simple per-offset reference model over 
         else if (one.kind === 'reopen') pair.reopen();
         else pair.writeLetters();
         const { delivery } = pair;
-        delivery.storedVersion = delivery.version;
+        expect(progressOf(pair.store())).toMatchObject({
+          startOffset: pair.unfinished()[0]?.[0] ?? pair.model.length,
+          unfinished: pair.unfinished().length,
+        });
         const found = Array.from(delivery.unfinished, ([offset, { state, attempts }]) => [
           offset,
           state,

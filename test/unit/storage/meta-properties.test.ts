@@ -103,8 +103,8 @@ describe('meta.properties', () => {
     await expect(readMetaProperties(disk, '/data')).rejects.toThrow(
       'format it with: npx flotilla broker format --data /data ...',
     );
-    await put(disk, '/data/meta.properties', encodeMeta({ ...META, formatVersion: 7 }));
-    await expect(readMetaProperties(disk, '/data')).rejects.toThrow('has format version 7');
+    await put(disk, '/data/meta.properties', encodeMeta({ ...META, formatVersion: 8 }));
+    await expect(readMetaProperties(disk, '/data')).rejects.toThrow('has format version 8');
   });
 
   it('detects every flipped bit and every truncation', () => {
