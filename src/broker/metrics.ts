@@ -9,7 +9,7 @@ import type { MetadataImage } from '../metadata/image.ts';
 import { partitionKey } from '../model/topic-partition.ts';
 import { compactionOf } from './admin-operations/compaction-status.ts';
 import { unhealthyPartitions } from './diagnostics/health/unhealthy-partitions.ts';
-import { LATENCY_BUCKETS_SECONDS } from '../platform/metrics.ts';
+import { LATENCY_BUCKETS_SECONDS, startAtZero } from '../platform/metrics.ts';
 import { METADATA_PARTITION } from './metadata/metadata-partition.ts';
 import type { FetchObserver } from './replicas/leader-produce-and-fetch.ts';
 import type { RecentTraffic } from './diagnostics/traffic/per-second-traffic-counters.ts';
@@ -25,6 +25,7 @@ export function observeReplicas(
     'Elections that this broker started, by reason.',
     ['reason'],
   );
+  startAtZero(elections, 'reason', ['election-timeout', 'campaign-requested']);
   const bytesIn = meter.counter(
     'flotilla_log_appended_bytes_total',
     'Bytes of record batches appended by this broker as leader.',
