@@ -231,3 +231,23 @@ test("releasing the records of one fetch leaves the records of the member's earl
     'available',
   ]);
 });
+
+test('delays that were stored without pages move to pages only once the cluster is upgraded', () => {
+  const failure = { attempts: 1, isArchiving: false, silence: undefined, reason: 'No disk.' };
+  const unfinished = [{ firstOffset: 0, lastOffset: 99, ...failure, dueInMs: 500 }];
+  const old = { nextOffset: 100, unfinished, writtenAtMs: 1 };
+  const rules = () => ({ ...RULES, hasPages: false });
+  const before = new Delivery(old, { ...modules(() => 1), rules }).toStored();
+  expect([encodeDelivery(before), encodePages(before)]).toEqual([encodeDelivery(old), []]);
+
+  const after = new Delivery(
+    old,
+    modules(() => 1),
+  ).toStored();
+  const pages = [...decodePages(encodePages(after)).values()];
+  expect(after.unfinished).toEqual([]);
+  expect(pages.flatMap((page) => page.unfinished)).toEqual([
+    { ...unfinished[0], lastOffset: 63 },
+    { ...unfinished[0], firstOffset: 64 },
+  ]);
+});
