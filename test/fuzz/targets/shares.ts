@@ -25,8 +25,14 @@ const SHARES = [{ topic: 'jobs', topicId, partitions: [0, 1] }];
 const FAILED = { ...PLACE, error: { name: 'INVALID_RECORD_STATE', message: 'no' } } as const;
 const STATE = encodeDelivery({
   nextOffset: 9,
+  paged: { count: 1, startOffset: 2 },
   unfinished: [{ ...RANGE, attempts: 2, silence: 'lock', reason: 'busy', isArchiving: true }],
 });
+
+const pages = [
+  { id: 1, state: STATE },
+  { id: 2, state: undefined },
+];
 
 const CALLS: readonly CoordinatorCall[] = [
   { kind: 'heartbeat', ...MEMBER, ...CLIENT, memberEpoch: 0, topics: ['jobs'], takesAll: true },
@@ -42,6 +48,7 @@ const CALLS: readonly CoordinatorCall[] = [
     bytesMax: 99,
     waitMsMax: 9,
     lockMs: 9,
+    firstLostFetch: 2,
   },
   { kind: 'fetch', ...MEMBER, partitions: [PLACE], recordsMax: 9, bytesMax: 99, waitMsMax: 9 },
   {
@@ -56,7 +63,7 @@ const CALLS: readonly CoordinatorCall[] = [
   },
   { kind: 'release', ...MEMBER },
   { kind: 'open', ...PLACE },
-  { kind: 'write', writes: [{ ...PLACE, token: 't', version: 2, state: STATE }] },
+  { kind: 'write', writes: [{ ...PLACE, token: 't', version: 2, state: STATE, pages }] },
 ];
 
 const ANSWERS: readonly CoordinatorAnswer[] = [
@@ -92,7 +99,7 @@ const ANSWERS: readonly CoordinatorAnswer[] = [
   },
   { kind: 'acknowledge', lockMs: 9, partitions: [PLACE, FAILED] },
   { kind: 'release' },
-  { kind: 'open', token: 't', state: STATE, begins: 'start' },
+  { kind: 'open', token: 't', state: STATE, begins: 'start', pages },
   { kind: 'write', isTaken: [true, false], isFull: true },
 ];
 
@@ -145,6 +152,7 @@ export const shareSnapshot: Target = {
         { kind: 'partition', groupId, name: `${topicId}:1` },
         { token: 't', version: 2, state: STATE },
       ),
+      shareRecord({ kind: 'page', groupId, name: `${topicId}:1/0` }, { state: STATE }),
     ];
     for (const { key, value } of records) image.replay(key, value);
     return [withMarks(image.snapshot())];
