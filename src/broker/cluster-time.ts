@@ -2,10 +2,12 @@
  * The wall clock time that the brokers agree on, for decisions that one wrong clock must not
  * change. It is the median of their clocks, measured on demand.
  */
-import type { BrokerApi } from '../api/broker-api.ts';
+import { isFenced } from '../metadata/fenced-brokers.ts';
+import type { MetadataImage } from '../metadata/image.ts';
+import type { NodeId } from '../model/branded-id-and-offset-types.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { Clock } from '../platform/clock.ts';
-import { listLoads } from './admin-operations/report-load-per-broker.ts';
+import { Condition } from '../platform/sleep-timeout-backoff.ts';
 import { clockAheadMs } from './diagnostics/health/clock-skew.ts';
 
 /** An even number of clocks has two medians. The caller uses the one that is safe for it. */
@@ -21,19 +23,28 @@ interface Measurement {
   readonly ahead: TimeRange;
 }
 
+export interface ClusterTimeModules {
+  readonly clock: Clock;
+  readonly image: () => MetadataImage;
+  /** Resolves with a broker's wall clock time, or with undefined if it is too old to report it. */
+  readonly timeOf: (broker: NodeId) => Promise<number | undefined>;
+}
+
 const MEASUREMENT_AGE_MS_MAX = 5000;
+/** After this time, a measurement waits for slow brokers only if it has too few clocks. */
+const RESPONSE_MS_MAX = 400;
 /** A smaller difference between two clocks is ordinary drift. */
 const DRIFT_MS_MAX = 100;
 
 export class ClusterTime {
   private readonly clock: Clock;
-  private readonly broker: () => Pick<BrokerApi, 'ask'>;
+  private readonly modules: ClusterTimeModules;
   private last: Measurement | undefined;
   private measuring: Promise<void> | undefined;
 
-  constructor(clock: Clock, broker: () => Pick<BrokerApi, 'ask'>) {
-    this.clock = clock;
-    this.broker = broker;
+  constructor(modules: ClusterTimeModules) {
+    this.clock = modules.clock;
+    this.modules = modules;
   }
 
   /**
@@ -46,10 +57,14 @@ export class ClusterTime {
     return this.isRecent() || Math.max(-earliestMs, latestMs) <= DRIFT_MS_MAX;
   }
 
-  /** Like `lastKnown`, but also starts a new measurement if one is needed. */
+  /**
+   * Like `lastKnown`, but also starts a new measurement if one is needed. Until that ends, the range
+   * includes a forward jump of this broker's clock, because all clocks may have jumped.
+   */
   estimate(): TimeRange {
     if (!this.isKnown) this.read().catch(() => undefined);
-    return this.lastKnown();
+    const { earliestMs, latestMs } = this.lastKnown();
+    return { earliestMs, latestMs: latestMs + Math.max(0, this.jumpMs()) };
   }
 
   /** Rejects with a BrokerError if there is no second clock to compare with. */
@@ -81,15 +96,27 @@ export class ClusterTime {
   private async measure(): Promise<void> {
     const { clock } = this;
     const start = { wallMs: clock.now(), monotonicMs: clock.monotonic() };
-    const loads = await this.broker().ask(listLoads, {});
-    const span = { askedMs: start.wallMs, answeredMs: clock.now() - this.jumpMs(start) };
-    const ahead = loads
-      .flatMap((load) => ('own' in load ? (load.own.timeMs ?? []) : []))
-      .map((timeMs) => clockAheadMs(timeMs, span))
-      .toSorted((a, b) => a - b);
-    if (ahead.length < (loads.length > 2 ? 2 : 1)) {
+    const image = this.modules.image();
+    // Fenced brokers never respond, and a recovery can leave a single broker.
+    const brokers = image.brokers.filter(({ nodeId }) => !isFenced(image, nodeId));
+    const clocksMin = brokers.length > 2 ? 2 : 1;
+    const ahead: number[] = [];
+    const responded = new Condition(clock);
+    let pending = brokers.length;
+    const ask = async (broker: NodeId): Promise<void> => {
+      const timeMs = await this.modules.timeOf(broker).catch(() => undefined);
+      const span = { askedMs: start.wallMs, answeredMs: clock.now() - this.jumpMs(start) };
+      if (timeMs !== undefined) ahead.push(clockAheadMs(timeMs, span));
+      pending -= 1;
+      responded.notifyAll();
+    };
+    for (const { nodeId } of brokers) void ask(nodeId);
+    await responded.wait({ until: () => pending === 0, timeoutMs: RESPONSE_MS_MAX });
+    await responded.wait({ until: () => pending === 0 || ahead.length >= clocksMin });
+    if (ahead.length < clocksMin) {
       throw new BrokerError('REQUEST_TIMED_OUT', 'No other broker has confirmed the time.');
     }
+    ahead.sort((a, b) => a - b);
     const [earliestMs, latestMs] = [ahead[(ahead.length - 1) >> 1]!, ahead[ahead.length >> 1]!];
     this.last = { ...start, ahead: { earliestMs, latestMs } };
   }

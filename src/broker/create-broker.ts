@@ -70,6 +70,7 @@ import { WantedPartitions } from './replicas/assigned-partitions.ts';
 import { ClientQuotas } from './access-control/quotas/client-quotas.ts';
 import { RecentTraffic } from './diagnostics/traffic/per-second-traffic-counters.ts';
 import { ProducerIds } from './metadata/producer-id-block-allocator.ts';
+import { ownLoad } from './admin-operations/report-load-per-broker.ts';
 import { ClusterTime } from './cluster-time.ts';
 import { Schedulers } from './scheduled-records/run-schedulers-on-partition-leaders.ts';
 import { hostShares } from './share/create-share-services.ts';
@@ -230,7 +231,11 @@ export class BrokerNode {
     const producerIds = new ProducerIds(() => this.admin.allocateProducerIds());
     this.transactions = this.hostTransactions(producerIds);
     const fetches = observeFetches(modules.meter, traffic);
-    this.clusterTime = new ClusterTime(clock, () => this.broker);
+    this.clusterTime = new ClusterTime({
+      clock,
+      image: () => this.metadata.image,
+      timeOf: async (to) => (await this.broker.askBroker(to, ownLoad, {})).timeMs,
+    });
     this.shares = this.hostShares(fetches);
     this.schedulers = this.hostSchedulers(producerIds);
     this.streams = this.hostStreams(streamTuning);

@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import {
   movePartitions,
   recoverCluster,
+  scheduleRecords,
   setBrokerState,
 } from '../../src/broker/admin-operation-registry.ts';
 import { LogExport } from '../../src/host/files/log-export.ts';
@@ -12,6 +13,7 @@ import { acceptBackup } from '../../src/host/files/restore-from-backup.ts';
 import { nodeId, offset } from '../../src/model/branded-id-and-offset-types.ts';
 import { copyDirectory, removeDirectory } from '../support/directory-copy.ts';
 import { recover } from '../support/recovery.ts';
+import { message } from '../support/schedule-world.ts';
 import { DATA, SeededPods, type Pod } from '../support/seeded-pods.ts';
 import { batchOf, pause, readAll } from '../support/sim-broker.ts';
 
@@ -124,6 +126,23 @@ describe('cluster recover', () => {
         expect((await brokerOf(a).clusterHealth()).reasons).toEqual([]);
       }),
   );
+
+  it('lets a single survivor accept and deliver scheduled records', () =>
+    withCluster(async (world, a, b, c) => {
+      const schedule = (id: string) => {
+        const request = { topic: 'orders', requestId: '', time: { delayMs: 8000 } };
+        return brokerOf(c).ask(scheduleRecords, { ...request, messages: [message(id)] });
+      };
+      await schedule('record 5');
+      await pause(world.simulation, 500);
+      await lose(world, a, b);
+      await recover(brokerOf(c), world.simulation);
+      await pause(world.simulation, 15_000);
+      expect(await readAll(brokerOf(c), 'orders')).toEqual(valuesUpTo(6));
+      await schedule('record 6');
+      await pause(world.simulation, 9000);
+      expect(await readAll(brokerOf(c), 'orders')).toEqual(valuesUpTo(7));
+    }));
 
   it('changes nothing while every partition has a majority', () =>
     withCluster(async (world, a, _b, c) => {

@@ -7,6 +7,11 @@ import { numbered, onShareStage, QUEUE, seen, type Member } from '../support/sha
 import { A } from '../support/transaction-stage.ts';
 
 const HOUR_MS = 3_600_000;
+const SMALL_SNAPSHOTS = {
+  settings: { 'offsets.topic.segment.bytes': 4096 },
+  limits: { host: { snapshotEveryBytes: 2000 } },
+};
+const OFFSETS = '__consumer_offsets/0';
 const KEPT = { keepsLocks: true, lockMs: 60_000 };
 
 /** Every job gets its own delay, so that the stored ranges cannot be merged. */
@@ -63,6 +68,49 @@ it('postponed jobs survive a leader change, and a wrong clock does not end their
     const rest = await member.fetch(200, { waitMsMax: 3000 });
     expect(seen(rest)).toEqual(seen(rest.map((job, at) => ({ ...job, value: `j${150 + at}` }))));
     expect(rest).toHaveLength(50);
+  }));
+
+it('a job that is postponed just after the clock was set forward keeps its delay in a restart', () =>
+  onShareStage({ brokers: 1 }, async (queue, stage) => {
+    const member = await queue.join('ann');
+    await member.fetch();
+    await queue.add(numbered(1));
+    stage.simulation.skewOf(hostOf(1)).wallMs += 2 * HOUR_MS;
+    await postpone(member, 1);
+    stage.cluster.kill(1);
+    await stage.cluster.startBroker(1);
+    expect(await (await queue.join('bob')).fetch(1, { waitMsMax: 3000 })).toEqual([]);
+    expect(await queue.progress()).toMatchObject({ unfinished: 1 });
+  }));
+
+it('pages survive a coordinator failover during a write, and a restart from a snapshot', () =>
+  onShareStage(SMALL_SNAPSHOTS, async (queue, stage) => {
+    const { cluster } = stage;
+    await queue.add(numbered(400));
+    const member = await queue.join('ann');
+    await postpone(member, 100, 5000);
+    await postpone(member, 200);
+    await stage.pause(6000);
+    const due = await member.fetch(100);
+    const accepted = member.tell('accept', due);
+    cluster.kill(3, 'power');
+    await accepted;
+    for (let job = 0; job < 100; job += 1) await postpone(member, 1);
+    await cluster.startBroker(3);
+    await stage.pause(10_000);
+    for (const id of cluster.ids) {
+      const replica = cluster.replicas(id).find(({ options }) => options.name === OFFSETS)!;
+      expect(replica.log.logStartOffset).toBeGreaterThan(0);
+      cluster.kill(id, 'power');
+    }
+    await Promise.all(cluster.ids.map((id) => cluster.startBroker(id)));
+    const next = await queue.join('bob');
+    expect(await next.fetch(400, { waitMsMax: 3000 })).toEqual([]);
+    await stage.lead(A, 2);
+    for (const id of cluster.ids) stage.simulation.skewOf(hostOf(id)).wallMs += 2 * HOUR_MS;
+    await stage.lead(A, 1);
+    const values = (await next.fetch(400, { waitMsMax: 3000 })).map(({ value }) => value);
+    expect(values).toEqual(numbered(400).slice(100));
   }));
 
 it('an offset reset discards the postponed jobs', () =>
