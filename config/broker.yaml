@@ -516,13 +516,13 @@
 # been idle for longer must reconnect.
 # transactional.id.expiration.ms: 604800000
 
-# The maximum number of pending scheduled records in the cluster. A topic may have as many as
-# remain free, so at most half. Each of the six partitions of __flotilla_scheduled takes a sixth,
-# and its leader needs about 50 bytes of memory per record.
+# The maximum number of pending scheduled records in the cluster. Topics with few records share a
+# reserve of another tenth. Each of the six partitions of __flotilla_scheduled takes a sixth, and
+# its leader needs about 50 bytes of memory per record.
 # scheduled.records.max: 3000000
 
-# The maximum size of one topic's pending scheduled records.
-# scheduled.topic.bytes.max: 4294967296
+# The maximum size of one topic's pending scheduled records. -1 means no limit.
+# scheduled.topic.bytes.max: -1
 
 # The topic that stores durable streams. It is created with the first stream. Use the same name on
 # all brokers.

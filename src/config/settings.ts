@@ -336,12 +336,12 @@ export const SETTINGS = {
   'scheduled.records.max': {
     schema: z.int().min(0).max(60_000_000),
     default: 3_000_000,
-    doc: 'The maximum number of pending scheduled records in the cluster. A topic may have as many as remain free, so at most half. Each of the six partitions of `__flotilla_scheduled` takes a sixth, and its leader needs about 50 bytes of memory per record.',
+    doc: 'The maximum number of pending scheduled records in the cluster. Topics with few records share a reserve of another tenth. Each of the six partitions of `__flotilla_scheduled` takes a sixth, and its leader needs about 50 bytes of memory per record.',
   },
   'scheduled.topic.bytes.max': {
-    schema: z.int().min(0),
-    default: 4 * 1024 ** 3,
-    doc: "The maximum size of one topic's pending scheduled records.",
+    schema: unlimited,
+    default: -1,
+    doc: "The maximum size of one topic's pending scheduled records. -1 means no limit.",
   },
   'streams.topic': {
     schema: z

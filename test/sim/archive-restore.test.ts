@@ -7,7 +7,7 @@ import { SCHEDULE_TOPIC } from '../../src/model/topic-partition.ts';
 import { withArchive } from '../support/archive-world.ts';
 import { userWith } from '../support/guarded-users.ts';
 import { MemoryBucket } from '../support/memory-bucket.ts';
-import { message } from '../support/schedule-world.ts';
+import { evenlySpread, message } from '../support/schedule-world.ts';
 
 const SKIP = { skipsDamaged: true };
 
@@ -73,6 +73,23 @@ test('--skip-damaged gets past a damaged catalog and damaged scheduled records',
     await expect(world.restore()).rejects.toThrow(/catalog .* is not usable/);
     expect(await world.restore(SKIP)).toMatchObject({ topics: 2, scheduledRecords: 0 });
     expect(await world.read('orders')).toHaveLength(80);
+  });
+});
+
+test("one topic's limits on scheduled records do not apply to its restore", async () => {
+  const bucket = new MemoryBucket();
+  await withArchive({ bucket }, async (world) => {
+    await world.create('orders');
+    await world.fill('orders', 1);
+    const request = { topic: 'orders', requestId: '', time: { delayMs: 3_600_000 } };
+    await world.use((one) => one.ask(scheduleRecords, { ...request, messages: evenlySpread(66) }));
+    await world.sleep(5000);
+    await world.caughtUp('orders');
+  });
+  // With the reserve for other topics, a cluster with these settings holds 66 records.
+  const settings = { 'scheduled.records.max': 60, 'scheduled.topic.bytes.max': 600 };
+  await withArchive({ bucket, seed: 2, settings }, async (world) => {
+    expect(await world.restore()).toMatchObject({ scheduledRecords: 66 });
   });
 });
 

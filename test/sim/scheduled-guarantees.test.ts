@@ -8,6 +8,7 @@ import type { Producer } from '../../src/client/types.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
 import { errorOf } from '../support/group-member.ts';
 import {
+  evenlySpread,
   message,
   pendingIds,
   recordsIn,
@@ -69,6 +70,41 @@ test('if two clocks disagree and the third broker is down, the earlier clock app
     await sleep(25_000);
     expect(await valuesIn(broker)).toHaveLength(60);
   }));
+
+test('records are accepted and delivered if a round trip between brokers takes 500 ms', () =>
+  withMails({ brokers: 3 }, async ({ broker, cluster, simulation, sleep }) => {
+    await schedule(broker, 10_000, [message('before')]);
+    for (const from of cluster.ids) {
+      for (const to of cluster.ids.filter((id) => id !== from)) {
+        simulation.network.link(hostOf(from), hostOf(to)).latencyUs = [250_000, 250_000];
+      }
+    }
+    await sleep(20_000);
+    expect(await valuesIn(broker)).toEqual(['before']);
+    await schedule(broker, 1000, [message('after')]);
+    await sleep(10_000);
+    expect(await valuesIn(broker)).toEqual(['before', 'after']);
+  }));
+
+test('a frozen broker makes records less than a second late', () =>
+  withMails({ brokers: 3 }, async ({ broker, simulation, sleep }) => {
+    await schedule(broker, 20_000, messagesOf(60));
+    simulation.suspendNode(hostOf(3));
+    await sleep(21_000);
+    expect(await valuesIn(broker)).toHaveLength(60);
+  }));
+
+test.each([1, 2])('%i brokers deliver what became due while they were down', (brokers) =>
+  withMails({ brokers }, async ({ broker, cluster, sleep }) => {
+    await schedule(broker, 5000, [message('due')]);
+    await schedule(broker, HOUR_MS, [message('later')]);
+    for (const id of cluster.ids) cluster.kill(id);
+    await sleep(10_000);
+    await Promise.all(cluster.ids.map((id) => cluster.startBroker(id)));
+    await sleep(10_000);
+    expect(await valuesIn(cluster.broker(1))).toEqual(['due']);
+  }),
+);
 
 describe('the producer', () => {
   test('reads the arguments of schedule and cancelScheduled at the time of the call', () =>
@@ -169,6 +205,12 @@ test('a repeated cancellation gets the first response, even from a new leader', 
     cluster.kill(2);
     await sleep(5000);
     expect(await broker.ask(cancelScheduled, request)).toEqual(idsOf(60));
+  }));
+
+test('a single topic can use all of scheduled.records.max', () =>
+  withMails({ settings: { 'scheduled.records.max': 60 } }, async ({ broker }) => {
+    await schedule(broker, DAY_MS, evenlySpread(60));
+    expect(await errorOf(schedule(broker, DAY_MS, [message('more')]))).toBe('POLICY_VIOLATION');
   }));
 
 describe('a topic that reaches its limit leaves room for other topics', () => {

@@ -52,6 +52,11 @@ export function message(id: string, fields: Partial<ScheduledMessage> = {}): Sch
   return { id, partition: 0, key: null, value: bytesOf(id), headers: [], ...fields };
 }
 
+/** Messages whose ids have consecutive hashes, so they fill the internal partitions evenly. */
+export function evenlySpread(count: number): ScheduledMessage[] {
+  return Array.from({ length: count }, (_, at) => message(String.fromCharCode(48 + at)));
+}
+
 export function schedule(
   broker: BrokerApi,
   delayMs: number,

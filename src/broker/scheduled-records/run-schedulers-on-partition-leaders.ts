@@ -80,11 +80,12 @@ export class Schedulers implements SchedulerHost {
       ['outcome'],
     );
     startAtZero(outcomes, 'outcome', ['delivered', 'dropped', 'postponed', 'unverified']);
+    const bytesMax = config.scheduledTopicBytesMax;
     this.shared = {
       ...modules,
       config,
       recordsMax: Math.ceil(config.scheduledRecordsMax / STORE.partitionCount),
-      topicBytesMax: Math.ceil(config.scheduledTopicBytesMax / STORE.partitionCount),
+      topicBytesMax: bytesMax < 0 ? Infinity : Math.ceil(bytesMax / STORE.partitionCount),
       image: () => modules.metadata.image,
       count: (outcome, records) => outcomes.add(records, { outcome }),
       append: (request) => this.callLeader(request, appendOnce, request),
@@ -156,7 +157,7 @@ export class Schedulers implements SchedulerHost {
   /** The partitions share the limit equally, so the fullest one decides when it is reached. */
   watchLimit(limits: LimitMonitor): void {
     limits.watch('scheduled-records', this.shared.recordsMax, () =>
-      Math.max(0, ...Array.from(this.running.values(), ({ recordsUsed }) => recordsUsed)),
+      Math.max(0, ...Array.from(this.running.values(), ({ pending }) => pending)),
     );
   }
 

@@ -119,10 +119,6 @@ export class SchedulerState {
     return usage;
   }
 
-  get topicIds(): string[] {
-    return [...this.topics.keys()];
-  }
-
   private rememberCancelled(requestId: string, id: string): void {
     if (!this.cancellations.has(requestId)) this.cancellations.set(requestId, []);
     this.cancellations.get(requestId)!.push(id);

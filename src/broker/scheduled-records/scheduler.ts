@@ -3,6 +3,7 @@
  * of the internal topic that stores them, and lasts for one term.
  */
 import { SipHash, SIP_KEY_BYTES } from '../../base/sip-hash.ts';
+import { isRestoring } from '../../metadata/archive-owner-and-restore-status.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { AllowedKeys } from '../../model/token-permission-restrictions.ts';
 import { keyFilter } from '../access-control/restrict-access-by-record-key.ts';
@@ -35,7 +36,7 @@ import { COUNT_MAX, messageBytesMax } from './validate-schedule-requests.ts';
 
 export interface SchedulerModules extends DispatcherModules {
   readonly random: Random;
-  /** The maximum number of undelivered scheduled records in this partition. */
+  /** The number of undelivered records in this partition from which on only the reserve is left. */
   readonly recordsMax: number;
   /** The maximum size of one topic's undelivered records in this partition. */
   readonly topicBytesMax: number;
@@ -49,6 +50,8 @@ const BATCH_BYTES = 16 * 1024;
 const LOAD_RETRY_MS = 1000;
 /** A delay is rejected if the clocks are this far apart and no majority decides between them. */
 const CLOCKS_APART_MS_MAX = 60_000;
+/** The room beyond `recordsMax`, as a part of it, that is kept for topics with few records. */
+const RESERVE = 0.1;
 const KEY_CHECKS_MAX = 5;
 /** A replacement may be larger by a token without counting as growth. */
 const TOKEN_BYTES_MAX = 40;
@@ -75,13 +78,6 @@ export class Scheduler {
 
   get pending(): number {
     return this.state.index.size;
-  }
-
-  /** The value that `checkCapacity` compares with `recordsMax`, for the topic with most records. */
-  get recordsUsed(): number {
-    const { state } = this;
-    const most = state.topicIds.reduce((max, id) => Math.max(max, state.usageOf(id).records), 0);
-    return this.pending + most;
   }
 
   /** The record that has been waiting longest past its due time. */
@@ -208,8 +204,9 @@ export class Scheduler {
   }
 
   /**
-   * A topic may have only as many records as remain free, so one topic gets half of `recordsMax`,
-   * and there is always room for another. A request that adds nothing is never rejected.
+   * Any topic may fill `recordsMax`. Beyond that, a topic may have only as many records as remain
+   * free in the reserve, so one topic cannot stop the others. A request that adds nothing is never
+   * rejected.
    */
   private checkCapacity(
     topicId: string,
@@ -217,7 +214,7 @@ export class Scheduler {
     changes: readonly { readonly key: Uint8Array; readonly value: Uint8Array }[],
   ): void {
     const { index } = this.state;
-    const { recordsMax, topicBytesMax, config } = this.modules;
+    const { recordsMax, topicBytesMax, config, image } = this.modules;
     const added = { records: 0, bytes: 0 };
     // Equal ids share one key object, and the last of them wins.
     for (const [key, value] of new Map(changes.map((one) => [one.key, one.value]))) {
@@ -227,10 +224,15 @@ export class Scheduler {
       if (replaced !== undefined) added.bytes -= index.bytesOf(replaced) + TOKEN_BYTES_MAX;
     }
     const used = this.state.usageOf(topicId);
-    const freeAfter = recordsMax - index.size - added.records;
-    // The topic's first record needs no reserve, so that the last free place can be used.
-    const isCountFull = added.records > 0 && used.records + added.records - 1 > freeAfter;
-    const isSizeFull = added.bytes > 0 && used.bytes + added.bytes > topicBytesMax;
+    const total = index.size + added.records;
+    const freeAfter = recordsMax + Math.ceil(recordsMax * RESERVE) - total;
+    // Restored records were accepted before, possibly in another order, so only their total counts.
+    const target = image().topicById(topicId as Uuid);
+    const isRestored = target !== undefined && isRestoring(image(), target);
+    // A topic's first record may take the last free place.
+    const freeMin = isRestored || total <= recordsMax ? 0 : used.records + added.records - 1;
+    const isCountFull = added.records > 0 && freeAfter < freeMin;
+    const isSizeFull = !isRestored && added.bytes > 0 && used.bytes + added.bytes > topicBytesMax;
     if (!isCountFull && !isSizeFull) return;
     const setting = isCountFull
       ? `scheduled.records.max, which is ${config.scheduledRecordsMax}`
