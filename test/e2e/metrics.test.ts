@@ -153,6 +153,16 @@ test('the generated dashboard and alerts use only metrics that brokers export', 
   }
 });
 
+test('counters of rare events are exported before their first increase', async () => {
+  expect(await scrape(1)).toEqual(
+    expect.arrayContaining([
+      { name: 'flotilla_http_requests_total', labels: { api: 'topics', status: '500' }, value: 0 },
+      { name: 'flotilla_websocket_closes_total', labels: { code: '1013' }, value: 0 },
+      { name: 'flotilla_stream_records_total', labels: { operation: 'expire' }, value: 0 },
+    ]),
+  );
+});
+
 test('the size and free space of the data disk are reported', async () => {
   const samples = await scrape(1);
   const valueOf = (name: string) => samples.find((sample) => sample.name === name)!.value;

@@ -10,6 +10,7 @@ import { BrokerError } from '../../model/errors.ts';
 import { partitionKey } from '../../model/topic-partition.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Timer } from '../../platform/clock.ts';
+import { startAtZero } from '../../platform/metrics.ts';
 import { GroupCommit } from './coalesce-stream-writes.ts';
 import { PartitionReads } from './serve-stream-reads.ts';
 import type { StreamModules } from './dependencies-and-tuning-options.ts';
@@ -66,6 +67,7 @@ export class StreamHost {
       'Records that this broker has written to the streams topic, by operation: create, append, delete, touch, expire or trim.',
       ['operation'],
     );
+    startAtZero(records, 'operation', ['create', 'append', 'delete', 'touch', 'expire', 'trim']);
     this.writerModules = {
       groupCommit: new GroupCommit(modules.clock),
       room: () => this.room(),

@@ -1,6 +1,7 @@
 import type { ErrorName } from '../../model/errors.ts';
-import { answerHistogram, type Meter } from '../../platform/metrics.ts';
+import { answerHistogram, startAtZero, type Meter } from '../../platform/metrics.ts';
 import type { RequestKind } from '../../protocol/client-frame.ts';
+import { CLOSE } from '../websocket-close-codes.ts';
 
 /** The metrics of the WebSocket gateway. */
 export interface SessionMeter {
@@ -45,6 +46,7 @@ export function createSessionMeter(meter: Meter): SessionMeter {
     'WebSocket connections that the broker closed, by close code.',
     ['code'],
   );
+  startAtZero(closes, 'code', Object.values(CLOSE).map(String));
   return {
     received: (bytes) => received.add(bytes),
     sent: (bytes) => sent.add(bytes),

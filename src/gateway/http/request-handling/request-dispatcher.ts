@@ -75,6 +75,10 @@ export class DataServer {
       'HTTP requests that read or write topics and durable streams, by API and status code.',
       ['api', 'status'],
     );
+    // Prometheus cannot see the first server error unless its series exists.
+    for (const api of ['topics', 'streams']) {
+      for (const status of ['500', '503', '504']) this.requests.add(0, { api, status });
+    }
     meter.gauge(
       'flotilla_http_readers',
       'HTTP clients that are following a topic or a durable stream.',
