@@ -28,6 +28,7 @@ import { showMixedVersions } from './mixed-versions.ts';
 import { showPictures } from './pictures.ts';
 import { showPowerCuts } from './power-cut.ts';
 import { showQueue } from './queue/show.ts';
+import { showQueueUpgrade } from './queue-upgrade.ts';
 import { showRollingRestart } from './rolling-restart.ts';
 import { showScheduled } from './scheduled.ts';
 import { showSlowConsumers } from './slow-consumers.ts';
@@ -72,6 +73,7 @@ const ITEMS: Readonly<Record<string, Item>> = {
   'big-move': showBigMove,
   upgrade: showUpgrade,
   'mixed-versions': showMixedVersions,
+  'queue-upgrade': showQueueUpgrade,
   'many-partitions': showManyPartitions,
   'long-log': showLongLog,
   'large-table': showLargeTable,
