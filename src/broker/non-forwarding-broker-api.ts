@@ -241,6 +241,8 @@ export interface FoundPartition extends FollowedPartition {
 export interface ReaderRights {
   /** Throws a BrokerError if the read is not allowed. */
   check(read: PartitionRead): void;
+  /** Like `check`, but neither throws nor writes to the audit log. */
+  allows(read: PartitionRead): boolean;
   /** An opaque value that changes whenever the client's permissions may have changed. */
   readonly version: unknown;
 }

@@ -45,6 +45,10 @@ export class HighWatermarkWaiters {
     this.waitersMax = waitersMax;
   }
 
+  get size(): number {
+    return this.waiting.size;
+  }
+
   get queueLength(): QueueLength {
     return { name: 'readers', length: this.waiting.size, lengthMax: this.waitersMax };
   }

@@ -117,7 +117,8 @@ describe('a read over several partitions', () => {
       const check = (): void => {
         if (!mayRead) throw new BrokerError('TOPIC_AUTHORIZATION_FAILED');
       };
-      const reader = world.cluster.broker(1).own.openReader({ version: 1, check });
+      const rights = { version: 1, check, allows: () => mayRead };
+      const reader = world.cluster.broker(1).own.openReader(rights);
       reader.follow(READS[0]!);
       const waiting = reader.read(LIMITS);
       await pause(world.simulation, 100);

@@ -26,6 +26,7 @@ import {
   checkWrite,
   fetchAllowed,
   fetchWhole,
+  mayReadWhole,
 } from './restrict-access-by-record-key.ts';
 import { authorizeShareRequest } from './authorize-share-group-requests.ts';
 import { authorizeTransactionRequest } from './authorize-transaction.ts';
@@ -177,6 +178,7 @@ function guardedOwn(own: OwnReplicas, access: Access): OwnReplicas {
     openReader: () =>
       own.openReader({
         check: (read) => checkWholeRead(access, read),
+        allows: (read) => mayReadWhole(access, read),
         get version() {
           return access.version;
         },

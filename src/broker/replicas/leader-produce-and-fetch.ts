@@ -55,6 +55,7 @@ import {
   type MultiPartitionReadsModules,
 } from './multi-partition-reads.ts';
 import { confirmedStart, readableStart } from '../../partition/remote-log.ts';
+import { SharedPolls } from './shared-polls.ts';
 
 type FoundRecord = NonNullable<Awaited<ReturnType<Replica['log']['findTimestamp']>>>;
 
@@ -112,6 +113,7 @@ export class PartitionService {
   private readonly observer: FetchObserver;
   private readonly allowance: DecompressionBudget;
   private readonly verifier: TransactionVerifier;
+  private readonly polls: SharedPolls;
 
   constructor(clock: Clock, limits: PartitionServiceLimits, observer: FetchObserver, admit: Admit) {
     this.clock = clock;
@@ -119,6 +121,9 @@ export class PartitionService {
     this.allowance = new DecompressionBudget(clock);
     this.limits = limits;
     this.observer = observer;
+    this.polls = new SharedPolls(clock, (request, replicaOf) =>
+      readPartitions(request, { replicaOf, clock }),
+    );
   }
 
   /**
@@ -253,18 +258,35 @@ export class PartitionService {
     request: ReadRequest,
     replicaOf: MultiPartitionReadsModules['replicaOf'],
   ): Promise<readonly ReadOutcome[]> {
+    const bounded = this.bounded(request);
+    const member = this.polls.join(request.partitions, bounded, replicaOf);
+    if (member === undefined) return this.readAlone(bounded, replicaOf);
+    return member.results.then((results) =>
+      results === undefined
+        ? this.readAlone({ ...bounded, waitMsMax: member.leftMs }, replicaOf)
+        : this.counted(results),
+    );
+  }
+
+  private readAlone(
+    request: ReadRequest,
+    replicaOf: MultiPartitionReadsModules['replicaOf'],
+  ): Promise<readonly ReadOutcome[]> {
     const modules = { replicaOf, clock: this.clock };
-    return readPartitions(this.bounded(request), modules).then((outcomes) => {
-      for (const outcome of outcomes) if (isResult(outcome)) this.count(outcome.batches);
-      return outcomes;
-    });
+    return readPartitions(request, modules).then((outcomes) => this.counted(outcomes));
+  }
+
+  private counted(outcomes: readonly ReadOutcome[]): readonly ReadOutcome[] {
+    for (const outcome of outcomes) if (isResult(outcome)) this.count(outcome.batches);
+    return outcomes;
   }
 
   openReader(
     replicaOf: MultiPartitionReadsModules['replicaOf'],
     rights: ReaderRights | undefined,
   ): PersistentReader {
-    const reader = new MultiPartitionReads({ replicaOf, clock: this.clock, rights });
+    const { clock, polls } = this;
+    const reader = new MultiPartitionReads({ replicaOf, clock, rights, polls });
     return {
       follow: (read) => reader.follow(read),
       move: (partition, read) => reader.move(partition, read),

@@ -35,6 +35,8 @@ import type {
   PersistentReader,
 } from '../non-forwarding-broker-api.ts';
 import { isDownloading } from '../../partition/remote-log.ts';
+import { abortCallbacksOf } from './abort-callbacks.ts';
+import { SHARED_PARTITIONS_MAX, type Member, type SharedPolls } from './shared-polls.ts';
 
 export interface MultiPartitionReadsModules {
   /**
@@ -44,6 +46,8 @@ export interface MultiPartitionReadsModules {
   readonly clock: Clock;
   /** The client's read permissions. If undefined, the client may read everything. */
   readonly rights?: ReaderRights | undefined;
+  /** If undefined, the reader always waits alone. */
+  readonly polls?: SharedPolls | undefined;
 }
 
 /** The state of one long poll, that is, one call of `read`. */
@@ -161,6 +165,8 @@ export class MultiPartitionReads implements PersistentReader {
    */
   private version: unknown;
   private isStopped = false;
+  /** Set while the read in progress is part of a shared poll. */
+  private member: Member | undefined = undefined;
   private readonly happened = (cursor: Cursor): void => {
     this.markDue(cursor);
     this.wake?.();
@@ -191,6 +197,34 @@ export class MultiPartitionReads implements PersistentReader {
   }
 
   read(limits: ReadLimits): Promise<readonly FoundPartition[]> {
+    const { polls, replicaOf } = this.modules;
+    if (polls === undefined || this.cursors.size > SHARED_PARTITIONS_MAX) {
+      return this.readAlone(limits);
+    }
+    const reads: PartitionRead[] = [];
+    for (const { read } of this.cursors) reads.push(read);
+    const member = this.mayRead(reads) ? polls.join(reads, limits, replicaOf) : undefined;
+    if (member === undefined) return this.readAlone(limits);
+    this.member = member;
+    // The cursors miss what happens during a shared poll, so the next read alone checks them all.
+    for (const cursor of this.cursors) {
+      cursor.stopWaiting();
+      this.markDue(cursor);
+    }
+    return member.results.then((results) => {
+      this.member = undefined;
+      return results !== undefined && this.mayRead(reads)
+        ? results.map((outcome, at) => ({ read: reads[at]!, outcome }))
+        : this.readAlone({ ...limits, waitMsMax: member.leftMs });
+    });
+  }
+
+  private mayRead(reads: readonly PartitionRead[]): boolean {
+    const { rights } = this.modules;
+    return rights === undefined || reads.every((read) => rights.allows(read));
+  }
+
+  private readAlone(limits: ReadLimits): Promise<readonly FoundPartition[]> {
     return this.poll(limits).then((checked) =>
       checked.map((cursor) => ({ read: cursor.read, outcome: cursor.takeOutcome() })),
     );
@@ -220,6 +254,7 @@ export class MultiPartitionReads implements PersistentReader {
     this.cursors.clear();
     this.due = [];
     this.wake?.();
+    this.member?.leave();
   }
 
   private markDue(cursor: Cursor): void {
@@ -340,28 +375,11 @@ export class MultiPartitionReads implements PersistentReader {
         resolve();
       };
       const timer = this.modules.clock.setTimer(waitMs, wake);
-      const waiting = wakesOf(signal);
+      const waiting = abortCallbacksOf(signal);
       waiting.push(wake);
       this.wake = wake;
     });
   }
-}
-
-const wakesBySignal = new WeakMap<AbortSignal, (() => void)[]>();
-
-/**
- * The callbacks of the polls that end when `signal` is aborted. The signal belongs to a connection,
- * and keeps its listener between polls, because adding and removing one is expensive.
- */
-function wakesOf(signal: AbortSignal): (() => void)[] {
-  const known = wakesBySignal.get(signal);
-  if (known !== undefined) return known;
-  const wakes: (() => void)[] = [];
-  wakesBySignal.set(signal, wakes);
-  signal.addEventListener('abort', () => {
-    for (const wake of wakes.slice()) wake();
-  });
-  return wakes;
 }
 
 /**

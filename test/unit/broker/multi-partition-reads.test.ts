@@ -295,6 +295,7 @@ describe('polls at the same offset', () => {
     const denied = new BrokerError('TOPIC_AUTHORIZATION_FAILED');
     const rights = {
       version: 0,
+      allows: () => true,
       check: (): void => {
         if (rights.version > 0) throw denied;
       },
