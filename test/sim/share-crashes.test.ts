@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import type { Connection } from '../../src/platform/network.ts';
 import { withQueue, type QueueWorld } from '../support/queue-world.ts';
-import { numbered, onShareStage, seen } from '../support/share-stage.ts';
+import { Member, numbered, onShareStage, seen } from '../support/share-stage.ts';
 
 const KEPT = { keepsLocks: true, lockMs: 60_000 };
 
@@ -35,6 +35,18 @@ it('jobs lose no attempt if the connection closes before their fetch response ar
     },
     { brokers: 1 },
   ));
+
+it('a lost fetch that is reported through another broker returns only its own jobs, once', () =>
+  onShareStage({}, async (queue, stage) => {
+    await queue.add(numbered(2));
+    const before = await queue.join('ann', 1);
+    await before.fetch(1, { ...KEPT, fetchNumber: 1 });
+    await before.fetch(1, { ...KEPT, fetchNumber: 2 });
+    const after = new Member(stage, 'ann', 3);
+    const report = { ...KEPT, fetchNumber: 3, firstLostFetch: 2 };
+    expect(seen(await after.fetch(2, report))).toEqual(['j1#1']);
+    expect(await after.fetch(2, report)).toEqual([]);
+  }));
 
 it('jobs that wait for the rate limit lose no attempt if their worker crashes', () =>
   withQueue(async (world) => {
