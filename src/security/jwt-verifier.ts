@@ -5,7 +5,7 @@ import { BrokerError } from '../model/errors.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { CheckToken } from './sasl-oauthbearer-server.ts';
 import { refused, type Identity } from './sasl-exchange.ts';
-import { GRANTS_CLAIM, grantsClaimOf, readGrants } from './parse-jwt-grants-claim.ts';
+import { GRANTS_CLAIM, grantsOf } from './parse-jwt-grants-claim.ts';
 import { KeySet, type KeySetModules } from './json-web-key-set.ts';
 
 /**
@@ -74,7 +74,7 @@ class Tokens {
       const name = payload[nameClaim];
       if (typeof name !== 'string') throw refused(`The claim "${nameClaim}" is not text.`);
       const expiresAtMs = (payload.exp! + clockTolerance) * 1000;
-      const grants = readGrants(grantsClaimOf(payload));
+      const grants = grantsOf(payload);
       if (grants === undefined && config.saslOauthbearerGrantsRequired) {
         throw refused(
           `The token has no claim "${GRANTS_CLAIM}", and sasl.oauthbearer.grants.required is set.`,

@@ -3,6 +3,7 @@
  * (model/token-permission-restrictions.ts). A token with an unrecognized grant is rejected, because the grant may be meant
  * to restrict something.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { ACL_OPERATIONS } from '../model/acl.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { Grant } from '../model/principal.ts';
@@ -18,13 +19,14 @@ const TEXTS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Returns the value of the grants claim. Some issuers add a namespace to custom claims, as in
+ * Returns the grants of a token. Some issuers add a namespace to custom claims, as in
  * `https://example.org/flotilla_grants`, and ignoring such a claim would lift its restrictions.
  */
-export function grantsClaimOf(claims: Readonly<Record<string, unknown>>): unknown {
-  const [name, other] = Object.keys(claims).filter((one) => one.endsWith(GRANTS_CLAIM));
-  if (other !== undefined) throw rejected('appears under more than one name');
-  return name === undefined ? undefined : claims[name];
+export function grantsOf(claims: Readonly<Record<string, unknown>>): readonly Grant[] | undefined {
+  const names = Object.keys(claims).filter((name) => name.endsWith(GRANTS_CLAIM));
+  const [grants, ...others] = names.map((name) => readGrants(claims[name]));
+  if (others.every((other) => isDeepStrictEqual(other, grants))) return grants;
+  throw rejected('appears under more than one name, with different grants');
 }
 
 /**

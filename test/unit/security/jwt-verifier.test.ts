@@ -136,7 +136,12 @@ describe('the grants of a token', () => {
     expect((await check(await sign({ ...GOOD, [name]: value }))).grants).toEqual(grants);
   });
 
-  it('must be in one claim', async () => {
+  it('may be repeated under another name', async () => {
+    const claims = { flotilla_grants: grants, 'a/flotilla_grants': JSON.stringify(grants) };
+    expect((await check(await sign({ ...GOOD, ...claims }))).grants).toEqual(grants);
+  });
+
+  it('must not differ between two claims', async () => {
     const token = await sign({ ...GOOD, flotilla_grants: grants, 'a/flotilla_grants': [] });
     await expect(check(token)).rejects.toThrow('more than one');
   });
