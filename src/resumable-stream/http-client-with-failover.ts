@@ -88,7 +88,11 @@ export class Brokers {
 
   private async headersFor(request: BrokerRequest): Promise<Headers> {
     const token = await this.getToken();
-    const headers = new Headers(request.headers);
+    // Ask for a 429 instead of a long wait for the quota, which would look like a hung broker.
+    const headers = new Headers({
+      ...request.headers,
+      prefer: `wait=${REQUEST_TIMEOUT_MS / 1000}`,
+    });
     try {
       if (token) headers.set('authorization', `Bearer ${token}`);
     } catch {

@@ -1,8 +1,8 @@
 /**
  * Runs the Durable Streams conformance suite and the protocol's own clients against a cluster:
  * `npm run suite -- streams [VITEST ARGUMENTS]`. It installs them from the npm registry into a
- * temporary directory. All requests go to a broker that leads no partition, so every write is
- * forwarded.
+ * temporary directory. Except in the test of quotas, all requests go to a broker that leads no
+ * partition, so every write is forwarded.
  */
 import { copySync } from 'fs-extra/esm';
 import assert from 'node:assert/strict';
@@ -14,6 +14,7 @@ import { setBrokerState } from '../../src/broker/admin-operations/set-broker-dec
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import type { BrokerSlot } from '../../src/testing/restartable-broker.ts';
 import { startCluster } from '../../src/testing/index.ts';
+import { addAcls, startListener } from '../support/http-data.ts';
 
 const DRAINED = nodeId(4);
 
@@ -50,16 +51,23 @@ try {
   const before = await leaderships();
   assert.ok(before.length > 0 && before.every(({ leader }) => leader && leader !== DRAINED));
 
+  await addAcls(cluster, 'allow User:app all topic streams');
+  const grants = [{ operations: ['read', 'write'], topic: 'streams', bytesPerSecond: 1000 }];
+  await using limited = await startListener(cluster, {
+    tokens: { limited: { user: 'app', grants } },
+  });
+  const urls = { STREAMS_BASE_URL: baseUrl, STREAMS_LIMITED_URL: limited.url };
+
   const options = ['--testTimeout=60000', '--maxWorkers=1', '--testNamePattern=^(?!.*Fork)'];
   const vitest = spawn(
     process.execPath,
     ['node_modules/vitest/vitest.mjs', 'run', ...options, ...process.argv.slice(2)],
-    { cwd: directory, env: { ...env, STREAMS_BASE_URL: baseUrl }, stdio: 'inherit' },
+    { cwd: directory, env: { ...env, ...urls }, stdio: 'inherit' },
   );
   const [exitCode] = (await once(vitest, 'exit')) as [number | null];
   assert.deepEqual(await leaderships(), before, 'A leader changed during the run.');
   assert.notEqual((await broker.describeCluster()).controller, DRAINED);
-  console.log(`Broker ${DRAINED} received every request and led no partition.`);
+  console.log(`Broker ${DRAINED} received the requests and led no partition.`);
   process.exitCode = exitCode ?? 1;
 } finally {
   await cluster[Symbol.asyncDispose]();

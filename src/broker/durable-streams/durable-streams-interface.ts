@@ -201,6 +201,8 @@ export interface ListStreamsRequest {
    * `total`.
    */
   readonly isVisible?: ((name: string) => boolean) | undefined;
+  /** Runs the scan of all streams, which blocks the thread, so that the caller can measure it. */
+  readonly timed?: (scan: () => StreamList) => StreamList;
 }
 
 export interface StreamList {

@@ -107,7 +107,7 @@ export class Streams implements api.StreamService {
   }
 
   async list(request: api.ListStreamsRequest): Promise<api.StreamList> {
-    const { prefix = '', after = '', limit = 100, isVisible } = request;
+    const { limit = 100, timed = (scan) => scan() } = request;
     if (!Number.isInteger(limit) || limit < 1 || limit > LISTED_MAX) {
       throw invalid(`The limit must be between 1 and ${LISTED_MAX}.`);
     }
@@ -117,12 +117,17 @@ export class Streams implements api.StreamService {
       await host.topics.find();
       await Promise.all(host.partitions.map(({ partition }) => partition.catchUp()));
     });
+    return timed(() => this.scan(request, limit));
+  }
+
+  private scan(request: api.ListStreamsRequest, limit: number): api.StreamList {
+    const { prefix = '', after = '', isVisible } = request;
     // Sorting all stream names would block the broker, so keep only the lowest `limit + 1` names
     // during the scan. The extra name shows whether there is another page.
     let lowest: string[] = [];
     let highest: string | undefined;
     let total = 0;
-    for (const { partition } of host.partitions) {
+    for (const { partition } of this.host.partitions) {
       for (const name of partition.table.rows.keys()) {
         if (!name.startsWith(prefix) || isVisible?.(name) === false) continue;
         total += 1;

@@ -47,6 +47,7 @@ import { handleBadRequests } from './malformed-request-handler.ts';
 import { handleLogin, LOGIN_PATH } from './login-route.ts';
 import { challengesOf } from '../authenticate-http-request.ts';
 import { DataServer } from './request-handling/request-dispatcher.ts';
+import { LONG_QUEUE_MS_MAX } from './request-handling/request-quota.ts';
 import { RequestBodies, type BodyLimits } from './request-handling/request-body-reader.ts';
 import { authenticate, checkHost, principalWithoutLogin } from './host-check-and-authentication.ts';
 import { errorResponse, httpError, type HttpResponse } from './response-builders.ts';
@@ -171,7 +172,7 @@ const BODY_MS_MAX = 30_000;
  * The time limit for receiving a whole request. It leaves a throttled client enough time to send
  * its body. Responses have no time limit.
  */
-const REQUEST_MS_MAX = 45_000;
+const REQUEST_MS_MAX = HEADERS_MS_MAX + LONG_QUEUE_MS_MAX + BODY_MS_MAX;
 /**
  * Connections allowed in addition to the limit for WebSockets and HTTP readers, so that /livez still
  * responds when that limit is reached.

@@ -36,6 +36,28 @@ it('the idempotent producer writes pipelined batches once and in order', async (
   expect(await (await stream({ url, live: false })).json()).toEqual(numbers);
 });
 
+it('a Yjs document keeps the edits that follow a paste of 20 seconds of its quota', async () => {
+  const dsServerUrl = process.env.STREAMS_LIMITED_URL;
+  const dsServerHeaders = { Authorization: 'Bearer limited' };
+  const server = new YjsServer({ host: '127.0.0.1', port: 0, dsServerUrl, dsServerHeaders });
+  const options = { baseUrl: `${await server.start()}/v1/yjs/editor`, docId: 'throttled' };
+  const [writer, reader] = [0, 1].map(() => new YjsProvider({ ...options, doc: new Y.Doc() }));
+  const errors = [];
+  writer.on('error', (error) => errors.push(error));
+  try {
+    await eventually(() => expect(writer.synced && reader.synced).toBe(true));
+    for (const text of ['x'.repeat(20_000), 'a', 'b']) {
+      writer.doc.getText().insert(0, text);
+      await writer.flush();
+    }
+    expect(errors).toEqual([]);
+    await vi.waitFor(() => expect(reader.doc.getText().length).toBe(20_002), { timeout: 90_000 });
+  } finally {
+    for (const provider of [writer, reader]) provider.destroy();
+    await server.stop();
+  }
+}, 150_000);
+
 /**
  * Writes like any provider, but does not follow the document. That would make the test quadratic in
  * its editors, also because the Yjs server keeps reading from the broker for editors that have left.

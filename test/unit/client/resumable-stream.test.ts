@@ -38,6 +38,14 @@ it('a throttled request waits for Retry-After on the same broker, beyond retryTi
   expect([status, Date.now() - startMs, new Set(urls).size]).toEqual([200, 60_000, 1]);
 });
 
+it('a request asks for a 429 instead of a delay that would look like an outage', async () => {
+  const status = statusFrom(async (_, { headers, signal }) => {
+    if (new Headers(headers).get('prefer') !== 'wait=5') await sleep(timers, 200_000, signal!);
+    return new Response();
+  });
+  expect(await status).toBe(200);
+});
+
 it.each([1000, 10_000])(
   'a writer with a quota of %i bytes per second is never silent for half of its timeout',
   async (bytesPerSecond) => {

@@ -135,13 +135,19 @@ export class DataCall {
 
   /**
    * Reads the request body and passes it to `write`. The body's size counts against the limit on
-   * in-flight bytes and against the client's produce quota.
+   * in-flight bytes and against the client's produce quota. `queueMsMax` replaces the usual limit
+   * on the wait for that quota, except for a chunked body, which could wait only in shared memory.
    */
-  async withBody<T>(bytesMax: number, write: (body: Buffer) => Promise<T>): Promise<T> {
+  async withBody<T>(
+    bytesMax: number,
+    write: (body: Buffer) => Promise<T>,
+    queueMsMax?: number,
+  ): Promise<T> {
     const { quota } = this;
     const { bodies } = this.modules;
     const { request, response } = this.exchange;
-    const queuedMs = quota.check('producer_byte_rate');
+    const isChunked = 'transfer-encoding' in this.headers;
+    const queuedMs = quota.check('producer_byte_rate', isChunked ? undefined : queueMsMax);
     // The URL counts too, because a client can pass the record's key as a query parameter.
     quota.charge('producer_byte_rate', request.url!.length);
     // Charge the body before it arrives, so that parallel requests queue behind it. Wait before
@@ -149,7 +155,7 @@ export class DataCall {
     let unreadBytes = bodies.declaredBytes(request, bytesMax);
     quota.charge('producer_byte_rate', unreadBytes);
     try {
-      await quota.wait(queuedMs);
+      await quota.waitForTurn('producer_byte_rate', queuedMs);
       // Do not store the body in a variable, so that it can be garbage collected while the response
       // is throttled.
       return await bodies.receive(response, bytesMax).then((body) => {

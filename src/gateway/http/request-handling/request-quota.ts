@@ -26,6 +26,8 @@ export interface QuotaModules {
 const CLIENT_ID = 'http';
 /** The longest time that a request waits for the usage of earlier requests. */
 const QUEUE_MS_MAX = 5000;
+/** The same for a client that does not retry a 429. `fetch` gives up after five minutes. */
+export const LONG_QUEUE_MS_MAX = 240_000;
 
 export class RequestQuota {
   private readonly modules: QuotaModules;
@@ -66,12 +68,12 @@ export class RequestQuota {
   }
 
   /** Returns how long the request must wait for earlier ones, or throws 429 if that is too long. */
-  check(limit: QuotaLimit): number {
+  check(limit: QuotaLimit, queueMsMax = QUEUE_MS_MAX): number {
     const { quotas, client } = this;
     if (quotas === undefined) return 0;
     const ownMs = quotas.throttleMs(client, limit);
     const waitMs = Math.max(ownMs, quotas.throttleMs(client, 'request_percentage'));
-    if (waitMs <= QUEUE_MS_MAX) return waitMs;
+    if (waitMs <= queueMsMax) return waitMs;
     const seconds = String(Math.ceil(waitMs / 1000));
     const name = waitMs === ownMs ? limit : 'request_percentage';
     const reason = `This client has exceeded its quota (${name}), so the request was not executed. Retry in ${seconds} seconds.`;
@@ -116,13 +118,29 @@ export class RequestQuota {
       await this.wait(Math.min(this.leftMs, THROTTLE_MS_MAX))
         .then(authorize)
         .catch(this.refundUnsent(bytes));
-      // The quota may have been raised or removed.
-      const isWithin = (limit: QuotaLimit) => !this.quotas?.throttleMs(this.client, limit);
-      if (isWithin('consumer_byte_rate') && isWithin('request_percentage')) this.dueMs = 0;
+      if (this.isWithin('consumer_byte_rate')) this.dueMs = 0;
     }
   }
 
-  async wait(waitMs: number): Promise<void> {
+  /** Waits for the time that `check` has returned. */
+  async waitForTurn(limit: QuotaLimit, waitMs: number): Promise<void> {
+    // Count the steps instead of reading the clock, because they take no time at shutdown.
+    for (let leftMs = waitMs; leftMs > 0; leftMs -= THROTTLE_MS_MAX) {
+      await this.wait(Math.min(leftMs, THROTTLE_MS_MAX));
+      if (this.isWithin(limit)) {
+        this.dueMs = 0;
+        return;
+      }
+    }
+  }
+
+  /** Long waits check this, because the quota may have been raised or removed. */
+  private isWithin(limit: QuotaLimit): boolean {
+    const { quotas, client } = this;
+    return !quotas?.throttleMs(client, limit) && !quotas?.throttleMs(client, 'request_percentage');
+  }
+
+  private async wait(waitMs: number): Promise<void> {
     if (waitMs <= 0) return;
     const { signal } = this.request;
     await this.modules.waitForQuota(waitMs, signal);

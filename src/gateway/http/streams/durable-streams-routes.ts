@@ -16,6 +16,7 @@ import {
 } from '../../../broker/durable-streams/durable-streams-interface.ts';
 import type { DataApi, DataHandler, DataRoute } from '../request-handling/route-handler-types.ts';
 import type { DataCall } from '../request-handling/authenticated-request.ts';
+import { LONG_QUEUE_MS_MAX } from '../request-handling/request-quota.ts';
 import {
   HttpError,
   json,
@@ -83,7 +84,8 @@ function createStream(call: DataCall, target: StreamTarget): Promise<HttpRespons
   const { streams, name, path, authorize } = target;
   const options = parseCreateHeaders(call.headers);
   const mustBeNew = call.headers['if-none-match'] === '*';
-  return call.withBody(Infinity, (body) => {
+  const isEmpty = Number(call.headers['content-length'] ?? 0) === 0;
+  const create = (body: Buffer): Promise<HttpResponse> => {
     authorize();
     return streams.create({ ...options, name, body }).then(
       ({ isCreated, stream }) => {
@@ -97,7 +99,18 @@ function createStream(call: DataCall, target: StreamTarget): Promise<HttpRespons
         throw mustBeNew && exists ? alreadyExists() : error;
       },
     );
-  });
+  };
+  return call.withBody(Infinity, create, isEmpty ? longQueueMs(call) : undefined);
+}
+
+/**
+ * How long an idempotent append or an empty PUT may wait for the quota. The protocol's producer
+ * drops a batch that gets 429, and the Yjs provider gives up connecting. A client that does retry
+ * can ask for a shorter wait with `Prefer: wait=SECONDS` (RFC 7240).
+ */
+function longQueueMs({ headers }: DataCall): number {
+  const seconds = /(?:^|,)\s*wait=(\d+)/i.exec(String(headers['prefer'] ?? ''))?.[1];
+  return Math.min(1000 * Number(seconds ?? Infinity), LONG_QUEUE_MS_MAX);
 }
 
 function alreadyExists(): HttpError {
@@ -120,7 +133,7 @@ function urlOf({ headers, listener }: DataCall, path: string): string {
 function appendToStream(call: DataCall, target: StreamTarget): Promise<HttpResponse> {
   const { streams, name, authorize } = target;
   const { contentType, close, producer, streamSeq, ifPosition } = parseAppendHeaders(call.headers);
-  return call.withBody(Infinity, (body) => {
+  const append = (body: Buffer): Promise<HttpResponse> => {
     // The client may have lost its permission while the body was arriving.
     authorize();
     const hasData = body.length > 0;
@@ -140,7 +153,8 @@ function appendToStream(call: DataCall, target: StreamTarget): Promise<HttpRespo
       // distinguish a new write from a duplicate.
       return accepted && hasData && !isDuplicate ? { ...response, status: 200 } : response;
     });
-  });
+  };
+  return call.withBody(Infinity, append, producer && longQueueMs(call));
 }
 
 async function deleteStream(call: DataCall, target: StreamTarget): Promise<HttpResponse> {
@@ -171,22 +185,20 @@ function headersOf(stream: StreamInfo): HttpHeaders {
  * instead of an error.
  */
 async function listStreams(call: DataCall, streams: StreamService): Promise<HttpResponse> {
-  const { access, query, clock } = call;
+  const { access, query } = call;
   const { topic } = streams;
   if (!access.allows('read', topicOf({ topic }))) return json(200, { streams: [], total: 0 });
   const allowed = access.allowedKeys('read', topic);
   const mayRead = keyFilter(allowed);
   call.quota.check('request_percentage');
-  const startedMs = clock.monotonic();
   const list = await streams.list({
     prefix: query.get('prefix') ?? undefined,
     after: query.get('after') ?? undefined,
     limit: query.has('limit') ? Number(query.get('limit')) : undefined,
     isVisible: allowed && ((name) => mayRead(Buffer.from(name))),
+    timed: (scan) => call.quota.timed(scan),
   });
-  // Charge the whole duration to the request quota. A listing scans every stream, so nearly all of
-  // that time is spent on the broker's thread.
-  await call.quota.throttle('request_percentage', clock.monotonic() - startedMs);
+  await call.quota.throttle('request_percentage', 0);
   const rows = list.streams.map((stream) => ({
     name: stream.name,
     contentType: stream.contentType,

@@ -4,12 +4,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ClientQuotas } from '../../../../src/broker/access-control/quotas/client-quotas.ts';
+import { changeOfQuotas } from '../../../../src/broker/access-control/quotas/store-quotas-in-metadata.ts';
+import type { StreamService } from '../../../../src/broker/durable-streams/durable-streams-interface.ts';
 import { startCluster, type TestCluster } from '../../../../src/testing/index.ts';
 import { eventually } from '../../../support/eventually.ts';
 import {
   addAcls,
   failureOf,
   httpUrlOf,
+  nodeOf,
   rawRequest,
   startListener,
 } from '../../../support/http-data.ts';
@@ -61,6 +64,8 @@ async function limitedClient() {
     clock,
     url: listener.url,
     signal: ended.signal,
+    gateway: listener.gateway,
+    owe: (seconds: number) => quotas.use(account, 'producer_byte_rate', seconds * RATE),
     writeThrottleMs: () => quotas.throttleMs(account, 'producer_byte_rate'),
     request: (path: string, init: RequestInit = {}) =>
       fetch(listener.url + path, {
@@ -88,12 +93,24 @@ const postChunked = (body: string): RequestInit => ({
   duplex: 'half',
 });
 
+let producers = 0;
+const produce = (body: string, seq = 0, id = `p${(producers += 1)}`) => ({
+  ...post(body),
+  headers: { 'Producer-Id': id, 'Producer-Epoch': '0', 'Producer-Seq': String(seq) },
+});
+
 it.each<[string, string, () => RequestInit]>([
   ['topic writes', SINK, () => post(BODY)],
   ['chunked topic writes', SINK, () => postChunked(BODY)],
   ['topic exports', `${SOURCE}?until=now`, () => ({})],
   ['topic SSE readers', SOURCE, () => ({ headers: SSE })],
   ['stream appends', '/v1/stream/sink', () => post(BODY)],
+  ['idempotent appends', '/v1/stream/sink', () => produce(BODY)],
+  [
+    'chunked idempotent appends',
+    '/v1/stream/sink',
+    () => ({ ...produce(''), ...postChunked(BODY) }),
+  ],
   ['stream reads', '/v1/stream/source', () => ({})],
   ['stream long polls', '/v1/stream/source?offset=-1&live=long-poll', () => ({})],
   ['stream SSE readers', '/v1/stream/source?offset=-1&live=sse', () => ({})],
@@ -177,4 +194,72 @@ it('an SSE reader is delayed instead of rejected, because an EventSource gives u
   for (const path of [SOURCE, '/v1/stream/source?offset=-1&live=sse']) {
     expect((await client.request(path, { headers: SSE })).status).toBe(200);
   }
+});
+
+it('an idempotent producer is delayed instead of rejected, because it drops a batch after a 429', async () => {
+  await using client = await limitedClient();
+  const path = '/v1/stream/editor';
+  await client.request(path, { method: 'PUT' });
+  await client.until(client.request(path, produce('x'.repeat(1e6), 0, 'editor')));
+  // The Yjs provider begins with such a PUT, and does not retry it either.
+  const opened = client.request(path, { method: 'PUT' });
+  const { status } = await client.until(client.request(path, produce('edit', 1, 'editor')));
+  expect([status, (await client.until(opened)).status]).toEqual([200, 200]);
+  expect(client.clock.monotonic()).toBeGreaterThanOrEqual(99_000);
+  const stored = await client.request(path, { headers: { Authorization: 'Bearer other' } });
+  expect((await stored.text()).slice(1e6)).toBe('edit');
+});
+
+it('an idempotent producer gets 429 if it would wait longer than it prefers, or than four minutes', async () => {
+  await using client = await limitedClient();
+  const path = '/v1/stream/sink';
+  client.owe(30);
+  const { headers, ...init } = produce('edit');
+  const impatient = { ...init, headers: { ...headers, Prefer: 'wait=5' } };
+  expect(await failureOf(client.request(path, impatient))).toBe('429 THROTTLING_QUOTA_EXCEEDED');
+  client.owe(220);
+  expect(await failureOf(client.request(path, produce('edit')))).toBe(
+    '429 THROTTLING_QUOTA_EXCEEDED',
+  );
+});
+
+it('a delayed append is executed soon after the debt is gone, and at once at shutdown', async () => {
+  await using client = await limitedClient();
+  const delayed = async () => {
+    client.owe(200);
+    const beforeMs = client.writeThrottleMs();
+    const response = client.request('/v1/stream/sink', produce(BODY));
+    await eventually(() => expect(client.writeThrottleMs()).toBeGreaterThan(beforeMs));
+    return { response };
+  };
+  const first = await delayed();
+  client.owe(-300);
+  client.clock.pass(10_000);
+  expect((await first.response).status).toBe(200);
+  const second = await delayed();
+  void client.gateway.close();
+  expect((await second.response).status).toBe(200);
+});
+
+it('a listing is not charged for the time that it waits for a partition leader', async () => {
+  const clock = new ManualClock();
+  const entries = new Map<string, Uint8Array>();
+  const source = { entriesVersion: newVersion(), entries: () => entries };
+  const { set } = changeOfQuotas(source, [{ clientId: 'http', limits: { request_percentage: 5 } }]);
+  for (const { key, value } of set) entries.set(key, value);
+  const quotas = new ClientQuotas(() => source, clock);
+  const real = nodeOf(cluster).streams;
+  const streams = Object.create(real) as StreamService;
+  streams.list = (request) => {
+    clock.pass(5000);
+    return real.list(request);
+  };
+  await using listener = await startListener(cluster, { clock, quotas, streams });
+  const client = { user: 'ANONYMOUS', clientId: 'http' };
+  let isListed = false;
+  const listed = fetch(`${listener.url}/v1/streams`).finally(() => (isListed = true));
+  const throttleMs = () => quotas.throttleMs(client, 'request_percentage');
+  await eventually(() => expect(isListed || throttleMs() > 0).toBe(true));
+  expect([clock.monotonic(), throttleMs()]).toEqual([5000, 0]);
+  expect(await (await listed).text()).toContain('"sink"');
 });
