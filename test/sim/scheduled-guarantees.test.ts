@@ -145,6 +145,16 @@ describe('the producer', () => {
       expect(await valuesIn(world.broker)).toEqual([]);
     }));
 
+  test('sends a message with a delay of 0 or null', () =>
+    withMails({}, async (world) => {
+      const producer = await producerIn(world);
+      for (const delay of [0, null]) {
+        const call = { topic: TOPIC, delay, messages: [{ value: `${delay}`, delay }] };
+        await producer.send(call);
+      }
+      expect(await valuesIn(world.broker)).toEqual(['0', 'null']);
+    }));
+
   test('accepts an ISO time, and a delay that has just passed', () =>
     withMails({}, async (world) => {
       const producer = await producerIn(world);

@@ -82,7 +82,7 @@ export class CheckedSender {
     const { settings, transaction } = this.options;
     const acks = optionalNumber(batch, 'acks', -1, -1);
     const timeoutMs = optionalNumber(batch, 'timeout', TIMEOUT_MS);
-    if ((batch as Timed).delay !== undefined || (batch as Timed).at !== undefined) throw noDelay();
+    if ((batch as Timed).delay || (batch as Timed).at) throw noDelay();
     const compression = batch.compression ?? CompressionTypes.None;
     if (acks !== -1 && acks !== 0 && acks !== 1) {
       throw new KafkaJSNonRetriableError('acks must be -1 (all), 1 (the leader) or 0 (none).');
@@ -113,7 +113,7 @@ function checkMessages({ topic, messages }: TopicMessages): void {
     throw new KafkaJSNonRetriableError(`The messages for topic "${topic}" must be an array.`);
   }
   for (const message of messages) {
-    if ((message as Timed | undefined)?.delay !== undefined) throw noDelay();
+    if ((message as Timed | undefined)?.delay) throw noDelay();
     if (message?.value !== undefined) continue;
     throw new KafkaJSNonRetriableError(
       `A message for topic "${topic}" has no value; set it to null to write a tombstone.`,
