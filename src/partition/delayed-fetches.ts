@@ -49,6 +49,10 @@ export class HighWatermarkWaiters {
     return this.waiting.size;
   }
 
+  get isFull(): boolean {
+    return this.waiting.size >= this.waitersMax;
+  }
+
   get queueLength(): QueueLength {
     return { name: 'readers', length: this.waiting.size, lengthMax: this.waitersMax };
   }
@@ -80,7 +84,7 @@ export class HighWatermarkWaiters {
    * reusable object, which saves an allocation per partition each time a fetch waits.
    */
   enter(waiter: Waiter): boolean {
-    if (this.waiting.size >= this.waitersMax) return false;
+    if (this.isFull) return false;
     this.waiting.add(waiter);
     return true;
   }

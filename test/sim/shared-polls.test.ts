@@ -6,10 +6,16 @@ import type {
   ReadLimits,
   ReadOutcome,
 } from '../../src/broker/non-forwarding-broker-api.ts';
-import { isResult } from '../../src/broker/replicas/multi-partition-reads.ts';
-import { MEMBERS_PER_TURN, WAITERS_MIN } from '../../src/broker/replicas/shared-polls.ts';
+import { isResult, MultiPartitionReads } from '../../src/broker/replicas/multi-partition-reads.ts';
+import {
+  MEMBERS_PER_TURN,
+  SharedPolls,
+  WAITERS_MIN,
+} from '../../src/broker/replicas/shared-polls.ts';
+import { offset } from '../../src/model/branded-id-and-offset-types.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import { batchOf, inWorld, pause, type World } from '../support/sim-broker.ts';
+import { ManualClock } from '../unit/gateway/recording-connection.ts';
 
 const TOPIC = 'orders';
 const READ: PartitionRead = { topic: TOPIC, partition: 0, offset: 0, bytesMax: 1 << 20 };
@@ -53,12 +59,14 @@ function withWaiters(script: (world: World) => Promise<void>): Promise<void> {
   });
 }
 
-function sharedPolls({ cluster }: World): number {
+function replicaOf({ cluster }: World, partition = 0) {
   const replica = cluster
     .replicas(1)
-    .find(({ options }) => options.name.startsWith(TOPIC) && options.id.partition === 0)!;
-  return replica.waiters.size - WAITERS_MIN;
+    .find(({ options }) => options.name.startsWith(TOPIC) && options.id.partition === partition)!;
+  return replica;
 }
+
+const sharedPolls = (world: World): number => replicaOf(world).waiters.size - WAITERS_MIN;
 
 function write(world: World, value: string, partition = 0) {
   const request = { topic: TOPIC, partition, records: batchOf(value), timeoutMs: 3000 };
@@ -164,7 +172,55 @@ describe.each([
     }));
 });
 
+test('a poll does not join one that could not wait because a partition had too many waiters', () =>
+  withWaiters(async (world) => {
+    const { waiters } = replicaOf(world, 1);
+    const others = Array.from({ length: waiters.queueLength.lengthMax }, () => ({
+      after: offset(0),
+      isReader: true,
+      wake: () => undefined,
+    }));
+    for (const other of others) waiters.enter(other);
+    const reads = [READ, { ...READ, partition: 1 }];
+    void withoutSession(world, reads);
+    await pause(world.simulation, 100);
+    for (const other of others) waiters.leave(other);
+    const startedMs = world.simulation.now;
+    const later = withoutSession(world, reads);
+    await write(world, 'news', 1);
+    expect(counts(await later)).toEqual([0, 1]);
+    expect(world.simulation.now - startedMs).toBeLessThan(1000);
+  }));
+
+test('polls that end in the same turn are answered in it', () =>
+  withWaiters(async (world) => {
+    const clock = new ManualClock();
+    const results = [{ batches: [batchOf('news')] }] as unknown as ReadOutcome[];
+    const polls = new SharedPolls(clock, () => Promise.resolve(results));
+    const members = [1, 2].map((bytesMax) =>
+      polls.join([{ ...READ, bytesMax }], LIMITS, () => replicaOf(world))!,
+    );
+    const answered: unknown[] = [];
+    for (const member of members) void member.results.then((one) => answered.push(one));
+    // The manual clock stands still, so no later turn begins.
+    await pause(world.simulation, 10);
+    expect(answered).toEqual([results, results]);
+  }));
+
 describe('a fetch session', () => {
+  test('does not keep the partitions that it forgot between shared polls', () =>
+    withWaiters(async (world) => {
+      const reader = new MultiPartitionReads({
+        clock: new ManualClock(),
+        replicaOf: () => replicaOf(world),
+        polls: new SharedPolls(new ManualClock(), () => new Promise(() => undefined)),
+      });
+      reader.follow(READ);
+      reader.leave(reader.follow({ ...READ, partition: 1 }));
+      void reader.read(LIMITS);
+      expect(reader['due']).toHaveLength(1);
+    }));
+
   test('gets no shared records without the permission, or after losing it', () =>
     withWaiters(async (world) => {
       let mayRead = true;

@@ -211,6 +211,7 @@ export class MultiPartitionReads implements PersistentReader {
       cursor.stopWaiting();
       this.markDue(cursor);
     }
+    if (this.due.length > reads.length) this.due = this.due.filter((one) => this.cursors.has(one));
     return member.results.then((results) => {
       this.member = undefined;
       return results !== undefined && this.mayRead(reads)

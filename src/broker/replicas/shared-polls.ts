@@ -148,6 +148,8 @@ export class SharedPolls {
   private readonly polls = new WeakMap<Replica, SharedPoll[]>();
   /** The polls that have ended and still have members to answer. */
   private readonly ended: SharedPoll[] = [];
+  /** The number of members that were answered in this turn of the event loop. */
+  private answered = 0;
 
   constructor(clock: Clock, read: Read) {
     this.clock = clock;
@@ -166,13 +168,16 @@ export class SharedPolls {
     const polls = this.polls.get(replica) ?? [];
     for (const poll of polls) if (poll.accepts(reads, limits)) return poll.add(limits);
     if (replica.waiters.size < WAITERS_MIN || polls.length === POLLS_MAX) return undefined;
+    // A poll that cannot register as a waiter would never wake up.
+    if (reads.some((read) => replicaOf(read).waiters.isFull)) return undefined;
     const poll = new SharedPoll(reads, limits, this.clock);
     polls.push(poll);
     this.polls.set(replica, polls);
     const end = (outcomes: readonly ReadOutcome[]): void => {
       polls.splice(polls.indexOf(poll), 1);
       poll.close(outcomes);
-      if (this.ended.push(poll) === 1) this.answer();
+      this.ended.push(poll);
+      this.answer();
     };
     const request: ReadRequest = {
       partitions: reads,
@@ -187,23 +192,22 @@ export class SharedPolls {
     return poll.add(limits);
   }
 
-  /**
-   * Answers one turn's share of members. The poll that was answered last stays in `ended` until the
-   * next turn, so that polls that end meanwhile do not start a turn of their own.
-   */
+  /** Answers the members of the polls that have ended, as far as this turn's limit allows. */
   private answer(): void {
-    let left = MEMBERS_PER_TURN;
-    for (const { members } of this.ended) {
-      for (const member of members) {
-        if (left === 0) break;
-        left -= 1;
+    for (let poll = this.ended[0]; poll !== undefined; poll = this.ended[0]) {
+      for (const member of poll.members) {
+        if (this.answered === MEMBERS_PER_TURN) return;
+        if (this.answered === 0) this.clock.setTimer(0, () => this.beginTurn());
+        this.answered += 1;
         member.deliver();
       }
+      this.ended.shift();
     }
-    this.clock.setTimer(0, () => {
-      while (this.ended[0]?.members.size === 0) this.ended.shift();
-      if (this.ended.length > 0) this.answer();
-    });
+  }
+
+  private beginTurn(): void {
+    this.answered = 0;
+    this.answer();
   }
 }
 
@@ -220,7 +224,8 @@ function firstIfAllAtEnd(
   try {
     for (const read of reads) {
       const replica = replicaOf(read);
-      if (!replica.isServing || read.offset < endFor(replica, read)) return undefined;
+      const isAtEnd = read.offset >= endFor(replica, read) && read.offset <= replica.logEndOffset;
+      if (!replica.isServing || !isAtEnd) return undefined;
       first ??= replica;
     }
   } catch {
