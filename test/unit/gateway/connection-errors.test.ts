@@ -156,7 +156,10 @@ describe('the HTTP listener closes the connection and keeps serving', () => {
     [
       'finishing a request for records throws',
       get('/v1/topics/missing/records'),
-      { meter: { ...silentMeter, counter: () => ({ add: throwBug }) } },
+      // Counters start at 0 when the gateway starts, which must succeed.
+      {
+        meter: { ...silentMeter, counter: () => ({ add: (by) => void (by === 0 || throwBug()) }) },
+      },
     ],
   ];
 
