@@ -23,7 +23,7 @@ import {
 import { removeIfThere, replaceFile, writeWholeFile } from '../disk/checksummed-binary-file.ts';
 import { splitRun } from './split-entries-at-truncation-point.ts';
 import { Lease } from '../memory/slab-pool.ts';
-import { encodeRuns } from './encode-segment-write.ts';
+import { encodeRuns, type EncodedRuns } from './encode-segment-write.ts';
 import type { FlushScheduler } from '../disk/flush-scheduler.ts';
 import { encodeIndex, encodeTimeIndex } from './index-files.ts';
 import {
@@ -316,8 +316,9 @@ export class SegmentFiles {
       'a write starts where the stored log ends',
     );
     const lease = new Lease();
-    const encoded = encodeRuns(entries, context, lease);
+    let encoded: EncodedRuns;
     try {
+      encoded = encodeRuns(entries, context, lease);
       await file.write(segment.bytes, encoded.chunks);
     } finally {
       lease.release();

@@ -1,10 +1,11 @@
 // Goal: whoever holds pooled bytes keeps them for as long as they are needed.
 // Method: slabs are overwritten when they are released. A slow disk
 // keeps a write in flight while the log drops the batch.
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { offset } from '../../../../src/model/branded-id-and-offset-types.ts';
 import { ORIGIN } from '../../../../src/model/log-position.ts';
 import { SimDisk } from '../../../../src/sim/disk.ts';
+import { Lease } from '../../../../src/storage/memory/slab-pool.ts';
 import { entryBytes } from '../../../../src/storage/segments/encode-segment-write.ts';
 import { holdWrites, Process } from '../../../support/journal-process.ts';
 import { EntryMaker } from '../../../support/log-entries.ts';
@@ -39,6 +40,25 @@ test.each([
   await recorder.synced();
   const { log: recovered } = await start(disk.clone('process'), valueBytes);
   expect(await recovered.readEntries(ORIGIN, log.lastPosition)).toEqual(entries);
+});
+
+test.each([
+  ['journal', JOURNALED],
+  ['segment', DIRECT],
+])('a %s write that cannot be encoded releases its slabs', async (_, valueBytes) => {
+  const { process, log, pool } = await start(new SimDisk(), valueBytes);
+  const borrow = vi.spyOn(Lease.prototype, 'borrow');
+  onTestFinished(() => borrow.mockRestore());
+  borrow.mockImplementationOnce(function (this: Lease, bytes) {
+    this.borrow(bytes);
+    throw new Error('The encoder has a bug.');
+  });
+  log.append(new EntryMaker().batches(1, { valueBytes }));
+  await turnsOfTimers(20);
+  expect(borrow.mock.results[0]?.type).toBe('throw');
+  await log.close();
+  await process.journal.close();
+  expect(pool.references).toBe(0);
 });
 
 test('the tail keeps a truncated batch readable for a write that has taken it', async () => {
