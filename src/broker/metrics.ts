@@ -140,6 +140,15 @@ export function observeHost(meter: Meter, host: Host): void {
   );
   observeCompaction(meter, host);
   meter.gauge(
+    'flotilla_slab_pool_bytes',
+    'Memory in the pool that holds the batches of all logs, by state: used or free.',
+    ['state'],
+    () => [
+      { labels: { state: 'used' }, value: host.slabs.usedBytes },
+      { labels: { state: 'free' }, value: host.slabs.bytes - host.slabs.usedBytes },
+    ],
+  );
+  meter.gauge(
     'flotilla_leaders',
     'Partitions that this broker leads, including the metadata partition.',
     [],

@@ -23,6 +23,7 @@ import { EndOfTurnQueue } from '../partition/deferred-task-queue.ts';
 import type { Input } from '../raft/input-events.ts';
 import type { HardStateStore } from '../storage/hard-state.ts';
 import { LogDamage, type LogSettings } from '../storage/log.ts';
+import type { SlabUsage } from '../storage/memory/slab-pool.ts';
 import type { DescriptorRetryDisk } from '../storage/disk/retry-on-too-many-open-files.ts';
 import type { Reserve } from '../storage/disk/reserved-space.ts';
 import { openBrokerFiles, type BrokerFiles } from './files/open-broker-storage.ts';
@@ -268,6 +269,10 @@ export class Host {
    */
   get hasGaps(): boolean {
     return this.files.hasGaps;
+  }
+
+  get slabs(): SlabUsage {
+    return this.files.slabs;
   }
 
   replica(key: PartitionKey): Replica | undefined {

@@ -73,7 +73,7 @@ const READ_FILES_MAX = 256;
 
 export class ReplicaLogs {
   readonly journal: Journal;
-  private readonly pool: SlabPool;
+  readonly pool: SlabPool;
   private readonly options: HostOptions;
   private readonly modules: ReplicaLogsModules;
   private readonly flush: FlushScheduler;

@@ -8,6 +8,7 @@ import {
 } from '../../model/directory-id-of-recreated-replica.ts';
 import { partitionKey, type PartitionId, type PartitionKey } from '../../model/topic-partition.ts';
 import type { Logger } from '../../platform/logger.ts';
+import type { SlabUsage } from '../../storage/memory/slab-pool.ts';
 import { DirectoryFormat } from '../../storage/data-directory-format-version.ts';
 import type { HardStateStore } from '../../storage/hard-state.ts';
 import { TombstonedPartitions } from './tombstoned-partitions.ts';
@@ -111,6 +112,10 @@ export class ReplicaFiles {
     await this.format.close();
     await this.logs.close();
     await this.threadJournals?.close();
+  }
+
+  get slabs(): SlabUsage {
+    return this.logs.pool;
   }
 
   releaseIdleCaches(): void {

@@ -189,6 +189,8 @@ export class Lease {
   }
 }
 
+export type SlabUsage = Pick<SlabPool, 'bytes' | 'usedBytes'>;
+
 export class SlabPool {
   private readonly options: SlabPoolOptions;
   private readonly copies = new RecentCopies();
@@ -205,6 +207,11 @@ export class SlabPool {
 
   get bytes(): number {
     return (this.used.size + this.free.length) * this.options.slabBytes;
+  }
+
+  /** The part of `bytes` that is in slabs with an owner or a lease. */
+  get usedBytes(): number {
+    return this.used.size * this.options.slabBytes;
   }
 
   /** The number of owners and leases. It is 0 once all logs and the journal are closed. */
