@@ -12,7 +12,7 @@ import { text as textOf } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectAny } from '../../src/client/connection/connect-from-nodejs.ts';
 import { BrokerError } from '../../src/model/errors.ts';
-import { ClusterProcesses } from '../support/cluster-processes.ts';
+import { ClusterProcesses, type ClusterOptions } from '../support/cluster-processes.ts';
 import { freePorts, HOST } from '../support/free-ports.ts';
 import type { TextStream } from '../support/recovery-workload.ts';
 import { GatewayClient } from '../support/retrying-client.ts';
@@ -29,22 +29,25 @@ export class SecureCluster implements AsyncDisposable {
   readonly processes: ClusterProcesses;
   readonly admin: GatewayClient;
   readonly application: GatewayClient;
+  /** The application's WebSocket listeners. */
+  readonly urls: string[];
   private readonly adminUrls: readonly string[];
 
   private constructor(processes: ClusterProcesses, adminPorts: readonly number[]) {
     this.processes = processes;
     this.adminUrls = adminPorts.map((port) => `wss://${HOST}:${port}`);
-    const urls = processes.places.map(({ httpPort }) => `wss://${HOST}:${httpPort}`);
+    this.urls = processes.places.map(({ httpPort }) => `wss://${HOST}:${httpPort}`);
     this.admin = new GatewayClient(() => connectAny(this.adminUrls, { ssl: this.tls }), sleep);
-    this.application = new GatewayClient(
-      () => connectAny(urls, { ssl: { ca: this.tls.ca }, sasl: SASL }),
-      sleep,
-    );
+    this.application = new GatewayClient(() => connectAny(this.urls, this.login), sleep);
   }
 
-  static async create(settings: Readonly<Record<string, string | number>>): Promise<SecureCluster> {
+  static async create(
+    settings: Readonly<Record<string, string | number>>,
+    options: Pick<ClusterOptions, 'environmentOf' | 'onEnded'> = {},
+  ): Promise<SecureCluster> {
     const adminPorts = await freePorts(3);
     const processes = await ClusterProcesses.format({
+      ...options,
       settings,
       waitMsMax: WAIT_MS_MAX,
       settingsOf: ({ nodeId, httpPort, kafkaPort, configPath }) => ({
@@ -65,6 +68,11 @@ export class SecureCluster implements AsyncDisposable {
     });
     await flotilla(['cert', 'dev', '--hosts', HOST], { cwd: processes.directory });
     return new SecureCluster(processes, adminPorts);
+  }
+
+  /** The application's client options, for both protocols. */
+  get login() {
+    return { ssl: { ca: this.tls.ca }, sasl: SASL };
   }
 
   private get tls() {
@@ -114,6 +122,12 @@ export class SecureCluster implements AsyncDisposable {
     const { code, stdout, stderr } = await flotilla([...words.split(' '), ...more], options);
     assert.equal(code, 0, `${words}: ${stderr}${stdout.toString()}`);
     return stderr + stdout.toString();
+  }
+
+  async metricsOf(nodeId: number): Promise<string> {
+    const url = `${this.adminUrls[nodeId - 1]!.replace('wss', 'https')}/metrics`;
+    const [response] = (await once(request(url, this.tls).end(), 'response')) as [IncomingMessage];
+    return await textOf(response);
   }
 
   readonly stream: TextStream = {

@@ -98,6 +98,11 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     takes: '3 min',
     command: script('test/archive/main.ts'),
   },
+  integrity: {
+    finds: 'records that real brokers corrupt, lose or repeat in 10 GB of traffic (INTEGRITY_GB)',
+    takes: '12 min',
+    command: script('test/integrity/main.ts'),
+  },
   extended: {
     finds: 'faults that only the slowest test files and earlier failing seeds show',
     takes: '12 min',
