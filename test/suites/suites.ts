@@ -100,7 +100,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   },
   integrity: {
     finds: 'records that real brokers corrupt, lose or repeat in 10 GB of traffic (INTEGRITY_GB)',
-    takes: '12 min',
+    takes: '25 min',
     command: script('test/integrity/main.ts'),
   },
   extended: {
