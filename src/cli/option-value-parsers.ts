@@ -5,6 +5,7 @@
 import { InvalidArgumentError } from 'commander';
 import { isUuidText } from '../base/kafka-uuid-base64url.ts';
 import { NODE_ID_MAX } from '../model/branded-id-and-offset-types.ts';
+import { parseTime } from '../model/time.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
 
 /**
@@ -27,6 +28,14 @@ export function parseInteger(low: number, high: number): (text: string) => numbe
 export const parsePartition = parseInteger(0, 0x7fff_ffff);
 export const parsePort = parseInteger(1, 65_535);
 export const parseCount = parseInteger(1, Number.MAX_SAFE_INTEGER);
+
+export function parseTimeOption(text: string): number {
+  const timeMs = parseTime(text, Date.now());
+  if (timeMs !== undefined) return timeMs;
+  throw new InvalidArgumentError(
+    'It must be a time such as 14:03 or 2026-01-31T14:03:00Z, a duration before now such as 15m, or ms since 1970.',
+  );
+}
 
 /** Parses a repeatable `--config k=v` option. The value may contain `=` and may be empty. */
 export function collectSetting(

@@ -39,7 +39,7 @@ export function registerConsume(program: Command): void {
     .addOption(
       new Option(
         '-o, --offset <offset>',
-        'where to start: start, end, N, -N (the last N offsets), @time such as @2026-01-31T08:00 (local time, or with a zone)',
+        'where to start: start, end, N, -N (the last N offsets), a duration before now such as 15m, or a time such as 2026-01-31T08:00 (local, or with a zone)',
       )
         .argParser(parseStartAt)
         .default({ kind: 'start' }, 'start'),

@@ -340,7 +340,7 @@ function registerSeek(group: Command): void {
     .argument('<group>')
     .requiredOption(
       '--to <offset>',
-      'start, end, N, -N (N before the end) or @time (the first record at or after that time, such as @2026-01-31T08:00; local time, or with a zone)',
+      'start, end, N, -N (N before the end) or the first record at or after a time, such as 15m (ago) or 2026-01-31T08:00 (local, or with a zone)',
       parseStartAt,
     )
     .option(

@@ -1,8 +1,8 @@
 /** `restore`: copies an archive, or one topic of it, into a running cluster. */
-import { InvalidArgumentError, Option, type Command } from 'commander';
+import { Option, type Command } from 'commander';
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
 import { countOf, showBytes } from '../../base/format-units.ts';
-import { collectSetting } from '../option-value-parsers.ts';
+import { collectSetting, parseTimeOption } from '../option-value-parsers.ts';
 import { CliError } from '../cli-error.ts';
 import { addBrokerOption, withCluster, type BrokerOption } from '../connect/broker-urls.ts';
 import { mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
@@ -59,13 +59,13 @@ export function registerRestore(program: Command): void {
           '--at <time>',
           'restore the last archived state before this time, such as 2026-01-31T12:00Z',
         )
-          .argParser(parseTime)
+          .argParser(parseTimeOption)
           .conflicts('catalog'),
       )
       .option(
         '--catalog <time>',
         'use the topics and offsets of this time, but the current records',
-        parseTime,
+        parseTimeOption,
       )
       .option(
         '--config <key=value>',
@@ -79,12 +79,6 @@ export function registerRestore(program: Command): void {
       )
       .option('--dry-run', 'show what would be restored, and change nothing'),
   ).action(run);
-}
-
-function parseTime(text: string): number {
-  const timeMs = /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : Number.NaN;
-  if (!Number.isNaN(timeMs)) return timeMs;
-  throw new InvalidArgumentError('It must be a time such as 2026-01-31T12:00Z.');
 }
 
 async function run(options: RestoreOptions): Promise<void> {

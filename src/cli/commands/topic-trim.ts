@@ -4,6 +4,7 @@ import type { BrokerApi, ListOffsetsRequest } from '../../api/broker-api.ts';
 import { countOf } from '../../base/format-units.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
 import { deleteRecords, listLoads } from '../../broker/admin-operation-registry.ts';
+import { parseTime } from '../../model/time.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
@@ -45,7 +46,7 @@ export function registerTrim(topic: Command): void {
     .argument('<name>')
     .requiredOption(
       '--before <offset|time>',
-      'the first offset to keep, or a time such as 2026-01-31T12:00Z',
+      'the first offset to keep, or a time such as 2026-01-31T12:00Z or 7d (ago)',
       parseCutoff,
     )
     .option('--partition <n>', 'trim only this partition (default: all)', parsePartition);
@@ -54,9 +55,11 @@ export function registerTrim(topic: Command): void {
 
 function parseCutoff(text: string): Cutoff {
   if (/^\d{1,15}$/.test(text)) return { kind: 'offset', offset: Number(text) };
-  const timestampMs = /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : Number.NaN;
-  if (timestampMs >= 0) return { kind: 'timestamp', timestampMs };
-  throw new InvalidArgumentError('It must be an offset, or a time such as 2026-01-31T12:00Z.');
+  const timestampMs = /^\d+$/.test(text) ? undefined : parseTime(text, Date.now());
+  if (timestampMs !== undefined) return { kind: 'timestamp', timestampMs };
+  throw new InvalidArgumentError(
+    'It must be an offset, or a time such as 2026-01-31T12:00Z or 7d (ago).',
+  );
 }
 
 async function run(name: string, options: TrimOptions): Promise<void> {

@@ -2,7 +2,8 @@
  * Validates and copies the arguments of `schedule` and `cancelScheduled`. This runs before the
  * first await, because the caller may reuse its arrays, buffers and dates once the call returns.
  */
-import { delayMsOf, timeMsOf } from '../../model/duration.ts';
+import { delayMsOf } from '../../model/duration.ts';
+import { dueTimeMsOf } from '../../model/time.ts';
 import type { NewRecord } from '../../record/batch-builder.ts';
 import { KafkaJSNonRetriableError as Invalid } from '../errors.ts';
 import type { Message, ScheduleRecord } from '../types/producer.ts';
@@ -63,7 +64,7 @@ function copyOf(bytes: Uint8Array | null): Uint8Array | null {
 
 function timeOf({ at, delay }: ScheduleRecord): ScheduleCall['time'] {
   if ((at === undefined) === (delay === undefined)) throw new Invalid('Set either delay or at.');
-  const [atMs, delayMs] = [timeMsOf(at), delayMsOf(delay)];
+  const [atMs, delayMs] = [dueTimeMsOf(at), delayMsOf(delay)];
   if (atMs !== undefined) return { atMs };
   if (delayMs !== undefined) return { delayMs: Math.ceil(delayMs) };
   throw new Invalid(

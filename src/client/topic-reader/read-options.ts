@@ -1,8 +1,9 @@
 /** The validated options of `kafka.read()`. */
-import { durationMsOf } from '../../model/duration.ts';
+import { parseSince, type Position } from '../../model/position.ts';
+import { epochMsOf, EPOCH_SECONDS_MIN, valueOf } from '../../model/time.ts';
 import { startOf } from '../consumer/validate-offset-arguments.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
-import { toNumber, wholeNumber } from '../parse-numbers.ts';
+import { wholeNumber } from '../parse-numbers.ts';
 import { encodeText } from '../producer/convert-message-to-record.ts';
 import type { FeedStart } from '../consumer/partition-fetcher.ts';
 import type { ReadOptions, ReadSince } from '../types/topic-reader.ts';
@@ -30,7 +31,6 @@ export interface WantedKeys {
   readonly isWhole: boolean;
 }
 
-const ISO_DATE = /^\d{4}-\d\d-\d\d(?:T|$)/;
 const KNOWN = ['since', 'until', 'key', 'keyPrefix', 'partition', 'signal'];
 
 /**
@@ -49,7 +49,7 @@ export function wantedRecords(options: ReadOptions, nowMs: number): WantedRecord
     );
   }
   return {
-    since: sinceOf(since ?? 'beginning', nowMs),
+    since: sinceOf(since ?? 'beginning', partition ?? 0, nowMs),
     marksNow: until === 'now',
     isBounded: until === 'now',
     partition:
@@ -60,27 +60,39 @@ export function wantedRecords(options: ReadOptions, nowMs: number): WantedRecord
   };
 }
 
-function sinceOf(since: ReadSince, nowMs: number): Since {
-  if (since === 'beginning') return { kind: 'offsets', of: () => 'earliest' };
-  if (since === 'now') return { kind: 'offsets', of: () => 'latest' };
-  if (typeof since === 'object' && !(since instanceof Date)) {
+function sinceOf(since: ReadSince, partition: number, nowMs: number): Since {
+  if (isOffsets(since)) {
+    const entries = since instanceof Map ? [...since] : Object.entries(since);
     const starts = new Map(
-      Object.entries(since).map(([partition, offset]) => [
-        wholeNumber('partition', partition, 0),
-        startOf(offset),
-      ]),
+      entries.map(([key, offset]) => [wholeNumber('partition', key, 0), startOf(offset)]),
     );
-    return { kind: 'offsets', of: (partition) => starts.get(partition) ?? 'earliest' };
+    return { kind: 'offsets', of: (one) => starts.get(one) ?? 'earliest' };
   }
-  const span = typeof since === 'string' ? durationMsOf(since) : undefined;
-  const time = typeof since === 'string' && ISO_DATE.test(since) ? new Date(since) : since;
-  const timestampMs = span === undefined ? toNumber(time) : nowMs - span;
-  if (Number.isFinite(timestampMs)) {
-    return { kind: 'time', timestampMs: Math.max(Math.floor(timestampMs), 0) };
-  }
+  const position = positionOf(since, nowMs);
+  if (position?.kind === 'time') return position;
+  if (position?.kind === 'start') return { kind: 'offsets', of: () => 'earliest' };
+  if (position?.kind === 'end') return { kind: 'offsets', of: () => 'latest' };
+  const example = `{ ${partition}: '${position?.kind === 'offset' ? position.offset : 17}' }`;
   throw new KafkaJSNonRetriableError(
-    `Invalid since '${String(since)}': it must be 'beginning', 'now', a span such as '24h', a time, or offsets such as { 0: '17' }.`,
+    `Invalid since '${String(valueOf(since))}': it must be 'beginning', 'now', a duration such as '24h', a time, or offsets by partition such as ${example}.`,
   );
+}
+
+/** False for other objects without entries, such as a promise, which would select all records. */
+function isOffsets(since: unknown): since is object {
+  const tag = Object.prototype.toString.call(since);
+  return /Object|Array|Map/.test(tag) && typeof valueOf(since) === 'object';
+}
+
+function positionOf(since: unknown, nowMs: number): Position | undefined {
+  const value = valueOf(since);
+  const isDate = typeof since === 'object';
+  if (typeof value === 'number' && (isDate || value >= EPOCH_SECONDS_MIN)) {
+    const timestampMs = isDate ? Math.max(value, 0) : (epochMsOf(value) ?? Number.NaN);
+    return Number.isNaN(timestampMs) ? undefined : { kind: 'time', timestampMs };
+  }
+  // In a program, a plain date is in UTC, as it is for `new Date()`.
+  return parseSince(String(value).replace(/^\d{4}-\d\d-\d\d$/, '$&T00:00Z'), nowMs);
 }
 
 function keysOf(options: ReadOptions): WantedKeys | undefined {

@@ -11,7 +11,7 @@ import { leaderMap } from '../../broker/leaders/build-partition-leader-map.ts';
 import { raftGroup } from '../../broker/admin-operations/describe-raft-group.ts';
 import { movesNow } from '../../broker/reassignments/list-reassignments-with-progress.ts';
 import { brokersAtWork } from '../../broker/admin-operations/report-load-per-broker.ts';
-import { timeOf } from '../../model/parse-time.ts';
+import { parseTime } from '../../model/time.ts';
 import { brokerThrough, clusterThrough } from '../advertised-broker-addresses.ts';
 import { ADMINISTRATION, allowedOn, OF_ONE_BROKER } from './admin-routes.ts';
 import { json, type HttpResponse } from './response-builders.ts';
@@ -246,7 +246,7 @@ async function showHistory(
   ask: (broker: BrokerApi, atMs: number | undefined) => Promise<object>,
 ): Promise<HttpResponse> {
   const at = new URLSearchParams(query).get('at');
-  const atMs = at === null ? undefined : timeOf(at);
+  const atMs = at === null ? undefined : parseTime(at, Date.now());
   if (at !== null && atMs === undefined) {
     throw new BrokerError(
       'INVALID_REQUEST',

@@ -2,7 +2,8 @@
 // why none did.
 import { expect, test } from 'vitest';
 import type { PartitionHistory } from '../../../src/api/views/partition-and-group-history.ts';
-import { parseTime } from '../../../src/cli/history/parse-time-option.ts';
+import { parseTimeOption } from '../../../src/cli/option-value-parsers.ts';
+import { parseTime } from '../../../src/model/time.ts';
 import { renderHistory } from '../../../src/cli/history/render-partition-events.ts';
 
 const LEADERSHIP = {
@@ -41,6 +42,6 @@ test('a time argument without a date, such as 14:03, is parsed as the most recen
   expect(parseTime('2026-01-31T08:00:00Z', now)).toBe(Date.UTC(2026, 0, 31, 8));
   expect(parseTime('1700000000000', now)).toBe(1_700_000_000_000);
   for (const wrong of ['24:00', '14:60', 'noon', '', '9007199254740991']) {
-    expect(() => parseTime(wrong, now)).toThrow('It must be a time such as 14:03');
+    expect(() => parseTimeOption(wrong)).toThrow('It must be a time such as 14:03');
   }
 });

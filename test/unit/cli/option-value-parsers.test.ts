@@ -25,7 +25,7 @@ test.each([
   expect(parseStartAt(text)).toEqual(startAt);
 });
 
-test.each(['', '-', 'first', '1.5', '1e3', '0x10', '@', '@yesterday', '@12.5', '9007199254740993'])(
+test.each(['', '-', '14:03', '1.5', '1e3', '0x10', '@', '@yesterday', '@12.5', '9007199254740993'])(
   'the start offset option -o rejects an invalid value, such as %j',
   (text) => {
     expect(() => parseStartAt(text)).toThrow('It must be start, end');

@@ -7,7 +7,7 @@
  * alternatives. The parser makes a single pass and filters have no regular expressions, so no
  * filter can be slow.
  */
-import { parseTime } from '../parse-start-position.ts';
+import { parseTime } from '../../../model/time.ts';
 import {
   FilterError,
   type Field,
@@ -160,7 +160,7 @@ class FilterReader {
   private checked(field: Field, wanted: string, from: number): string {
     const to = this.at;
     if (field.kind === 'time') {
-      const moment = parseTime(wanted, this.nowMs);
+      const moment = parseTime(wanted.trim(), this.nowMs);
       if (moment !== undefined) return String(moment);
       const sentence = `"${wanted}" is not a time. Write 14:03, "2 h ago" or 2026-01-31.`;
       throw new FilterError(sentence, from, to);

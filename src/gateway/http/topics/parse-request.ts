@@ -1,7 +1,6 @@
 /** Parses the query strings and bodies of the topics API. Invalid input throws an HttpError. */
 import type { IncomingHttpHeaders } from 'node:http';
-import { durationMsOf } from '../../../model/duration.ts';
-import { timeOf } from '../../../model/parse-time.ts';
+import { parseOffsets, parseSince, type Position } from '../../../model/position.ts';
 import type { RecordHeader } from '../../../record/record-cursor.ts';
 import { NoRecord, parseJsonRecord, type JsonRecord } from '../../parse-json-record-line.ts';
 import { HttpError, invalidRequest } from '../response-builders.ts';
@@ -18,14 +17,7 @@ const CREDENTIALS = /^(?:(?:proxy-)?authorization|cookie)$/;
 const REASON_LENGTH_MAX = 300;
 const JSON_LINES_TYPE = /^application\/(?:x-ndjson|ndjson|jsonl)\s*(?:;|$)/i;
 
-export type Since =
-  | { readonly kind: 'now' }
-  | { readonly kind: 'time'; readonly timestampMs: number }
-  /**
-   * The start offset of each partition. A partition that is not in the map is read from the
-   * beginning.
-   */
-  | { readonly kind: 'offsets'; readonly offsets: ReadonlyMap<number, number> };
+export type Since = Extract<Position, { kind: 'end' | 'time' | 'offsets' }>;
 
 export interface ReadOptions {
   readonly since: Since;
@@ -52,15 +44,8 @@ export function parseReadOptions(
   }
   const partition = partitionOf(query);
   const since = lastEventId
-    ? offsetsOf(lastEventId)
-    : sinceOf(query.get('since'), partition, nowMs);
-  if (since === undefined) {
-    throw invalidRequest(
-      lastEventId
-        ? 'Last-Event-ID must be the id of an earlier event, such as 0:17,1:4.'
-        : '"since" must be beginning, now, a duration such as 24h, a time, or offsets such as 0:17,1:4.',
-    );
-  }
+    ? resumeAfter(lastEventId)
+    : sinceOf(query.get('since') ?? 'beginning', partition, nowMs);
   const key = query.get('key') ?? query.get('keyPrefix');
   return {
     since,
@@ -71,33 +56,25 @@ export function parseReadOptions(
   };
 }
 
-function sinceOf(
-  text: string | null,
-  partition: number | undefined,
-  nowMs: number,
-): Since | undefined {
-  if (text === null || text === 'beginning') return { kind: 'offsets', offsets: new Map() };
-  if (text === 'now') return { kind: 'now' };
-  // As a time, such a number would be in January 1970, and the read would repeat every record.
-  if (/^\d{1,9}$/.test(text) && Number(text) > 0) {
+function sinceOf(text: string, partition: number | undefined, nowMs: number): Since {
+  const since = parseSince(text, nowMs);
+  if (since === undefined || since.kind === 'last') {
+    throw invalidRequest(
+      '"since" must be beginning, now, a duration such as 24h, a time, or offsets such as 0:17,1:4.',
+    );
+  }
+  if (since.kind === 'offset') {
     throw invalidRequest(
       `An offset in "since" needs its partition, as in since=${partition ?? 0}:${text}.`,
     );
   }
-  const durationMs = durationMsOf(text);
-  const timestampMs = durationMs === undefined ? timeOf(text) : nowMs - durationMs;
-  if (timestampMs === undefined) return offsetsOf(text);
-  return { kind: 'time', timestampMs: Math.max(0, Math.floor(timestampMs)) };
+  return since.kind === 'start' ? { kind: 'offsets', offsets: new Map() } : since;
 }
 
-function offsetsOf(text: string): Since | undefined {
-  const offsets = new Map<number, number>();
-  for (const pair of text.split(',')) {
-    const match = /^(\d{1,9}):(\d{1,15})$/.exec(pair);
-    if (match === null) return undefined;
-    offsets.set(Number(match[1]), Number(match[2]));
-  }
-  return { kind: 'offsets', offsets };
+function resumeAfter(lastEventId: string): Since {
+  const offsets = parseOffsets(lastEventId);
+  if (offsets !== undefined) return { kind: 'offsets', offsets };
+  throw invalidRequest('Last-Event-ID must be the id of an earlier event, such as 0:17,1:4.');
 }
 
 export interface WriteOptions {

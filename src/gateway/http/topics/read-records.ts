@@ -139,6 +139,13 @@ class TopicReader {
   async open(): Promise<void> {
     const { partition, since } = this.options;
     const description = await findTopic(this.call, this.topic, this.modules);
+    // A time of day such as 14:30 looks like offsets. An event id is not checked, because it may
+    // name a new partition that this broker does not know yet.
+    if (since.kind === 'offsets' && !this.call.headers['last-event-id']) {
+      for (const one of since.offsets.keys()) {
+        checkPartition(this.topic, one, description.partitions.length);
+      }
+    }
     if (partition === undefined) return void (await this.addPartitions(description, since));
     checkPartition(this.topic, partition, description.partitions.length);
     this.cursors.push(await this.openPartition(description, partition, since));
@@ -218,7 +225,7 @@ class TopicReader {
     // If the timestamp lookup below finds no record, reading starts at `end`. Get `end` before that
     // lookup, so that a record written between the two requests is not skipped.
     const end = (await list({ kind: 'latest' }))!;
-    if (since.kind === 'now') position.next = end;
+    if (since.kind === 'end') position.next = end;
     else if (since.kind === 'time') {
       position.next = (await list({ kind: 'timestamp', timestampMs: since.timestampMs })) ?? end;
     } else {

@@ -1,7 +1,8 @@
 // Tests the parsing of the times and offsets that a console user can type to jump to a position in
 // a topic.
 import { describe, expect, it } from 'vitest';
-import { parseTime, parsePosition } from '../../../../src/console/messages/parse-start-position.ts';
+import { parsePosition } from '../../../../src/console/messages/parse-start-position.ts';
+import { parseTime } from '../../../../src/model/time.ts';
 
 const NOW = new Date(2026, 2, 4, 12, 0).getTime();
 const local = (day: number, hours: number, minutes = 0, seconds = 0): number =>
@@ -36,6 +37,7 @@ describe('parsing a position in a topic', () => {
     ['1500', { kind: 'offset', offset: 1500 }],
     ['1700000000000', { kind: 'time', timestampMs: 1_700_000_000_000 }],
     ['2 h ago', { kind: 'time', timestampMs: NOW - 7_200_000 }],
+    ['11:03', { kind: 'time', timestampMs: local(4, 11, 3) }],
     ['', undefined],
     ['-5', undefined],
   ])('gives the expected position for "%s", or none if the text is invalid', (text, wanted) => {
