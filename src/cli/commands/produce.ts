@@ -33,7 +33,7 @@ export function registerProduce(program: Command): void {
     .addOption(
       new Option(
         '--compression <codec>',
-        'compression of each batch; all but gzip need an npm package',
+        'compression of each batch; before Node 22.15, zstd needs the npm package @toondepauw/node-zstd',
       )
         .choices(COMPRESSION_NAMES)
         .default('none'),

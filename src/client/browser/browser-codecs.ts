@@ -1,6 +1,6 @@
 /**
  * A gzip codec for browsers. It uses the Compression Streams API, which all browsers have supported
- * since 2023. An application that needs another codec must register it in `CompressionCodecs`.
+ * since 2023.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { type CompressionCodec, CompressionCodecs } from '../codecs/compression-codecs.ts';

@@ -16,6 +16,7 @@ import { unreadableBatch } from '../map-broker-errors-to-kafkajs.ts';
 import { KafkaJSError, KafkaJSNotImplemented } from '../errors.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
 import type { Bytes } from '../types/bytes.ts';
+import { BUILT_IN_CODECS } from './built-in-codecs.ts';
 import {
   type CompressedType,
   type CompressionCodec,
@@ -65,8 +66,9 @@ export async function decompressBatch(
 }
 
 function codecOf(type: number): CompressionCodec {
-  const create = CompressionCodecs[type as CompressedType];
-  if (create !== undefined) return create();
+  const codec =
+    CompressionCodecs[type as CompressedType]?.() ?? BUILT_IN_CODECS[type as CompressedType];
+  if (codec !== undefined) return codec;
   const name = COMPRESSION_NAMES[type];
   if (name === undefined) throw unreadableBatch(`compression ${type} is unknown`);
   throw new KafkaJSNotImplemented(

@@ -1,14 +1,14 @@
 /**
  * The compression codecs that Node and optional npm packages provide. A package is loaded when a
- * batch first needs it. If the package is not installed, batches in its format can still be read,
- * more slowly, but cannot be written.
+ * batch first needs it. If the package is not installed, the slower JavaScript codec takes its
+ * place. There is none that writes zstd.
  */
 import { promisify } from 'node:util';
 import * as zlib from 'node:zlib';
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { type CompressionCodec, CompressionCodecs } from '../codecs/compression-codecs.ts';
-import { decompressLz4, lz4BytesMax } from '../../record/codecs/lz4.ts';
-import { decompressSnappy, snappyBlocks } from '../../record/codecs/snappy.ts';
+import { compressLz4, decompressLz4, lz4BytesMax } from '../../record/codecs/lz4.ts';
+import { compressSnappy, decompressSnappy, snappyBlocks } from '../../record/codecs/snappy.ts';
 import { decompressZstd, joined, zstdBytesMax, zstdFrames } from '../../record/codecs/zstd.ts';
 import { CompressionTypes } from '../kafkajs-enums.ts';
 import { OptionalPackage } from './optional-compression-package-loader.ts';
@@ -39,7 +39,8 @@ const zstdPackage = new OptionalPackage('@toondepauw/node-zstd', () =>
 const snappyCodec: CompressionCodec = {
   // Write a single unframed block: every client can read that, and @platformatic/kafka can read
   // nothing else.
-  compress: async ({ buffer }) => (await snappyPackage.needed()).compress(buffer),
+  compress: async ({ buffer }) =>
+    (await snappyPackage.loaded())?.compress(buffer) ?? compressSnappy(buffer),
   async decompress(bytes, bytesMax = Infinity) {
     const snappy = await snappyPackage.loaded();
     if (snappy === undefined) return decompressSnappy(bytes, bytesMax);
@@ -52,7 +53,8 @@ const snappyCodec: CompressionCodec = {
 };
 
 const lz4Codec: CompressionCodec = {
-  compress: async ({ buffer }) => (await lz4Package.needed()).compressFrame(buffer),
+  compress: async ({ buffer }) =>
+    (await lz4Package.loaded())?.compressFrame(buffer) ?? compressLz4(buffer),
   async decompress(bytes, bytesMax = Infinity) {
     const lz4 = await lz4Package.loaded();
     if (lz4 === undefined) return decompressLz4(bytes, bytesMax);

@@ -3,6 +3,7 @@
  * cancelable search, and the live tail. Only one query runs at a time, and a new one cancels the
  * previous one.
  */
+import { installBrowserCodecs } from '../../client/browser/browser-codecs.ts';
 import { batch, signal } from '@preact/signals';
 import type { Matches } from './filter/compile-to-predicate.ts';
 import type { Position } from './parse-start-position.ts';
@@ -11,7 +12,7 @@ import type { Progress } from './reader/merge-partitions-by-timestamp.ts';
 import { MessageWindow } from './reader/paginate-records.ts';
 import type { Direction } from './reader/partition-cursor.ts';
 import { findPositions } from './reader/resolve-start-offsets.ts';
-import { installCodecs, type Row } from './reader/decode-records-to-rows.ts';
+import type { Row } from './reader/decode-records-to-rows.ts';
 import { retryingSource } from './reader/retry-broker-reads.ts';
 import type { Source, TopicSource } from './reader/broker-fetch-interface.ts';
 
@@ -66,7 +67,7 @@ export class Feed {
 
   /** `connected` is a function that waits for an open broker connection and returns it. */
   constructor(topic: string, connected: () => Promise<Source>) {
-    installCodecs();
+    installBrowserCodecs();
     this.source = (signal) => ({ topic, use: retryingSource(connected, signal) });
   }
 

@@ -3,9 +3,6 @@
  * rows.
  */
 import { decompressBatch } from '../../../client/codecs/batch-compression.ts';
-import { installBrowserCodecs } from '../../../client/browser/browser-codecs.ts';
-import { CompressionCodecs } from '../../../client/codecs/compression-codecs.ts';
-import { CompressionTypes } from '../../../client/kafkajs-enums.ts';
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import { baseOffsetAt, crcIsTrue, startTimestampAt } from '../../../record/batch-header.ts';
 import { iterateRecords, type RecordView } from '../../../record/iterate-records.ts';
@@ -92,31 +89,4 @@ export async function recordsIn(
     const nothing = { key: null, value: null, headers: [] };
     return [{ partition, offset, timestampMs, ...nothing, fault: (error as Error).message }];
   }
-}
-
-/**
- * Registers the compression codecs. The Snappy, LZ4 and zstd decoders are loaded when a batch first
- * needs them.
- */
-export function installCodecs(): void {
-  installBrowserCodecs();
-  CompressionCodecs[CompressionTypes.Snappy] ??= readOnly(
-    async () => (await import('../../../record/codecs/snappy.ts')).decompressSnappy,
-  );
-  CompressionCodecs[CompressionTypes.LZ4] ??= readOnly(
-    async () => (await import('../../../record/codecs/lz4.ts')).decompressLz4,
-  );
-  CompressionCodecs[CompressionTypes.ZSTD] ??= readOnly(
-    async () => (await import('../../../record/codecs/zstd.ts')).decompressZstd,
-  );
-}
-
-type Decompress = (bytes: Uint8Array, bytesMax: number) => Uint8Array;
-
-function readOnly(load: () => Promise<Decompress>) {
-  const codec = {
-    compress: () => Promise.reject(new Error('The console cannot send compressed batches.')),
-    decompress: async (bytes: Uint8Array, bytesMax = Infinity) => (await load())(bytes, bytesMax),
-  };
-  return () => codec;
 }

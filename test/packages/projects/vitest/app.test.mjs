@@ -11,6 +11,6 @@ test('a cluster serves the client', { timeout: 120_000 }, async () => {
   const record = { topic: 'demo', messages: [{ value: 'hello' }] };
   expect(await producer.send(record)).toMatchObject([{ baseOffset: '0' }]);
   const compressed = producer.send({ ...record, compression: CompressionTypes.LZ4 });
-  await expect(compressed).rejects.toThrow('npm install lz4-napi');
+  expect(await compressed).toMatchObject([{ baseOffset: '1' }]);
   await producer.disconnect();
 });

@@ -5,11 +5,9 @@ import { compressBatch } from '../../../../src/client/codecs/batch-compression.t
 import { CompressionCodecs } from '../../../../src/client/codecs/compression-codecs.ts';
 import { CompressionTypes } from '../../../../src/client/kafkajs-enums.ts';
 import { toBatch } from '../../../../src/client/core.ts';
+import { installBrowserCodecs } from '../../../../src/client/browser/browser-codecs.ts';
 import { installCodecs as installNodeCodecs } from '../../../../src/client/node/load-compression-codecs.ts';
-import {
-  installCodecs,
-  recordsIn,
-} from '../../../../src/console/messages/reader/decode-records-to-rows.ts';
+import { recordsIn } from '../../../../src/console/messages/reader/decode-records-to-rows.ts';
 
 const { GZIP, Snappy, LZ4, ZSTD } = CompressionTypes;
 
@@ -33,9 +31,7 @@ it.each([GZIP, Snappy, LZ4, ZSTD])('reads a batch with compression type %i', asy
   const packed = await compressBatch(type, batch, (bytes) => Buffer.from(bytes));
   expect(packed.length).toBeLessThan(batch.length);
   forget();
-  const [unread] = await recordsIn(packed, { topic: 't', partition: 3 });
-  expect(unread!.fault).toContain('is not available');
-  installCodecs();
+  installBrowserCodecs();
   const records = await recordsIn(packed, { topic: 't', partition: 3 });
   expect(records).toHaveLength(2);
   expect(records[0]).toMatchObject({ partition: 3, offset: 0 });
