@@ -59,7 +59,7 @@ const TIMESTAMP_MS_MAX = 2 ** 52 - 2;
 export function parseJsonRecord(line: Uint8Array, nowMs: number): JsonRecord {
   const fields = fieldsOf(line);
   checkNames(fields, FIELDS);
-  const value = bytesOf(fields, 'value');
+  const value = valueOf(fields, line);
   const key = bytesOf(fields, 'key');
   for (const [name, bytes] of [
     ['key', key],
@@ -112,6 +112,44 @@ function checkNames(fields: Fields, known: ReadonlySet<string>): void {
   }
 }
 
+/** An object or array is stored as it was written, because `JSON.parse` rounds large numbers. */
+function valueOf(fields: Fields, line: Uint8Array): Uint8Array | null | undefined {
+  const { value, valueBase64 } = fields;
+  if (typeof value !== 'object' || value === null || valueBase64 !== undefined) {
+    return bytesOf(fields, 'value');
+  }
+  return Buffer.from(sourceOfValue(line));
+}
+
+const [QUOTE, BACKSLASH, OPEN_OBJECT, CLOSE_OBJECT, OPEN_ARRAY, CLOSE_ARRAY] = Buffer.from('"\\{}[]');
+
+/**
+ * Finds the object or array of the field "value" in a line of valid JSON. As in `JSON.parse`, the
+ * last field of that name counts.
+ */
+function sourceOfValue(line: Uint8Array): Uint8Array {
+  let [nameStart, nameEnd, start, depth] = [0, 0, 0, 0];
+  let source = line.subarray(0, 0);
+  for (let at = 0; at < line.length; at += 1) {
+    const byte = line[at];
+    if (byte === QUOTE) {
+      const first = at;
+      for (at += 1; line[at] !== QUOTE; at += 1) if (line[at] === BACKSLASH) at += 1;
+      // The last string before an object or array is the name of its field.
+      if (depth === 1) [nameStart, nameEnd] = [first, at + 1];
+    } else if (byte === OPEN_OBJECT || byte === OPEN_ARRAY) {
+      depth += 1;
+      if (depth === 2) start = at;
+    } else if (byte === CLOSE_OBJECT || byte === CLOSE_ARRAY) {
+      depth -= 1;
+      if (depth === 1 && JSON.parse(decoder.decode(line.subarray(nameStart, nameEnd))) === 'value') {
+        source = line.subarray(start, at + 1);
+      }
+    }
+  }
+  return source;
+}
+
 /** Returns undefined if neither the text field nor the Base64 field is present. */
 function bytesOf(fields: Fields, name: 'key' | 'value'): Uint8Array | null | undefined {
   const text = fields[name];
@@ -125,7 +163,8 @@ function bytesOf(fields: Fields, name: 'key' | 'value'): Uint8Array | null | und
   }
   if (text === undefined || text === null) return text;
   if (typeof text !== 'string') {
-    throw new NoRecord(`its "${name}" must be a string or null; encode other JSON as a string`);
+    const example = typeof text === 'object' ? '' : `, such as "${String(text as number)}"`;
+    throw new NoRecord(`its "${name}" must be a string${example}`);
   }
   // A lone surrogate cannot be encoded as UTF-8.
   if (!(text as string & { isWellFormed(): boolean }).isWellFormed()) throw wrong(name, text);

@@ -44,6 +44,7 @@ export const httpRecords: Target = {
       '{"key":"ann","value":"tea"}\r\n\n{"value":null,"partition":2,"timestampMs":-1}',
       '{"value":"a","timestampMs":4503599627370494}\n{"value":"b","timestampMs":1}',
       '{"keyBase64":"/w==","valueBase64":"AAEC","headers":[{"key":"a","value":null}]}\n',
+      '{"value":[1],"key":"\\"]","value":{"id":12345678901234567890,"value":["}"]}}',
       '{"topic":"orders","offset":7,"value":"\\u00e9","headers":{"source":"web"}}',
     ),
   run: (input) => {

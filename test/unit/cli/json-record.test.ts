@@ -76,12 +76,30 @@ describe('a handwritten JSON input line', () => {
   });
 
   it.each([
+    ['{"value": SOURCE }', '{ "id": 12345678901234567890, "price": 1.10 }'],
+    ['{"key":"value","headers":{"value":"]"},"value":SOURCE}', '["\\"}", {"value": []}, "é"]'],
+    ['{"value":[1],"\\u0076alue":SOURCE,"headers":[]}', '{}'],
+  ])('stores the source text of an object or array in %s', (line, source) => {
+    expect(String(parse(line.replace('SOURCE', source)).record.value)).toBe(source);
+  });
+
+  it('finds the source text among any other fields', () => {
+    const value = fc.oneof(fc.array(fc.jsonValue()), fc.dictionary(fc.string(), fc.jsonValue()));
+    fc.assert(
+      fc.property(value, fc.jsonValue(), fc.jsonValue(), (value, topic, offset) => {
+        expect(String(parse({ topic, value, offset }).record.value)).toBe(JSON.stringify(value));
+      }),
+    );
+  });
+
+  it.each([
     ['plain text', 'it is not JSON'],
     ['[]', 'not a JSON object'],
     ['{"total": 12}', '"total" is not a field of a record'],
     ['{"key": "k"}', 'no "value" or "valueBase64" (without --format json'],
-    ['{"value": {"a": 1}}', 'its "value" must be a string'],
-    ['{"value": 5}', 'its "value" must be a string'],
+    ['{"value": "v", "key": {"a": 1}}', 'its "key" must be a string'],
+    ['{"value": {}, "valueBase64": "dg=="}', 'both "value" and "valueBase64"'],
+    ['{"value": 5}', 'its "value" must be a string, such as "5"'],
     ['{"value": "\\ud800"}', 'its "value" cannot be'],
     ['{"value": "v", "valueBase64": "dg=="}', 'both "value" and "valueBase64"'],
     ['{"valueBase64": "d*g="}', '"valueBase64" is not Base64'],

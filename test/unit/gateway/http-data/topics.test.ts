@@ -281,7 +281,7 @@ it.each([
   [
     'an object as the value',
     'POST  HTTP/1.1\r\nContent-Type: application/jsonl\r\nContent-Length: 12',
-    '{"value":{}}',
+    '{"value":5}',
     /^HTTP.1.1 400.*must be a string/s,
   ],
 ])('a request with %s gets an error that names the cause', async (_, head, body, expected) => {
