@@ -96,6 +96,7 @@ function chunkGroups(dist, entries) {
     },
     // `resumable-stream` shares only these modules with the client, and must not load the rest of it.
     { name: 'async', test: /(?:sleep-timeout-backoff|abort-signal-listeners)\.js$/, priority: 1 },
+    { name: 'options', test: /(?:model[\\/](?:options|duration)|nearest-name)\.js$/, priority: 1 },
     { name: CLIENT_CHUNK, test: (id) => id.startsWith(client) && !entries.includes(id) },
   ];
 }

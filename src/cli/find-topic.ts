@@ -1,6 +1,6 @@
 import { shellOperand } from '../base/shell-quoting.ts';
 import type { BrokerApi, TopicDescription } from '../api/broker-api.ts';
-import { nearestName } from '../config/suggest-similar-name.ts';
+import { nearestName } from '../base/nearest-name.ts';
 import { BrokerError, type ErrorName } from '../model/errors.ts';
 import { topicNameFault, type TopicPartition } from '../model/topic-partition.ts';
 import { CliError } from './cli-error.ts';

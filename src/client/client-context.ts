@@ -8,17 +8,21 @@ import { KafkaJSNonRetriableError, KafkaJSNotImplemented } from './errors.ts';
 import { clientEvents, EventEmitter } from './instrumentation-events.ts';
 import type { LocalMembers } from './track-rebalances-in-transactions.ts';
 import { createLogger } from './logger.ts';
-import { optionalNumber } from './parse-numbers.ts';
+import { optionalDuration } from './parse-numbers.ts';
 import { REQUEST_TIMEOUT_MS } from './connection/open-connection.ts';
 import type { ClientPlatform } from './platform-interface.ts';
-import { retryOptions } from './retry.ts';
+import { retryOptions, type RetrySettings } from './retry.ts';
 import type { BrokersFunction, KafkaConfig, Logger, RetryOptions } from './types/config.ts';
 import type { ClientPayloadsOf } from './types/instrumentation-events.ts';
 import type { LoginOptions } from './types/authentication-options.ts';
+import { OptionChecker } from '../model/options.ts';
+import type { Duration } from '../model/duration.ts';
+import { KAFKA } from './options/client.ts';
 
 export interface ClientContext {
   readonly platform: ClientPlatform;
   readonly logger: Logger;
+  readonly checker: OptionChecker;
   readonly clientId: string;
   readonly brokers: readonly string[] | BrokersFunction;
   readonly isSecure: boolean;
@@ -26,7 +30,7 @@ export interface ClientContext {
   readonly connectionTimeoutMs: number;
   readonly requestTimeoutMs: number;
   readonly probeIntervalMs: number;
-  readonly retry: RetryOptions;
+  readonly retry: RetrySettings;
   /**
    * The consumer group members that were created from this `Kafka` instance. Transactions use them
    * to detect rebalances.
@@ -45,7 +49,7 @@ export interface ClientKind<Namespace extends string> {
   /** Event types besides those that all clients have. */
   readonly eventTypes?: readonly string[];
   /** The application's config for this client. */
-  readonly config: { readonly retry?: RetryOptions; readonly metadataMaxAge?: number };
+  readonly config: { readonly retry?: RetryOptions; readonly metadataMaxAge?: Duration };
 }
 
 const CONNECTION_TIMEOUT_MS = 1000;
@@ -71,7 +75,7 @@ export function createParts<Namespace extends string, Payloads extends object = 
   const cluster = new Cluster({
     ...context,
     logger,
-    metadataMaxAgeMs: optionalNumber(config, 'metadataMaxAge', METADATA_MAX_AGE_MS),
+    metadataMaxAgeMs: optionalDuration(config, 'metadataMaxAge', METADATA_MAX_AGE_MS),
     retry: retryOptions(context.retry, config.retry),
     // Admin requests fail fast because a person is waiting for them. Producers and consumers keep
     // waiting for a connection.
@@ -101,16 +105,23 @@ export function contextOf(config: KafkaConfig, defaults: ClientPlatform): Client
   };
   const { clock } = platform;
   const logCreator = config.logCreator ?? platform.logCreator;
+  const logger = createLogger({ level: config.logLevel ?? logLevel.WARN, logCreator, clock });
+  const checker = new OptionChecker(KafkaJSNonRetriableError, (message) => logger.warn(message));
+  checker.check(KAFKA, config);
+  // The login code is loaded on demand, and would find an invalid value only then.
+  optionalDuration(config, 'authenticationTimeout', undefined);
+  optionalDuration(config, 'reauthenticationThreshold', undefined);
   return {
     platform,
-    logger: createLogger({ level: config.logLevel ?? logLevel.WARN, logCreator, clock }),
+    logger,
+    checker,
     clientId: config.clientId ?? 'flotilla-client',
     brokers: config.brokers,
     isSecure: config.ssl === true,
     login: config,
-    connectionTimeoutMs: optionalNumber(config, 'connectionTimeout', CONNECTION_TIMEOUT_MS),
-    requestTimeoutMs: optionalNumber(config, 'requestTimeout', REQUEST_TIMEOUT_MS),
-    probeIntervalMs: optionalNumber(config, 'probeIntervalMs', PROBE_INTERVAL_MS, 100),
+    connectionTimeoutMs: optionalDuration(config, 'connectionTimeout', CONNECTION_TIMEOUT_MS),
+    requestTimeoutMs: optionalDuration(config, 'requestTimeout', REQUEST_TIMEOUT_MS),
+    probeIntervalMs: optionalDuration(config, 'probeIntervalMs', PROBE_INTERVAL_MS, 100),
     retry: retryOptions(config.retry),
     members: { running: new Set(), histories: new Set(), hasTransactions: false },
   };

@@ -31,11 +31,9 @@ export function optionalNumber<Name extends string, Default extends number | und
   otherwise: Default,
   min = 0,
 ): number | Default {
-  const value = options[name] ?? undefined;
-  if (value === undefined) return otherwise;
-  const number = toNumber(value);
-  if (Number.isNaN(number)) throw notValid(name, value, 'a number');
-  return Math.min(Math.max(number, min), Number.MAX_SAFE_INTEGER);
+  const value = options[name];
+  if (value === undefined || value === null) return otherwise;
+  return clamped(name, value, toNumber(value), min, 'a number');
 }
 
 /** Like `optionalNumber`, for a number of ms that may also be a duration such as '90s'. */
@@ -45,8 +43,21 @@ export function optionalDuration<Name extends string, Default extends number | u
   otherwise: Default,
   min = 0,
 ): number | Default {
-  const value = durationMsOf(options[name]) ?? options[name];
-  return optionalNumber<string, Default>({ [name]: value as number }, name, otherwise, min);
+  const value = options[name];
+  if (value === undefined || value === null) return otherwise;
+  const ms = durationMsOf(value) ?? toNumber(value);
+  return clamped(name, value, ms, min, "a number of ms, or a duration such as '30s'");
+}
+
+function clamped(
+  name: string,
+  value: unknown,
+  number: number,
+  min: number,
+  wanted: string,
+): number {
+  if (Number.isNaN(number)) throw notValid(name, value, wanted);
+  return Math.min(Math.max(number, min), Number.MAX_SAFE_INTEGER);
 }
 
 function notValid(what: string, value: unknown, wanted: string): KafkaJSNonRetriableError {

@@ -3,7 +3,7 @@ import { abortable, sleep } from '../platform/sleep-timeout-backoff.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Random } from '../platform/random.ts';
 import { KafkaJSError, KafkaJSNumberOfRetriesExceeded } from './errors.ts';
-import { optionalNumber } from './parse-numbers.ts';
+import { optionalDuration, optionalNumber } from './parse-numbers.ts';
 import type { RetryOptions } from './types/config.ts';
 
 const UINT32_COUNT = 0x1_0000_0000;
@@ -11,7 +11,14 @@ const UINT32_COUNT = 0x1_0000_0000;
 export const RETRIES = 5;
 export const INITIAL_RETRY_MS = 300;
 
-const NUMBERS = ['maxRetryTime', 'initialRetryTime', 'factor', 'multiplier', 'retries'] as const;
+const DURATIONS = ['maxRetryTime', 'initialRetryTime'] as const;
+const NUMBERS = ['factor', 'multiplier', 'retries'] as const;
+
+/** Retry options with their durations in ms. */
+export interface RetrySettings extends RetryOptions {
+  maxRetryTime?: number;
+  initialRetryTime?: number;
+}
 
 /**
  * Merges several sets of retry options. Pass the most general set first, because values in later
@@ -19,10 +26,14 @@ const NUMBERS = ['maxRetryTime', 'initialRetryTime', 'factor', 'multiplier', 're
  */
 export function retryOptions(
   ...levels: readonly (RetryOptions | null | undefined)[]
-): RetryOptions {
-  const merged: RetryOptions = {};
+): RetrySettings {
+  const merged: RetrySettings = {};
   for (const level of levels) {
     if (!level) continue;
+    for (const name of DURATIONS) {
+      const value = optionalDuration(level, name, merged[name]);
+      if (value !== undefined) merged[name] = value;
+    }
     for (const name of NUMBERS) {
       const value = optionalNumber(level, name, merged[name]);
       if (value !== undefined) merged[name] = value;
@@ -42,11 +53,11 @@ export interface RetryDeps {
  * random jitter, so the jitter accumulates over the retries.
  */
 export class JitteredBackoff {
-  private readonly options: Required<Omit<RetryOptions, 'restartOnFailure' | 'retries'>>;
+  private readonly options: Required<Omit<RetrySettings, 'restartOnFailure' | 'retries'>>;
   private readonly random: Random;
   private delayMs: number | undefined;
 
-  constructor(options: RetryOptions, random: Random) {
+  constructor(options: RetrySettings, random: Random) {
     const {
       initialRetryTime = INITIAL_RETRY_MS,
       maxRetryTime = 30_000,
@@ -72,7 +83,7 @@ export class JitteredBackoff {
 }
 
 /** The backoff before the n-th consecutive retry, counting from 1. */
-export function pauseBefore(count: number, options: RetryOptions, random: Random): number {
+export function pauseBefore(count: number, options: RetrySettings, random: Random): number {
   const backoff = new JitteredBackoff(options, random);
   let delayMs = backoff.next();
   for (let i = 1; i < count; i += 1) delayMs = backoff.next();
@@ -86,7 +97,7 @@ export function pauseBefore(count: number, options: RetryOptions, random: Random
  */
 export async function retry<T>(
   deps: RetryDeps,
-  options: RetryOptions,
+  options: RetrySettings,
   attempt: (retryCount: number) => Promise<T>,
   signal?: AbortSignal,
 ): Promise<T> {

@@ -2,6 +2,7 @@
  * All public types of the client, with the names that kafkajs uses. As in kafkajs, offsets and
  * timestamps are decimal strings.
  */
+export type { Duration } from '../model/duration.ts';
 export type * from './types/bytes.ts';
 export type * from './types/config.ts';
 export type * from './types/authentication-options.ts';

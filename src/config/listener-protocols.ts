@@ -5,7 +5,7 @@
 import { SECURITY_PROTOCOLS, type SecurityProtocol } from '../model/security-protocol.ts';
 import { isLoopback } from './classify-listener-addresses.ts';
 import { ConfigError, oneLine } from './read-yaml-and-env-settings.ts';
-import { editDistance } from './suggest-similar-name.ts';
+import { editDistance } from '../base/nearest-name.ts';
 import type { BrokerConfig } from './resolved-config.ts';
 
 const MAPPED = /^([a-z][a-z0-9_.-]{0,62}):([a-z_]+)$/i;

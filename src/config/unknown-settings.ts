@@ -3,7 +3,7 @@
  * configuration.
  */
 import { isKafkaOnly, type Replacement, REPLACEMENTS } from './unsupported-kafka-settings.ts';
-import { nearestName } from './suggest-similar-name.ts';
+import { nearestName } from '../base/nearest-name.ts';
 import { SETTING_NAMES } from './settings.ts';
 
 export interface UnknownSetting {

@@ -3,7 +3,7 @@
  * Unknown or invalid fields are errors.
  */
 import { isUtf8 } from 'node:buffer';
-import { nearestName } from '../config/suggest-similar-name.ts';
+import { nearestName } from '../base/nearest-name.ts';
 import type { NewRecord } from '../record/batch-builder.ts';
 import type { RecordHeader } from '../record/record-cursor.ts';
 
@@ -121,7 +121,8 @@ function valueOf(fields: Fields, line: Uint8Array): Uint8Array | null | undefine
   return Buffer.from(sourceOfValue(line));
 }
 
-const [QUOTE, BACKSLASH, OPEN_OBJECT, CLOSE_OBJECT, OPEN_ARRAY, CLOSE_ARRAY] = Buffer.from('"\\{}[]');
+const [QUOTE, BACKSLASH, OPEN_OBJECT, CLOSE_OBJECT, OPEN_ARRAY, CLOSE_ARRAY] =
+  Buffer.from('"\\{}[]');
 
 /**
  * Finds the object or array of the field "value" in a line of valid JSON. As in `JSON.parse`, the
@@ -142,7 +143,10 @@ function sourceOfValue(line: Uint8Array): Uint8Array {
       if (depth === 2) start = at;
     } else if (byte === CLOSE_OBJECT || byte === CLOSE_ARRAY) {
       depth -= 1;
-      if (depth === 1 && JSON.parse(decoder.decode(line.subarray(nameStart, nameEnd))) === 'value') {
+      if (
+        depth === 1 &&
+        JSON.parse(decoder.decode(line.subarray(nameStart, nameEnd))) === 'value'
+      ) {
         source = line.subarray(start, at + 1);
       }
     }
@@ -163,7 +167,7 @@ function bytesOf(fields: Fields, name: 'key' | 'value'): Uint8Array | null | und
   }
   if (text === undefined || text === null) return text;
   if (typeof text !== 'string') {
-    const example = typeof text === 'object' ? '' : `, such as "${String(text as number)}"`;
+    const example = typeof text === 'object' ? '' : `, such as "${JSON.stringify(text)}"`;
     throw new NoRecord(`its "${name}" must be a string${example}`);
   }
   // A lone surrogate cannot be encoded as UTF-8.

@@ -8,7 +8,7 @@
 import { z } from 'zod';
 import { DEFAULT_ORIGIN } from '../config/broker-config.ts';
 import { type BrokerConfig, configValue } from '../config/resolved-config.ts';
-import { nearestName } from '../config/suggest-similar-name.ts';
+import { nearestName } from '../base/nearest-name.ts';
 import { readSetting, type Setting, showValue } from '../config/setting-definition.ts';
 import { type SettingName, SETTINGS } from '../config/settings.ts';
 import { BrokerError } from '../model/errors.ts';

@@ -1,6 +1,6 @@
 /** Validates and describes group configs. */
 import { DEFAULT_ORIGIN } from '../config/broker-config.ts';
-import { nearestName } from '../config/suggest-similar-name.ts';
+import { nearestName } from '../base/nearest-name.ts';
 import { readSetting, showValue } from '../config/setting-definition.ts';
 import { type BrokerConfig, configValue } from '../config/resolved-config.ts';
 import { createDeadLetterTopic } from '../model/dead-letter-topic.ts';

@@ -20,6 +20,11 @@ export function delayMsOf(delay: unknown): number | undefined {
   return durationMsOf(typeof delay === 'number' ? Math.max(delay, 0) : delay);
 }
 
+/** For a caller that checks the range itself. Returns NaN for text that is not a duration. */
+export function toMs(duration: Duration): number {
+  return durationMsOf(duration) ?? Number(duration);
+}
+
 function parse(text: string): number {
   const [, count = '', unit = ''] = /^(\d+(?:\.\d+)?)(ms|s|m|h|d)$/.exec(text) ?? [];
   return count === '' ? Number.NaN : Number(count) * UNITS_MS[unit as keyof typeof UNITS_MS];

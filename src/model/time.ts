@@ -36,8 +36,11 @@ export function parseTime(given: string, nowMs: number): number | undefined {
 /** Converts seconds or milliseconds since 1970 to whole milliseconds. */
 export function epochMsOf(number: number): number | undefined {
   if (!(number >= 0 && number < EPOCH_MS_END)) return undefined;
-  const isSeconds = number >= EPOCH_SECONDS_MIN && number < EPOCH_SECONDS_END;
-  return Math.floor(isSeconds ? number * 1000 : number);
+  return Math.floor(isEpochSeconds(number) ? number * 1000 : number);
+}
+
+export function isEpochSeconds(number: number): boolean {
+  return number >= EPOCH_SECONDS_MIN && number < EPOCH_SECONDS_END;
 }
 
 function parseAgo(text: string, nowMs: number): number | undefined {
@@ -61,6 +64,7 @@ function parseTimeOfDay(text: string, nowMs: number): number | undefined {
 
 function parseDate(text: string): number {
   const [, month, day = '01'] = /^(\d{4}-\d\d)(?:$|-(\d\d?))/.exec(text) ?? [];
+  if (month === undefined) return Number.NaN;
   // `Date.parse` turns February 30 into a day in March.
   if (new Date(`${month}-${day.padStart(2, '0')}`).getUTCDate() !== Number(day)) return Number.NaN;
   return Date.parse(

@@ -6,6 +6,7 @@ import { listenForAbort } from '../base/abort-signal-listeners.ts';
 import { backoffMs, sleep } from '../platform/sleep-timeout-backoff.ts';
 import type { Clock } from '../platform/clock.ts';
 import { ResumableStreamError, type CreateResumableStreamContextOptions } from './types.ts';
+import { toMs } from '../model/duration.ts';
 
 const DEV_BROKERS = '127.0.0.1:8081,127.0.0.1:8082,127.0.0.1:8083';
 /**
@@ -51,7 +52,7 @@ export class Brokers {
     this.urls = urls.filter((url) => url.trim() !== '').map(toHttpUrl);
     if (this.urls.length === 0) throw new TypeError('The list of brokers is empty.');
     this.getToken = getToken ?? (() => env['FLOTILLA_TOKEN']);
-    this.retryTimeoutMs = retryTimeoutMs ?? 30_000;
+    this.retryTimeoutMs = toMs(retryTimeoutMs ?? 30_000);
     this.current = Math.floor(Math.random() * this.urls.length);
   }
 

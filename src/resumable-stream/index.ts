@@ -15,22 +15,46 @@ import {
   type ResumableStreamContext,
 } from './types.ts';
 import { writeStream } from './writer.ts';
+import { durationMsOf, toMs, type Duration } from '../model/duration.ts';
+import { decisive, knownOptions, OptionChecker, PLAIN } from '../model/options.ts';
 
 export { ResumableStreamError };
 export type { CreateResumableStreamContextOptions, ResumableStreamContext };
 
 type MakeStream = () => ReadableStream<string>;
 
+const OPTIONS = knownOptions<CreateResumableStreamContextOptions>(
+  'createResumableStreamContext()',
+  {
+    keyPrefix: decisive(/^prefix$/),
+    ttlSeconds: decisive(/^ttl(?:ms)?$/),
+    waitUntil: PLAIN,
+    brokers: PLAIN,
+    getToken: PLAIN,
+    continueStream: PLAIN,
+    writerTimeoutMs: PLAIN,
+    retryTimeoutMs: PLAIN,
+    onError: PLAIN,
+    publisher: PLAIN,
+    subscriber: PLAIN,
+    doneWatchdogIntervalMs: PLAIN,
+  },
+);
+/** Shared by all contexts, because applications create one for each request. */
+const checker = new OptionChecker(TypeError, (message) => console.warn(message));
+
 export function createResumableStreamContext(
   options: CreateResumableStreamContextOptions,
 ): ResumableStreamContext {
-  const { waitUntil, continueStream, writerTimeoutMs = 15_000, onError = console.error } = options;
-  const { keyPrefix, ttlSeconds } = options;
+  checker.check(OPTIONS, options);
+  const { waitUntil, continueStream, keyPrefix, onError = console.error } = options;
+  const writerTimeoutMs = timeoutOf('writerTimeoutMs', options.writerTimeoutMs ?? 15_000);
+  const ttl = options.ttlSeconds;
+  const ttlSeconds = typeof ttl === 'string' ? (durationMsOf(ttl) ?? Number.NaN) / 1000 : ttl;
   if (ttlSeconds !== undefined && !(Number.isSafeInteger(ttlSeconds) && ttlSeconds > 0)) {
-    throw new RangeError(`ttlSeconds must be a positive integer, but it is ${ttlSeconds}.`);
+    throw new RangeError(`ttlSeconds must be a positive integer, but it is ${ttl}.`);
   }
-  checkTimeout('writerTimeoutMs', writerTimeoutMs);
-  checkTimeout('retryTimeoutMs', options.retryTimeoutMs);
+  if (options.retryTimeoutMs !== undefined) timeoutOf('retryTimeoutMs', options.retryTimeoutMs);
   const brokers = new Brokers(options);
   const streamOf = (streamId: string): RemoteStream =>
     new RemoteStream(brokers, `${keyPrefix || 'resumable-stream'}/${streamId}`);
@@ -122,7 +146,8 @@ export function createResumableStreamContext(
   };
 }
 
-function checkTimeout(name: string, ms: number | undefined): void {
-  if (ms === undefined || (ms >= 100 && ms < 2 ** 31)) return;
-  throw new RangeError(`${name} must be at least 100 and less than 2^31, but it is ${ms}.`);
+function timeoutOf(name: string, duration: Duration): number {
+  const ms = toMs(duration);
+  if (ms >= 100 && ms < 2 ** 31) return ms;
+  throw new RangeError(`${name} must be at least 100 and less than 2^31, but it is ${duration}.`);
 }

@@ -1,4 +1,5 @@
 /** The public types. Apart from the options for Flotilla, they match the npm package `resumable-stream`. */
+import type { Duration } from '../model/duration.ts';
 
 export interface CreateResumableStreamContextOptions {
   /**
@@ -21,11 +22,11 @@ export interface CreateResumableStreamContextOptions {
    * How long readers wait for a chunk or a heartbeat before they assume that the stream's writer
    * has died. Applies to the streams that this context writes. Default: 15000.
    */
-  writerTimeoutMs?: number | undefined;
-  /** How long a stream is kept after its last use. Default: 86400. */
-  ttlSeconds?: number | undefined;
+  writerTimeoutMs?: Duration | undefined;
+  /** How long a stream is kept after its last use, in seconds or as a duration. Default: 86400. */
+  ttlSeconds?: Duration | undefined;
   /** How long a request is retried while no broker can serve it. Default: 30000. */
-  retryTimeoutMs?: number | undefined;
+  retryTimeoutMs?: Duration | undefined;
   /** Receives the errors of writers, which run in the background. Default: `console.error`. */
   onError?: ((error: unknown) => void) | undefined;
   /**

@@ -24,6 +24,7 @@ import {
 import { TestingError } from './api-misuse-error.ts';
 import { until } from './poll-until.ts';
 import type { Links, Slot } from './fault-injection-interfaces.ts';
+import { knownOptions, PLAIN } from '../model/options.ts';
 
 /**
  * `both` blocks traffic in both directions. `a-to-b` blocks only traffic from the first side to the
@@ -42,7 +43,7 @@ export interface CrashOptions {
   readonly tornWrite?: boolean;
 }
 
-const CRASH_OPTIONS = ['tornWrite'] as const satisfies readonly (keyof CrashOptions)[];
+const CRASH_OPTIONS = knownOptions<CrashOptions>('crash', { tornWrite: PLAIN });
 
 export interface ClientOptions {
   /** Connects to this broker. Default: any running broker. */
@@ -53,8 +54,15 @@ export interface ClientOptions {
    * How long to wait for a response. If a request has its own wait time, such as a fetch's maximum
    * wait, that time is added.
    */
-  readonly requestTimeoutMs?: number;
+  readonly requestTimeoutMs?: Duration;
 }
+
+const CLIENT_OPTIONS = knownOptions<ClientOptions>(
+  'client',
+  { broker: PLAIN, clientName: PLAIN, requestTimeoutMs: PLAIN },
+  // The other options of `connect` are passed on.
+  { ignored: ['sasl', 'getToken', 'signal', 'silenceMsMax', 'clock', 'createSocket'] },
+);
 
 /**
  * The settings that a test cluster passes to every client that it creates, such as the clock to
@@ -122,6 +130,7 @@ export abstract class ClusterControls {
   /** Opens a low-level WebSocket protocol connection. It is closed when the cluster ends. */
   async client({ broker, ...options }: ClientOptions = {}): Promise<FlotillaConnection> {
     this.assertAlive();
+    rejectUnknownOptions(CLIENT_OPTIONS, options);
     const { clock, createSocket } = this.clientEnvironment();
     const world = {
       ...(clock === undefined ? {} : { clock }),
@@ -149,7 +158,7 @@ export abstract class ClusterControls {
    * storage `disk`.
    */
   async crash(id: number, options: CrashOptions = {}): Promise<void> {
-    rejectUnknownOptions('crash', options, CRASH_OPTIONS);
+    rejectUnknownOptions(CRASH_OPTIONS, options);
     const { tornWrite = false } = options;
     await this.slot(id).crash(
       tornWrite ? { data: 'torn', entries: 'mixed' } : { data: 'synced', entries: 'synced' },

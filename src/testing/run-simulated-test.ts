@@ -14,6 +14,7 @@ import {
 import { SimulatedCluster } from './simulated-cluster.ts';
 import { SimulatedSlot } from './simulated-broker.ts';
 import { TestingError } from './api-misuse-error.ts';
+import { knownOptions, PLAIN } from '../model/options.ts';
 
 export interface SimulateOptions extends Pick<ClusterOptions, 'brokers' | 'topics' | 'config'> {
   /** The seed of the first run. Default: the environment variable `FLOTILLA_SEED`, or a random number. */
@@ -24,14 +25,14 @@ export interface SimulateOptions extends Pick<ClusterOptions, 'brokers' | 'topic
   readonly virtualTimeMax?: Duration;
 }
 
-const SIMULATE_OPTIONS = [
-  'brokers',
-  'topics',
-  'config',
-  'seed',
-  'runs',
-  'virtualTimeMax',
-] as const satisfies readonly (keyof SimulateOptions)[];
+const SIMULATE_OPTIONS = knownOptions<SimulateOptions>('simulate', {
+  brokers: PLAIN,
+  topics: PLAIN,
+  config: PLAIN,
+  seed: PLAIN,
+  runs: PLAIN,
+  virtualTimeMax: PLAIN,
+});
 const SEED_MAX = 0xffff_ffff;
 const SEED_VARIABLE = 'FLOTILLA_SEED';
 
@@ -45,7 +46,7 @@ export async function simulate(
   options: SimulateOptions,
   test: (cluster: SimulatedCluster) => Promise<void>,
 ): Promise<void> {
-  rejectUnknownOptions('simulate', options, SIMULATE_OPTIONS);
+  rejectUnknownOptions(SIMULATE_OPTIONS, options);
   await installNatives(traceLogger(() => undefined, {}));
   // Preload the lazily imported modules, because clients cannot load them in virtual time.
   await import('../client/consumer/lazy-loaded-consumer-features.ts');

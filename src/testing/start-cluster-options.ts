@@ -4,6 +4,7 @@ import type { BrokerConfig } from '../config/resolved-config.ts';
 import type { SettingName } from '../config/settings.ts';
 import { rejectUnknownOptions } from './reject-unknown-options.ts';
 import { TestingError } from './api-misuse-error.ts';
+import { knownOptions, PLAIN } from '../model/options.ts';
 
 export interface TopicOptions {
   /** Default 1. */
@@ -42,20 +43,20 @@ export interface ClusterOptions {
   readonly log?: (line: string) => void;
 }
 
-export const CLUSTER_OPTIONS = [
-  'brokers',
-  'topics',
-  'storage',
-  'seed',
-  'config',
-  'log',
-] as const satisfies readonly (keyof ClusterOptions)[];
+export const CLUSTER_OPTIONS = knownOptions<ClusterOptions>('startCluster', {
+  brokers: PLAIN,
+  topics: PLAIN,
+  storage: PLAIN,
+  seed: PLAIN,
+  config: PLAIN,
+  log: PLAIN,
+});
 
-const TOPIC_OPTIONS = [
-  'partitions',
-  'replicationFactor',
-  'configs',
-] as const satisfies readonly (keyof TopicOptions)[];
+const TOPIC_OPTIONS = knownOptions<TopicOptions>('A topic', {
+  partitions: PLAIN,
+  replicationFactor: PLAIN,
+  configs: PLAIN,
+});
 
 export interface Topic {
   readonly name: string;
@@ -170,7 +171,7 @@ export function topicsOf(options: Pick<ClusterOptions, 'brokers' | 'topics'>): T
   return Object.entries(options.topics ?? {}).map(([name, requested]) => {
     const topic: TopicOptions =
       typeof requested === 'number' ? { partitions: requested } : requested;
-    rejectUnknownOptions(`Topic "${name}"`, topic, TOPIC_OPTIONS);
+    rejectUnknownOptions({ ...TOPIC_OPTIONS, call: `Topic "${name}"` }, topic);
     const { partitions = 1, replicationFactor = Math.min(3, brokers), configs = {} } = topic;
     if (!Number.isInteger(partitions) || partitions < 1) {
       throw new TestingError(

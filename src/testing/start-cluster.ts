@@ -42,7 +42,7 @@ const SEED_MAX = 0xffff_ffff;
  * whatever the test did.
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<TestCluster> {
-  rejectUnknownOptions('startCluster', options, CLUSTER_OPTIONS);
+  rejectUnknownOptions(CLUSTER_OPTIONS, options);
   const topics = topicsOf(options);
   const seed = seedOf(options);
   const logger = loggerOf(options);

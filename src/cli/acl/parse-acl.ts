@@ -1,7 +1,7 @@
 /** Parses an ACL from the command line: `User:alice read topic orders`, `alice alter cluster`. */
 import { isIP } from 'node:net';
 import { InvalidArgumentError } from 'commander';
-import { nearestName } from '../../config/suggest-similar-name.ts';
+import { nearestName } from '../../base/nearest-name.ts';
 import {
   CLUSTER_NAME,
   OPERATIONS_ON,

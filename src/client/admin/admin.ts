@@ -7,11 +7,14 @@ import * as configs from './describe-and-alter-configs.ts';
 import * as groups from './groups.ts';
 import * as offsets from './fetch-and-reset-offsets.ts';
 import * as topics from './topics.ts';
+import { ADMIN, ADMIN_CALLS, type AdminCall } from '../options/admin.ts';
+import { warnIfSeconds } from '../options/producer.ts';
 
 const ADMIN_EVENTS: AdminEvents = clientEvents('admin');
 const share = () => import('../share/index.ts');
 
 export function createAdmin(context: ClientContext, config: AdminConfig): Admin {
+  context.checker.check(ADMIN, config);
   const { cluster, emitter, logger } = createParts(context, {
     namespace: 'admin',
     config,
@@ -21,7 +24,7 @@ export function createAdmin(context: ClientContext, config: AdminConfig): Admin 
     await cluster.disconnect();
     if (wasOpen) emitter.emit(ADMIN_EVENTS.DISCONNECT, null);
   };
-  return {
+  const admin: Admin = {
     connect: async (options) => {
       await cluster.connect(options);
       emitter.emit(ADMIN_EVENTS.CONNECT, null);
@@ -36,8 +39,10 @@ export function createAdmin(context: ClientContext, config: AdminConfig): Admin 
     describeConfigs: (request) => configs.describeConfigs(cluster, request.resources),
     alterConfigs: (request) => configs.alterConfigs(cluster, request),
     fetchTopicOffsets: (topic) => offsets.fetchTopicOffsets(cluster, topic),
-    fetchTopicOffsetsByTimestamp: (topic, timestamp) =>
-      offsets.fetchTopicOffsetsByTimestamp(cluster, topic, timestamp),
+    fetchTopicOffsetsByTimestamp: (topic, timestamp) => {
+      warnIfSeconds(context.checker, timestamp);
+      return offsets.fetchTopicOffsetsByTimestamp(cluster, topic, timestamp);
+    },
     fetchOffsets: (request) => offsets.fetchOffsets(cluster, request),
     setOffsets: (request) => offsets.setOffsets(cluster, request),
     resetOffsets: (request) => offsets.resetOffsets(cluster, request),
@@ -69,6 +74,15 @@ export function createAdmin(context: ClientContext, config: AdminConfig): Admin 
     status: () => cluster.status(),
     [Symbol.asyncDispose]: disconnect,
   };
+  const calls = admin as Record<AdminCall, (options: never) => Promise<unknown>>;
+  for (const { name, known } of ADMIN_CALLS) {
+    const call = calls[name];
+    calls[name] = async (options) => {
+      context.checker.check(known, options);
+      return await call(options);
+    };
+  }
+  return admin;
 }
 
 function missing(what: string, instead: string): Promise<never> {

@@ -10,7 +10,7 @@ import {
   KafkaJSProtocolError,
   KafkaJSTimeout,
 } from '../errors.ts';
-import { optionalNumber, wholeNumber } from '../parse-numbers.ts';
+import { optionalDuration, optionalNumber, wholeNumber } from '../parse-numbers.ts';
 import type { Admin, ITopicConfig, ITopicMetadata } from '../types/admin.ts';
 import { checkNames, configsOf } from './validate-arguments.ts';
 
@@ -32,7 +32,7 @@ export async function createTopics(
   request: Parameters<Admin['createTopics']>[0],
 ): Promise<boolean> {
   const { topics, validateOnly = false, waitForLeaders = true } = request;
-  const timeoutMs = optionalNumber(request, 'timeout', TIMEOUT_MS);
+  const timeoutMs = optionalDuration(request, 'timeout', TIMEOUT_MS);
   if (!Array.isArray(topics)) throw new KafkaJSNonRetriableError('The topics must be an array.');
   const names = topics.map(({ topic }) => topic);
   checkNames('topic', names);

@@ -33,9 +33,10 @@ import {
   RETRIES,
   throwIfAborted,
   unlessAborted,
+  type RetrySettings,
 } from '../retry.ts';
 import { transactionCodec } from '../transaction-protocol-codec.ts';
-import type { Abortable, BrokersFunction, Logger, RetryOptions } from '../types/config.ts';
+import type { Abortable, BrokersFunction, Logger } from '../types/config.ts';
 import type { ClientStatus } from '../types/instrumentation-events.ts';
 import type { LoginOptions } from '../types/authentication-options.ts';
 import { isLoginRejected } from '../login/is-authentication-error.ts';
@@ -65,13 +66,13 @@ export interface ClusterOptions {
    * the client has connected or has failed to reach any broker.
    */
   readonly connectionWaitMsMax?: number;
-  readonly retry: RetryOptions;
+  readonly retry: RetrySettings;
   readonly listeners: RequestListeners;
 }
 
 export interface RequestOptions extends Abortable {
   /** The retry options for this request. `false` means a single attempt. */
-  readonly retry?: RetryOptions | false;
+  readonly retry?: RetrySettings | false;
 }
 
 interface ConnectionListener {

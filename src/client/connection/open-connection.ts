@@ -19,6 +19,7 @@ import type { TransactionCodec } from '../transaction-protocol-codec.ts';
 import type { Watch, WatchOptions } from '../watch-http-api-endpoints.ts';
 import type { LoginOptions } from '../types/authentication-options.ts';
 import { CLIENT_VERSION } from '../version.ts';
+import { toMs, type Duration } from '../../model/duration.ts';
 
 /** Resolves with an open connection; rejects with a BrokerError NETWORK_EXCEPTION. */
 export type CreateSocket = (url: string, signal: AbortSignal | undefined) => Promise<Connection>;
@@ -31,12 +32,12 @@ export interface ConnectOptions extends LoginOptions {
    * How long to wait for a response. If the request has its own timeout or long-poll wait, that
    * time is added.
    */
-  readonly requestTimeoutMs?: number;
+  readonly requestTimeoutMs?: Duration;
   /**
    * If nothing arrives from the broker for this long, the client sends a probe. If the broker does
    * not respond to the probe, the connection is considered lost.
    */
-  readonly silenceMsMax?: number;
+  readonly silenceMsMax?: Duration;
   /** Aborts the connection attempt. To end an open connection, call `close`. */
   readonly signal?: AbortSignal;
   readonly clock?: Clock;
@@ -125,8 +126,8 @@ export async function openConnection(
   const connection = await createSocket(webSocketUrl(url), signal);
   const client = new BrokerClient(connection, clock, {
     clientName,
-    requestTimeoutMs,
-    silenceMsMax,
+    requestTimeoutMs: toMs(requestTimeoutMs),
+    silenceMsMax: toMs(silenceMsMax),
     transactionCodec: options.transactionCodec,
     askShare: options.askShare,
   });

@@ -15,7 +15,7 @@ import type { ShutdownDeadline } from './shutdown-deadline.ts';
  * public type only in that `eachBatch` takes the partition's worker as a second argument.
  */
 export interface RunConfig extends Omit<ConsumerRunConfig, 'eachBatch'> {
-  eachBatch?: (payload: EachBatchPayload, worker: PartitionWorker) => Promise<void>;
+  eachBatch?: (payload: EachBatchPayload, worker: PartitionWorker) => unknown;
 }
 
 /** The consumer operations that a handler can trigger. */

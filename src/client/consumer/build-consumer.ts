@@ -8,6 +8,7 @@ import type { Consumer, ConsumerConfig } from '../types/consumer.ts';
 import { FlotillaConsumer } from './consumer.ts';
 import { CONSUMER_EVENTS, createConsumerContext } from './consumer-context.ts';
 import type { CreateOwnership } from './partition-assignment-interface.ts';
+import { CONSUMER, GROUPLESS_CONSUMER } from '../options/consumer.ts';
 
 export function assembleConsumer(
   client: ClientContext,
@@ -21,6 +22,7 @@ export function assembleConsumer(
       'Consumer groupId must be a non-empty string; omit it to read without a group.',
     );
   }
+  client.checker.check(config.groupId === undefined ? GROUPLESS_CONSUMER : CONSUMER, config);
   const context = createConsumerContext(client, config);
   const consumer = new FlotillaConsumer(context, config, createOwnership);
   return {

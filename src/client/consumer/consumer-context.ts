@@ -5,9 +5,9 @@ import { toKafkaJSError } from '../map-broker-errors-to-kafkajs.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { clientEvents, type EventEmitter } from '../instrumentation-events.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
-import { optionalNumber } from '../parse-numbers.ts';
-import { pauseBefore, retryOptions } from '../retry.ts';
-import type { Logger, RetryOptions } from '../types/config.ts';
+import { optionalDuration, optionalNumber } from '../parse-numbers.ts';
+import { pauseBefore, retryOptions, type RetrySettings } from '../retry.ts';
+import type { Logger } from '../types/config.ts';
 import type {
   ConsumerConfig,
   ConsumerEvents,
@@ -54,7 +54,7 @@ export interface ConsumerContext {
   readonly emitter: EventEmitter<ConsumerPayloads>;
   readonly logger: Logger;
   readonly clientId: string;
-  readonly retry: RetryOptions;
+  readonly retry: RetrySettings;
   /** The backoff before the n-th consecutive retry, counting from 1. */
   readonly backOffMs: (retry: number) => number;
   readonly settings: ConsumerSettings;
@@ -86,8 +86,8 @@ export function asKafkaJSError(error: unknown): Error {
 }
 
 function settingsOf(config: ConsumerConfig): ConsumerSettings {
-  const sessionTimeout = optionalNumber(config, 'sessionTimeout', 30_000);
-  const heartbeatInterval = optionalNumber(config, 'heartbeatInterval', 3000);
+  const sessionTimeout = optionalDuration(config, 'sessionTimeout', 30_000);
+  const heartbeatInterval = optionalDuration(config, 'heartbeatInterval', 3000);
   // The default applies only to `undefined`. As in kafkajs, `null` means false.
   const { allowAutoTopicCreation = true } = config;
   if (heartbeatInterval >= sessionTimeout) {
@@ -95,15 +95,21 @@ function settingsOf(config: ConsumerConfig): ConsumerSettings {
       `heartbeatInterval (${heartbeatInterval}) must be lower than sessionTimeout (${sessionTimeout}); use about a third of it.`,
     );
   }
+  const gapPolicy = config.gapPolicy ?? 'reset';
+  if (!['reset', 'continue', 'fail'].includes(gapPolicy)) {
+    throw new KafkaJSNonRetriableError(
+      `Invalid gapPolicy '${gapPolicy}': it must be 'reset', 'continue' or 'fail'.`,
+    );
+  }
   return {
     sessionTimeout,
     heartbeatInterval,
-    metadataMaxAge: optionalNumber(config, 'metadataMaxAge', METADATA_MAX_AGE_MS),
-    rebalanceTimeout: optionalNumber(config, 'rebalanceTimeout', 60_000),
+    metadataMaxAge: optionalDuration(config, 'metadataMaxAge', METADATA_MAX_AGE_MS),
+    rebalanceTimeout: optionalDuration(config, 'rebalanceTimeout', 60_000),
     maxBytesPerPartition: optionalNumber(config, 'maxBytesPerPartition', 1_048_576),
     maxBytes: optionalNumber(config, 'maxBytes', 10_485_760),
     allowAutoTopicCreation,
-    gapPolicy: config.gapPolicy ?? 'reset',
+    gapPolicy,
     readUncommitted: Boolean(config.readUncommitted),
   };
 }

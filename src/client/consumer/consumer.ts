@@ -26,6 +26,9 @@ import { groupByTopic, PartitionMap } from './topic-partition-map.ts';
 import { PausedPartitions } from './paused-partitions.ts';
 import { checkRun } from './validate-run-options.ts';
 import { SubscribedTopics } from './subscribed-topics.ts';
+import type { KnownOptions, OptionChecker } from '../../model/options.ts';
+import { CONNECT } from '../options/client.ts';
+import { CONSUMER, PAUSE, RUN, SEEK, STREAM, SUBSCRIBE } from '../options/consumer.ts';
 
 type TopicAndPartitions = { topic: string; partitions?: number[] };
 
@@ -41,6 +44,8 @@ export class FlotillaConsumer {
   private readonly seeks = new PartitionMap<FeedStart>();
   private readonly handlers = new PartitionMap<Set<Promise<void>>>();
   private readonly memberIds: MemberIds = {};
+  /** The consumer's config, and its latest subscription. */
+  private readonly given = new Map<KnownOptions, object>();
   private assigned: PartitionStart[] | undefined;
   private current: ConsumerRun | undefined;
   private stopping: Promise<void> | undefined;
@@ -58,11 +63,13 @@ export class FlotillaConsumer {
     this.context = context;
     this.config = config;
     this.createOwnership = createOwnership;
+    this.given.set(CONSUMER, config);
     this.topics = new SubscribedTopics(context);
   }
 
   async connect(options?: Abortable): Promise<void> {
     const { cluster, emitter } = this.context;
+    this.context.client.checker.check(CONNECT, options);
     const isNew = !cluster.isOpen();
     await cluster.connect(options);
     if (isNew) emitter.emit('consumer.connect', null);
@@ -80,6 +87,7 @@ export class FlotillaConsumer {
     if (this.current) {
       throw new KafkaJSNonRetriableError('Cannot subscribe to topic while consumer is running');
     }
+    this.checkOptions(SUBSCRIBE, subscription);
     await this.topics.subscribe(subscription);
   }
 
@@ -104,6 +112,11 @@ export class FlotillaConsumer {
    * `consumer.crash` event instead.
    */
   async run(run: RunConfig = {}): Promise<void> {
+    this.checkOptions(RUN, run);
+    await this.runChecked(run);
+  }
+
+  private async runChecked(run: RunConfig): Promise<void> {
     if (this.stopping) {
       const { stops } = this;
       await this.stopping;
@@ -119,7 +132,9 @@ export class FlotillaConsumer {
     await this.start(run);
   }
 
-  stream({ signal, ...run }: StreamOptions = {}): BatchStream {
+  stream(options: StreamOptions = {}): BatchStream {
+    this.checkOptions(STREAM, options);
+    const { signal, ...run } = options;
     const stream: BatchStream = new BatchStream(
       {
         start: (eachBatch) => this.runStream(stream, { ...run, eachBatch }),
@@ -143,7 +158,9 @@ export class FlotillaConsumer {
     await halted;
   }
 
-  seek({ topic, partition, offset }: TopicPartitionOffset): void {
+  seek(position: TopicPartitionOffset): void {
+    this.context.client.checker.check(SEEK, position);
+    const { topic, partition, offset } = position;
     const tp = partitionOf({ topic, partition });
     const start = startOf(offset);
     this.checkRunning();
@@ -158,13 +175,13 @@ export class FlotillaConsumer {
   }
 
   pause(topics: TopicAndPartitions[] = []): void {
-    const wanted = checked(topics);
+    const wanted = checked(topics, this.context.client.checker);
     this.checkRunning();
     for (const topic of wanted) this.pauses.pause(topic);
   }
 
   resume(topics: TopicAndPartitions[] = []): void {
-    const wanted = checked(topics);
+    const wanted = checked(topics, this.context.client.checker);
     this.checkRunning();
     for (const topic of wanted) this.pauses.resume(topic);
     this.current?.wake();
@@ -191,7 +208,21 @@ export class FlotillaConsumer {
     }
     this.streaming?.end();
     this.streaming = stream;
-    this.run({ ...run, eachBatchAutoResolve: false }).catch((error: Error) => stream.end(error));
+    this.runChecked({ ...run, eachBatchAutoResolve: false }).catch((error: Error) =>
+      stream.end(error),
+    );
+  }
+
+  /** Also rejects an option that only another call was given, such as `fromBeginning` to `run`. */
+  private checkOptions(known: KnownOptions, options: object): void {
+    const { checker } = this.context.client;
+    checker.check(known, options);
+    for (const [other, passed] of this.given) {
+      if (other === known) continue;
+      checker.checkMisplaced(known, options, other, passed);
+      checker.checkMisplaced(other, passed, known, options);
+    }
+    if (known === SUBSCRIBE) this.given.set(known, options);
   }
 
   private checkSubscribed(): void {
@@ -306,7 +337,8 @@ function isRootRetriable(error: Error): boolean {
  * Validates a list of topics and their partitions. An entry without `partitions` stands for all
  * partitions of its topic.
  */
-function checked(topics: TopicAndPartitions[]): TopicAndPartitions[] {
+function checked(topics: TopicAndPartitions[], checker: OptionChecker): TopicAndPartitions[] {
+  for (const one of topics) checker.check(PAUSE, one);
   return topics.map(({ topic, partitions }) => {
     if (partitions === undefined) return { topic: partitionOf({ topic, partition: 0 }).topic };
     if (!Array.isArray(partitions)) {

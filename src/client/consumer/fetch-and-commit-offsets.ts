@@ -6,7 +6,7 @@ import type { TopicPartition } from '../../model/topic-partition.ts';
 import { sleep, withTimeout } from '../../platform/sleep-timeout-backoff.ts';
 import type { FlotillaConnection } from '../connection/open-connection.ts';
 import { KafkaJSError } from '../errors.ts';
-import { optionalNumber } from '../parse-numbers.ts';
+import { optionalDuration, optionalNumber } from '../parse-numbers.ts';
 import type { Offsets } from '../types/producer.ts';
 import { Committer, type CommitterOptions } from './offset-committer.ts';
 import type { ConsumerSettings } from './consumer-context.ts';
@@ -45,7 +45,7 @@ export class GroupOffsets {
     this.options = options;
     this.threshold = optionalNumber(options.run, 'autoCommitThreshold', undefined);
     const usualMs = this.threshold === undefined ? COMMIT_INTERVAL_MS : undefined;
-    this.intervalMs = optionalNumber(options.run, 'autoCommitInterval', usualMs);
+    this.intervalMs = optionalDuration(options.run, 'autoCommitInterval', usualMs);
   }
 
   /**

@@ -10,6 +10,12 @@ export const LATEST = -1;
 export const EARLIEST = -2;
 
 export function startOf(given: unknown): 'latest' | 'earliest' | { readonly offset: number } {
+  // As a number, a date would be an offset far beyond the end of the log.
+  if (given instanceof Date) {
+    throw new KafkaJSNonRetriableError(
+      'An offset cannot be a date; look it up with admin.fetchTopicOffsetsByTimestamp().',
+    );
+  }
   const offset = wholeNumber('offset', given);
   if (offset === LATEST) return 'latest';
   if (offset === EARLIEST) return 'earliest';

@@ -12,6 +12,7 @@ import type { BrokerClient } from '../connection/broker-client.ts';
 import type { LoginOptions } from '../types/authentication-options.ts';
 import { chooseMechanism, type Mechanism } from './mechanisms.ts';
 import { refused } from './sasl-exchange.ts';
+import { toMs } from '../../model/duration.ts';
 
 type HelloResponse = flotilla.v1.HelloResponse.$Properties;
 
@@ -60,7 +61,7 @@ export class Login {
 
   private renewInTime(client: BrokerClient, { login }: HelloResponse): void {
     const { clock, loginFailed, reauthenticationThreshold } = this.settings;
-    const thresholdMs = reauthenticationThreshold ?? THRESHOLD_MS;
+    const thresholdMs = toMs(reauthenticationThreshold ?? THRESHOLD_MS);
     const lifetimeMs = login?.lifetimeMs;
     // There is nothing to renew if the login never expires or the listener does not authenticate
     // clients.
@@ -96,8 +97,8 @@ export class Login {
  * out, the error is retriable, because the failure might be temporary.
  */
 async function mechanismOf(settings: LoginSettings): Promise<Mechanism> {
-  const { clock } = settings;
-  const timeoutMs = settings.authenticationTimeout ?? TIMEOUT_MS;
+  const { clock, authenticationTimeout } = settings;
+  const timeoutMs = toMs(authenticationTimeout ?? TIMEOUT_MS);
   let timer: Timer | undefined;
   const timeout = new Promise<never>((_, reject) => {
     const error = new Error(`no response for ${timeoutMs} ms`);

@@ -29,8 +29,7 @@ import type { Cluster } from '../cluster/broker-connections-and-metadata.ts';
 import type { CompressionTypes } from '../kafkajs-enums.ts';
 import { FlotillaOutcomeUnknown, KafkaJSNumberOfRetriesExceeded } from '../errors.ts';
 import type { FlotillaConnection } from '../connection/open-connection.ts';
-import { JitteredBackoff, isRetriable } from '../retry.ts';
-import type { RetryOptions } from '../types/config.ts';
+import { JitteredBackoff, isRetriable, type RetrySettings } from '../retry.ts';
 import { BatchQueue } from './unsent-batch-queue.ts';
 import type { OutboxBatch, SendOptions } from './producer-batch.ts';
 import type { Outcome, SliceOwner } from './batch-result-callback-types.ts';
@@ -65,7 +64,7 @@ export interface SettledBatch {
 
 export interface PartitionQueueOptions {
   readonly cluster: Cluster;
-  readonly retry: RetryOptions & { readonly retries: number };
+  readonly retry: RetrySettings & { readonly retries: number };
   readonly lingerMs: number;
   readonly batchBytes: number;
   readonly deliveryTimeoutMs: number;

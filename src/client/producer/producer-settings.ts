@@ -1,8 +1,7 @@
 import { checkName } from '../admin/validate-arguments.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
-import { optionalNumber } from '../parse-numbers.ts';
-import { RETRIES, retryOptions } from '../retry.ts';
-import type { RetryOptions } from '../types/config.ts';
+import { optionalDuration, optionalNumber } from '../parse-numbers.ts';
+import { RETRIES, retryOptions, type RetrySettings } from '../retry.ts';
 import type { ProducerConfig } from '../types/producer.ts';
 
 export interface ProducerSettings {
@@ -13,7 +12,7 @@ export interface ProducerSettings {
    */
   readonly isIdempotentByName: boolean;
   readonly allowAutoTopicCreation: boolean;
-  readonly retry: RetryOptions & { readonly retries: number };
+  readonly retry: RetrySettings & { readonly retries: number };
   readonly maxInFlight: number;
   readonly lingerMs: number;
   readonly batchBytes: number;
@@ -42,7 +41,7 @@ const RETRY_MS_MAX = 1000;
  */
 const IN_FLIGHT_MAX = 5;
 
-export function producerSettings(config: ProducerConfig, retry: RetryOptions): ProducerSettings {
+export function producerSettings(config: ProducerConfig, retry: RetrySettings): ProducerSettings {
   const isIdempotent = config.idempotent ?? true;
   // Only `undefined` selects the default. As in kafkajs, `null` means false.
   const { allowAutoTopicCreation = true } = config;
@@ -56,8 +55,8 @@ export function producerSettings(config: ProducerConfig, retry: RetryOptions): P
   }
   if (config.transactionalId) checkName('transactionalId', config.transactionalId);
   const maxInFlight = optionalNumber(config, 'maxInFlightRequests', IN_FLIGHT_MAX, 1);
-  const lingerMs = optionalNumber(config, 'lingerMs', 0);
-  const deliveryTimeoutMs = optionalNumber(config, 'deliveryTimeoutMs', 120_000);
+  const lingerMs = optionalDuration(config, 'lingerMs', 0);
+  const deliveryTimeoutMs = optionalDuration(config, 'deliveryTimeoutMs', 120_000);
   const deadlineMs = deliveryTimeoutMs > lingerMs ? deliveryTimeoutMs : Infinity;
   return {
     isIdempotent,
@@ -68,10 +67,10 @@ export function producerSettings(config: ProducerConfig, retry: RetryOptions): P
     lingerMs,
     batchBytes: optionalNumber(config, 'batchBytes', 1024 * 1024),
     bufferBytesMax: optionalNumber(config, 'bufferBytesMax', 32 * 1024 * 1024),
-    bufferWaitMsMax: Math.min(optionalNumber(config, 'bufferWaitMsMax', 60_000), deadlineMs),
+    bufferWaitMsMax: Math.min(optionalDuration(config, 'bufferWaitMsMax', 60_000), deadlineMs),
     deliveryTimeoutMs,
     deadlineMs,
     transactionalId: config.transactionalId || undefined,
-    transactionTimeout: Math.ceil(optionalNumber(config, 'transactionTimeout', 60_000)),
+    transactionTimeout: Math.ceil(optionalDuration(config, 'transactionTimeout', 60_000)),
   };
 }

@@ -15,6 +15,8 @@ import { RecordSender } from './route-records-to-partition-queues.ts';
 import { cancelCall, scheduleCall } from './schedule-arguments.ts';
 import type * as Schedule from './scheduled-records.ts';
 import { Transactions } from './transaction/transaction-lifecycle.ts';
+import { CONNECT } from '../options/client.ts';
+import { CANCEL_SCHEDULED, PRODUCER, SCHEDULE } from '../options/producer.ts';
 
 const PRODUCER_EVENTS: ProducerEvents = clientEvents('producer');
 
@@ -23,14 +25,20 @@ const PRODUCER_EVENTS: ProducerEvents = clientEvents('producer');
  * individually.
  */
 export function createProducer(context: ClientContext, config: ProducerConfig): Producer {
+  const { checker } = context;
+  checker.check(PRODUCER, config);
   const producer = new FlotillaProducer(context, config);
   const { cluster, emitter, logger } = producer.parts;
   return {
-    connect: (options) => producer.connect(options),
+    connect: (options) => {
+      checker.check(CONNECT, options);
+      return producer.connect(options);
+    },
     disconnect: () => producer.disconnect(),
     send: (record) => producer.checked.send(record),
     sendBatch: (batch) => producer.checked.sendBatch(batch),
     schedule: async (record) => {
+      checker.check(SCHEDULE, record);
       const call = scheduleCall(record, () => producer.newId());
       const ids = call.messages.map(({ id }) => id);
       await producer
@@ -41,6 +49,7 @@ export function createProducer(context: ClientContext, config: ProducerConfig): 
       return { ids };
     },
     cancelScheduled: async (request) => {
+      checker.check(CANCEL_SCHEDULED, request);
       const call = cancelCall(request);
       return producer.scheduling((all, sending) => all.cancel(sending, call));
     },
@@ -96,7 +105,7 @@ class FlotillaProducer {
     const { settings } = this;
     const { cluster } = this.parts;
     this.sender = new RecordSender(cluster, settings, partitioner);
-    const sending = { sender: this.sender, settings, checkState: () => this.checkState() };
+    const sending = { sender: this.sender, settings, checker: context.checker, checkState: () => this.checkState() };
     this.checked = new CheckedSender(sending);
     const { transactionalId } = settings;
     if (transactionalId === undefined) return;

@@ -32,8 +32,6 @@ export function scheduleCall(call: ScheduleRecord, newId: () => string): Schedul
   const messages = call.messages.map((given) => {
     if (given?.value === undefined)
       throw new Invalid('Each message needs a value, which may be null.');
-    const { delay, at } = given as Partial<ScheduleRecord>;
-    if ((delay ?? at) !== undefined) throw new Invalid('Set delay or at for the whole call.');
     const { key, value, headers = [] } = encodeMessage(given, 0);
     const record = {
       key: copyOf(key),

@@ -5,7 +5,7 @@
 import type { TransactionClaim } from '../../model/transaction-types.ts';
 import { CompressionTypes } from '../kafkajs-enums.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
-import { optionalNumber, wholeNumber } from '../parse-numbers.ts';
+import { optionalDuration, optionalNumber, wholeNumber } from '../parse-numbers.ts';
 import type {
   ProducerBatch,
   ProducerRecord,
@@ -15,17 +15,17 @@ import type {
 import type { SendOptions } from './producer-batch.ts';
 import type { ProducerSettings } from './producer-settings.ts';
 import type { RecordSender } from './route-records-to-partition-queues.ts';
+import type { OptionChecker } from '../../model/options.ts';
+import { MESSAGE, SEND, SEND_BATCH, warnIfSeconds } from '../options/producer.ts';
 
 export interface CheckedSenderOptions {
   readonly sender: RecordSender;
   readonly settings: ProducerSettings;
+  readonly checker: OptionChecker;
   /** Throws unless the producer is connected. */
   readonly checkState: () => void;
   readonly transaction?: TransactionClaim;
 }
-
-/** The options of `schedule`, which `send` must not ignore. */
-type Timed = { readonly delay?: unknown; readonly at?: unknown };
 
 const TIMEOUT_MS = 30_000;
 const KNOWN_COMPRESSIONS: ReadonlySet<unknown> = new Set(Object.values(CompressionTypes));
@@ -43,6 +43,7 @@ export class CheckedSender {
    */
   send(record: ProducerRecord): Promise<RecordMetadata[]> {
     try {
+      this.options.checker.check(SEND, record);
       const options = this.check([record], record);
       return this.options.sender.send(record.topic, record.messages, options, record.signal);
     } catch (error) {
@@ -57,6 +58,7 @@ export class CheckedSender {
         'sendBatch expects topicMessages; for a single topic, call send.',
       );
     }
+    this.options.checker.check(SEND_BATCH, batch);
     const options = this.check(topicMessages, batch);
     // Prepare all topics first, so that nothing is sent if one is invalid.
     const prepared = mergeTopics(topicMessages).map(({ topic, messages }) => {
@@ -72,7 +74,7 @@ export class CheckedSender {
     topicMessages: readonly TopicMessages[],
     batch: ProducerBatch | ProducerRecord,
   ): SendOptions {
-    for (const one of topicMessages) checkMessages(one);
+    for (const one of topicMessages) checkMessages(one, this.options.checker);
     const options = this.sendOptions(batch);
     this.options.checkState();
     return options;
@@ -80,9 +82,9 @@ export class CheckedSender {
 
   private sendOptions(batch: ProducerBatch | ProducerRecord): SendOptions {
     const { settings, transaction } = this.options;
-    const acks = optionalNumber(batch, 'acks', -1, -1);
-    const timeoutMs = optionalNumber(batch, 'timeout', TIMEOUT_MS);
-    if ((batch as Timed).delay || (batch as Timed).at) throw noDelay();
+    const acks =
+      batch.acks === 'all' ? -1 : optionalNumber(batch as { acks?: number }, 'acks', -1, -1);
+    const timeoutMs = optionalDuration(batch, 'timeout', TIMEOUT_MS);
     const compression = batch.compression ?? CompressionTypes.None;
     if (acks !== -1 && acks !== 0 && acks !== 1) {
       throw new KafkaJSNonRetriableError('acks must be -1 (all), 1 (the leader) or 0 (none).');
@@ -107,22 +109,19 @@ export class CheckedSender {
   }
 }
 
-function checkMessages({ topic, messages }: TopicMessages): void {
+function checkMessages({ topic, messages }: TopicMessages, checker: OptionChecker): void {
   if (!topic) throw new KafkaJSNonRetriableError('send needs a topic.');
   if (!Array.isArray(messages)) {
     throw new KafkaJSNonRetriableError(`The messages for topic "${topic}" must be an array.`);
   }
   for (const message of messages) {
-    if ((message as Timed | undefined)?.delay) throw noDelay();
+    checker.check(MESSAGE, message);
+    if (message?.timestamp) warnIfSeconds(checker, message.timestamp);
     if (message?.value !== undefined) continue;
     throw new KafkaJSNonRetriableError(
       `A message for topic "${topic}" has no value; set it to null to write a tombstone.`,
     );
   }
-}
-
-function noDelay(): Error {
-  return new KafkaJSNonRetriableError('send cannot delay a message; call schedule.');
 }
 
 /** Merges entries for the same topic, preserving the message order. */

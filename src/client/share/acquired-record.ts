@@ -13,6 +13,7 @@ import type { KafkaMessage } from '../types/consumer.ts';
 import type { SharedMessage } from '../types/share-consumer-and-group-types.ts';
 import type { Disposition } from './acknowledgement-sender.ts';
 import type { ShareContext } from './consumer-settings-and-state.ts';
+import { RETRY_RECORD } from '../options/queue.ts';
 
 export const ACCEPT: Disposition = { type: 'accept' };
 export const UNSTARTED: Disposition = { type: 'release', isUnstarted: true };
@@ -167,6 +168,7 @@ export class Delivery {
   }
 
   private retry(given: NonNullable<Parameters<SharedMessage['retry']>[0]>): Promise<boolean> {
+    this.context.checker.check(RETRY_RECORD, given);
     const options = typeof given === 'object' ? given : { delay: given };
     const name = options.delay === undefined ? 'afterMs' : 'delay';
     const afterMs = optionalDuration(options, name, undefined);

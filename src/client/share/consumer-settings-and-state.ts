@@ -7,6 +7,7 @@ import type { EventEmitter } from '../instrumentation-events.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
 import type { Logger } from '../types/config.ts';
 import type { ShareConsumerPayloads } from '../types/share-consumer-and-group-types.ts';
+import type { OptionChecker } from '../../model/options.ts';
 
 export interface ShareSettings {
   readonly groupId: string;
@@ -24,6 +25,7 @@ export interface ShareContext extends ShareSettings {
   readonly platform: ClientPlatform;
   readonly cluster: Cluster;
   readonly logger: Logger;
+  readonly checker: OptionChecker;
   readonly emitter: EventEmitter<ShareConsumerPayloads>;
   readonly isPaused: () => boolean;
 }

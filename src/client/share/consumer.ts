@@ -17,35 +17,55 @@ import type {
 } from '../types/share-consumer-and-group-types.ts';
 import type { ShareSettings } from './consumer-settings-and-state.ts';
 import type { ShareWorker } from './consumer-lifecycle.ts';
+import { MESSAGES, SHARE_CONSUMER, SHARE_SUBSCRIBE, STOP } from '../options/queue.ts';
 
 export function createShareConsumer(
   client: ClientContext,
   config: ShareConsumerConfig,
 ): ShareConsumer {
+  const { platform, checker } = client;
   const settings = shareSettings(config);
+  checker.check(SHARE_CONSUMER, config);
   const { cluster, logger } = createParts(client, { namespace: 'shareConsumer', config });
-  const { platform } = client;
   const emitter = new EventEmitter<ShareConsumerPayloads>({
     types: ['failed'],
     clock: platform.clock,
     logger,
   });
   let isPaused = false;
-  const context = { ...settings, platform, cluster, logger, emitter, isPaused: () => isPaused };
+  const context = {
+    ...settings,
+    platform,
+    cluster,
+    logger,
+    emitter,
+    checker,
+    isPaused: () => isPaused,
+  };
   let loading: Promise<ShareWorker> | undefined;
   // The implementation is imported on first use. Every method awaits the same import promise, so
   // the methods run in the order in which they were called.
   const worker = () =>
     (loading ??= import('./index.ts').then((all) => new all.ShareWorker(context)));
-  const stop: ShareConsumer['stop'] = async (options) => (await loading)?.stop(options ?? {});
+  const stop: ShareConsumer['stop'] = async (options) => {
+    checker.check(STOP, options);
+    await (await loading)?.stop(options ?? {});
+  };
   const setPaused = (wanted: boolean): void => {
     isPaused = wanted;
     void loading?.then((one) => one.wake());
   };
   return {
-    subscribe: async (to) => (await worker()).subscribe(to),
+    subscribe: async (to) => {
+      checker.check(SHARE_SUBSCRIBE, to);
+      checker.checkMisplaced(SHARE_SUBSCRIBE, to ?? {}, SHARE_CONSUMER, config);
+      checker.checkMisplaced(SHARE_CONSUMER, config, SHARE_SUBSCRIBE, to ?? {});
+      await (await worker()).subscribe(to);
+    },
     run: async (handler) => (await worker()).run(handler),
     messages: (options) => {
+      checker.check(MESSAGES, options);
+      checker.checkMisplaced(SHARE_CONSUMER, config, MESSAGES, options ?? {});
       let started: Promise<AsyncIterator<SharedMessage>> | undefined;
       const loop: AsyncIterableIterator<SharedMessage> = {
         [Symbol.asyncIterator]: () => loop,
@@ -76,13 +96,18 @@ export function shareSettings(config: ShareConsumerConfig): ShareSettings {
   if (deadLetterTopic !== undefined && deadLetterTopic !== false) {
     checkName('deadLetterTopic', deadLetterTopic);
   }
+  const handlerTimeout = optionalDuration(config, 'handlerTimeout', 300_000);
+  // Other queues use 0 for "no timeout". Here, every attempt would fail.
+  if (handlerTimeout === 0) {
+    throw new KafkaJSNonRetriableError('handlerTimeout must be positive; for none, use Infinity.');
+  }
   return {
     groupId: config.groupId,
     retryDelay,
     deadLetterTopic,
     concurrency: wholeNumber('concurrency', config.concurrency ?? 10, 1),
     fetchAhead: wholeNumber('fetchAhead', config.fetchAhead ?? 100, 0),
-    handlerTimeout: optionalDuration(config, 'handlerTimeout', 300_000, 1),
+    handlerTimeout,
     attempts: config.attempts == null ? undefined : wholeNumber('attempts', config.attempts, 1),
     rateLimit: config.rateLimit == null ? undefined : rateLimitOf(config.rateLimit),
     allowAutoTopicCreation: config.allowAutoTopicCreation ?? true,

@@ -14,6 +14,8 @@ import { keyText } from './record-key-to-string.ts';
 import { LatestByKey } from './latest-by-key.ts';
 import { TopicReader } from './topic-reader.ts';
 import { isWanted, type WantedKeys, wantedRecords } from './read-options.ts';
+import { listenForAbort } from '../../base/abort-signal-listeners.ts';
+import { TABLE } from '../options/reader.ts';
 
 export class TopicTable implements Table {
   readonly topic: string;
@@ -30,10 +32,15 @@ export class TopicTable implements Table {
     checkName('topic', topic);
     this.context = context;
     this.topic = topic;
-    const wanted = wantedRecords(options, 0);
+    context.checker.check(TABLE, options);
+    const wanted = wantedRecords(options, context.platform.clock.now());
     this.wantedKeys = wanted.keys;
     const reader = new TopicReader(context, topic, { ...wanted, marksNow: true });
-    this.following = this.follow(reader).catch((error: unknown) => this.end(error));
+    const unlisten = listenForAbort(options.signal, () => this.lifetime.abort());
+    if (options.signal?.aborted) this.lifetime.abort();
+    this.following = this.follow(reader)
+      .catch((error: unknown) => this.end(error))
+      .finally(unlisten);
   }
 
   get ready(): Promise<void> {

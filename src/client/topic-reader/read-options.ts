@@ -31,18 +31,12 @@ export interface WantedKeys {
   readonly isWhole: boolean;
 }
 
-const KNOWN = ['since', 'until', 'key', 'keyPrefix', 'partition', 'signal'];
-
 /**
  * Validates the options of `kafka.read()`, and throws a KafkaJSNonRetriableError if they are
  * invalid. `null` is treated as unset.
  */
 export function wantedRecords(options: ReadOptions, nowMs: number): WantedRecords {
   const { since, until, partition } = options;
-  const unknown = Object.keys(options).find((name) => !KNOWN.includes(name));
-  if (unknown !== undefined) {
-    throw new KafkaJSNonRetriableError(`read() has no option ${unknown}; use ${KNOWN.join(', ')}.`);
-  }
   if ((until ?? 'now') !== 'now') {
     throw new KafkaJSNonRetriableError(
       `Invalid until '${String(until)}': it must be 'now', or left out to wait for more.`,
@@ -62,7 +56,7 @@ export function wantedRecords(options: ReadOptions, nowMs: number): WantedRecord
 
 function sinceOf(since: ReadSince, partition: number, nowMs: number): Since {
   if (isOffsets(since)) {
-    const entries = since instanceof Map ? [...since] : Object.entries(since);
+    const entries = since instanceof Map ? [...since.entries()] : Object.entries(since);
     const starts = new Map(
       entries.map(([key, offset]) => [wholeNumber('partition', key, 0), startOf(offset)]),
     );

@@ -6,6 +6,7 @@ import { throwIfAborted } from '../retry.ts';
 import type { ReadOptions, ReadRecord, RecordLoop } from '../types/topic-reader.ts';
 import { TopicReader } from './topic-reader.ts';
 import { isWanted, wantedRecords } from './read-options.ts';
+import { READ } from '../options/reader.ts';
 
 /** Nothing runs until the first record is requested. */
 export function readRecords(
@@ -14,6 +15,7 @@ export function readRecords(
   options: ReadOptions = {},
 ): RecordLoop {
   checkName('topic', topic);
+  context.checker.check(READ, options);
   const wanted = wantedRecords(options, context.platform.clock.now());
   const { signal } = options;
   const lifetime = new AbortController();

@@ -1,3 +1,4 @@
+import type { Duration } from '../../model/duration.ts';
 import type {
   AclOperationTypes,
   AclPermissionTypes,
@@ -198,13 +199,13 @@ export interface Admin {
     validateOnly?: boolean;
     /** Default true: resolves when every partition has a leader. */
     waitForLeaders?: boolean;
-    timeout?: number;
+    timeout?: Duration;
     topics: ITopicConfig[];
   }): Promise<boolean>;
-  deleteTopics(options: { topics: string[]; timeout?: number }): Promise<void>;
+  deleteTopics(options: { topics: string[]; timeout?: Duration }): Promise<void>;
   createPartitions(options: {
     validateOnly?: boolean;
-    timeout?: number;
+    timeout?: Duration;
     topicPartitions: ITopicPartitionConfig[];
   }): Promise<boolean>;
   fetchTopicMetadata(options?: { topics: string[] }): Promise<{ topics: ITopicMetadata[] }>;
@@ -243,11 +244,11 @@ export interface Admin {
   deleteTopicRecords(options: { topic: string; partitions: SeekEntry[] }): Promise<void>;
   alterPartitionReassignments(request: {
     topics: PartitionReassignment[];
-    timeout?: number;
+    timeout?: Duration;
   }): Promise<void>;
   listPartitionReassignments(request: {
     topics?: TopicPartitions[];
-    timeout?: number;
+    timeout?: Duration;
   }): Promise<ListPartitionReassignmentsResponse>;
   logger(): Logger;
   on<Type extends keyof AdminPayloads>(

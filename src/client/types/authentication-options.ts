@@ -1,4 +1,5 @@
 /** Client authentication options. */
+import type { Duration } from '../../model/duration.ts';
 
 /** The login options of kafkajs. */
 export type SASLOptions =
@@ -18,10 +19,10 @@ export interface LoginOptions {
    * The timeout in ms for `getToken` and `oauthBearerProvider`.
    * @default 10000
    */
-  authenticationTimeout?: number | undefined;
+  authenticationTimeout?: Duration | undefined;
   /**
    * The client renews a login at least this many ms before it expires.
    * @default 10000
    */
-  reauthenticationThreshold?: number | undefined;
+  reauthenticationThreshold?: Duration | undefined;
 }

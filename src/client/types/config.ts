@@ -2,6 +2,7 @@
  * The configuration of a Kafka object. Names and defaults are those of kafkajs, except for
  * Flotilla's extensions.
  */
+import type { Duration } from '../../model/duration.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Random } from '../../platform/random.ts';
 import type { logLevel } from '../kafkajs-enums.ts';
@@ -24,13 +25,13 @@ export interface KafkaConfig extends LoginOptions {
    * times out, up to 8 s.
    * @default 1000
    */
-  connectionTimeout?: number;
+  connectionTimeout?: Duration;
   /**
    * How many ms to wait for a response. If a request allows the broker to wait, as a fetch does
    * with its maximum wait time, that time is added to this timeout.
    * @default 30000
    */
-  requestTimeout?: number;
+  requestTimeout?: Duration;
   /**
    * The number of retries, and the backoff between them in ms.
    * @default { initialRetryTime: 300, multiplier: 2, factor: 0.2, maxRetryTime: 30000, retries: 5 }
@@ -58,7 +59,7 @@ export interface KafkaConfig extends LoginOptions {
    * to 20000, save traffic and battery, and delay the failover.
    * @default 2000
    */
-  probeIntervalMs?: number;
+  probeIntervalMs?: Duration;
   /**
    * In Node, a busy producer or consumer also connects to the leaders of its partitions. `false`
    * keeps it on one connection.
@@ -86,12 +87,12 @@ export interface RetryOptions {
    * The maximum backoff between two attempts, in ms. An idempotent producer waits at most 1000.
    * @default 30000
    */
-  maxRetryTime?: number;
+  maxRetryTime?: Duration;
   /**
    * The first backoff, in ms.
    * @default 300
    */
-  initialRetryTime?: number;
+  initialRetryTime?: Duration;
   /**
    * Each backoff varies randomly by this fraction.
    * @default 0.2
@@ -114,7 +115,7 @@ export interface RetryOptions {
    * Decides whether a consumer restarts after it has used up its retries on a retriable error.
    * @default async () => true
    */
-  restartOnFailure?: (error: Error) => Promise<boolean>;
+  restartOnFailure?: (error: Error) => boolean | Promise<boolean>;
 }
 
 export interface LogEntry {

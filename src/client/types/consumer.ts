@@ -34,18 +34,18 @@ export interface ConsumerConfig {
    * How many ms a member may be silent before the group reassigns its partitions.
    * @default 30000
    */
-  sessionTimeout?: number;
+  sessionTimeout?: Duration;
   /**
    * The time between heartbeats, in ms. They have their own timer, so a slow handler does not end
    * the session.
    * @default 3000
    */
-  heartbeatInterval?: number;
+  heartbeatInterval?: Duration;
   /**
    * How many ms a rebalance waits for a member's handlers.
    * @default 60000
    */
-  rebalanceTimeout?: number;
+  rebalanceTimeout?: Duration;
   /**
    * How the group distributes its partitions, as in kafkajs.
    * @default [PartitionAssigners.roundRobin]
@@ -56,7 +56,7 @@ export interface ConsumerConfig {
    * pattern.
    * @default 300000
    */
-  metadataMaxAge?: number;
+  metadataMaxAge?: Duration;
   /**
    * How many bytes the consumer prefetches. Each partition may exceed its share by one batch.
    * @default 10485760
@@ -92,7 +92,7 @@ export interface ConsumerConfig {
   /** Has no effect, because the broker pushes records to the consumer. */
   minBytes?: number;
   /** Has no effect, because the broker pushes records to the consumer. */
-  maxWaitTimeInMs?: number;
+  maxWaitTimeInMs?: Duration;
   /** Has no effect, because the broker pushes records to the consumer. */
   maxInFlightRequests?: number | null;
   /** Accepted for compatibility with kafkajs, but has no effect. */
@@ -251,9 +251,9 @@ export interface RetryLater {
 
 export interface ConsumerRunConfig {
   /** Handles one record at a time. */
-  eachMessage?: (payload: AttemptPayload) => Promise<void>;
+  eachMessage?: (payload: AttemptPayload) => unknown;
   /** Handles one batch at a time. */
-  eachBatch?: EachBatchHandler;
+  eachBatch?: (payload: EachBatchPayload) => unknown;
   /**
    * When `eachBatch` returns, its whole batch counts as handled.
    * @default true
@@ -284,7 +284,7 @@ export interface ConsumerRunConfig {
    * `autoCommitThreshold` is not set.
    * @default 1000
    */
-  autoCommitInterval?: number | null;
+  autoCommitInterval?: Duration | null;
   /** The number of records between commits within a batch. */
   autoCommitThreshold?: number | null;
 }

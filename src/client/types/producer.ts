@@ -70,7 +70,7 @@ export interface ProducerConfig {
    * How often, in ms, the producer checks for new partitions.
    * @default 300000
    */
-  metadataMaxAge?: number;
+  metadataMaxAge?: Duration;
   /**
    * Create unknown topics, if the broker has `auto.create.topics.enable`.
    * @default true
@@ -91,7 +91,7 @@ export interface ProducerConfig {
    * transaction's first write.
    * @default 60000
    */
-  transactionTimeout?: number;
+  transactionTimeout?: Duration;
   /**
    * Batches in flight per partition, 1 to 5.
    * @default 5
@@ -102,7 +102,7 @@ export interface ProducerConfig {
    * earlier ones are in flight.
    * @default 0
    */
-  lingerMs?: number;
+  lingerMs?: Duration;
   /**
    * The size at which a batch is closed. A larger record gets its own batch.
    * @default 1048576
@@ -117,29 +117,29 @@ export interface ProducerConfig {
    * How many ms `send` waits for buffer space before it fails with `FlotillaBufferFull`.
    * @default 60000
    */
-  bufferWaitMsMax?: number;
+  bufferWaitMsMax?: Duration;
   /**
    * How long a `send` may take, in ms, including the waits for metadata, buffer space, a connection
    * and retries.
    * @default 120000
    */
-  deliveryTimeoutMs?: number;
+  deliveryTimeoutMs?: Duration;
 }
 
 export interface ProducerRecord extends Abortable {
   topic: string;
   messages: Message[];
   /**
-   * Determines when `send` resolves: with -1 when a majority has synced the records, with 1 when
+   * Determines when `send` resolves: with -1 or `'all'` when a majority has synced the records, with 1 when
    * the leader has appended them, and with 0 when they have been sent.
    * @default -1
    */
-  acks?: number;
+  acks?: number | 'all';
   /**
    * How many ms the broker may wait for the replicas.
    * @default 30000
    */
-  timeout?: number;
+  timeout?: Duration;
   /**
    * One of `CompressionTypes`.
    * @default CompressionTypes.None
@@ -159,8 +159,8 @@ export interface TopicMessages {
 }
 
 export interface ProducerBatch extends Abortable {
-  acks?: number;
-  timeout?: number;
+  acks?: number | 'all';
+  timeout?: Duration;
   compression?: CompressionTypes;
   /** Flotilla extension: the same as the `trace` option of `send`. */
   trace?: boolean;

@@ -1,11 +1,10 @@
 import type { Bytes, BytesLike, GivenNumber } from './bytes.ts';
-import type { Abortable } from './config.ts';
 import type { KafkaMessage } from './consumer.ts';
 
-export interface ReadOptions extends Abortable {
+export interface ReadOptions {
   /**
-   * Where to start: `'beginning'`, `'now'`, a duration such as `'24h'`, a time, or offsets by
-   * partition such as `{ 0: '17' }`. Partitions without an offset start at the beginning.
+   * Where to start: `'beginning'`, `'now'`, a duration such as `'24h'`, a time (a date, or
+   * seconds or ms since 1970), or offsets by partition such as `{ 0: '17' }`. Partitions without an offset start at the beginning.
    * @default 'beginning'
    */
   since?: ReadSince;
@@ -17,6 +16,8 @@ export interface ReadOptions extends Abortable {
   keyPrefix?: BytesLike;
   /** Only this partition. */
   partition?: number;
+  /** Aborting it makes the loop throw the signal's reason. */
+  signal?: AbortSignal;
 }
 
 /**
@@ -46,6 +47,8 @@ export type RecordLoop = AsyncIterableIterator<ReadRecord> & AsyncDisposable;
 export interface TableOptions {
   /** Only keys that start with this prefix. */
   keyPrefix?: BytesLike;
+  /** Aborting it closes the table. */
+  signal?: AbortSignal;
 }
 
 /**

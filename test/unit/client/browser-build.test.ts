@@ -17,8 +17,8 @@ const KIB = 1024;
  */
 const BYTES_MAX: Record<BrowserEntry, number> = {
   core: 25 * KIB,
-  light: 66 * KIB,
-  browser: 87 * KIB,
+  light: 72 * KIB,
+  browser: 94 * KIB,
 };
 
 describe.each(Object.entries(BYTES_MAX))('the %s build', (entry, bytesMax) => {

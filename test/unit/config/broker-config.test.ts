@@ -13,7 +13,7 @@ import {
 } from '../../../src/config/broker-config.ts';
 import { configValue } from '../../../src/config/resolved-config.ts';
 import { isLoopback } from '../../../src/config/classify-listener-addresses.ts';
-import { nearestName } from '../../../src/config/suggest-similar-name.ts';
+import { nearestName } from '../../../src/base/nearest-name.ts';
 import { SETTING_NAMES, SETTINGS } from '../../../src/config/settings.ts';
 
 function faultOf(yaml: string): string {

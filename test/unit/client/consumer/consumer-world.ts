@@ -24,6 +24,7 @@ import { settle } from '../../../support/settle.ts';
 import { recordingLogger } from '../../gateway/broker.ts';
 import { sessionModules } from '../../gateway/session-modules.ts';
 import { MemoryBroker } from './memory-broker.ts';
+import { OptionChecker } from '../../../../src/model/options.ts';
 
 const PORT = 9092;
 export const GROUP = 'g';
@@ -165,6 +166,7 @@ export class ConsumerWorld {
     return {
       platform: { clock, random, createSocket, logCreator, toBytes },
       logger: createLogger({ level: 5, logCreator, clock }),
+      checker: new OptionChecker(Error),
       clientId: name,
       brokers: ['ws://broker:9092'],
       isSecure: false,

@@ -151,8 +151,8 @@ describeInBoth("a consumer's stream()", (classicOnly) => {
 
   it('fails if it is given an invalid option, and the consumer can then open another stream', async () => {
     const consumer = await subscribed(1);
-    const next = consumer.stream({ autoCommitInterval: '5s' as never }).next();
-    await expect(world.sim.run(next)).rejects.toThrow("Invalid autoCommitInterval '5s'");
+    const next = consumer.stream({ autoCommitInterval: 'soon' as never }).next();
+    await expect(world.sim.run(next)).rejects.toThrow("Invalid autoCommitInterval 'soon'");
     expect(texts(await take(consumer.stream()))).toEqual(['0']);
   });
 

@@ -222,7 +222,7 @@ it.each([
   [{ until: 'tomorrow' }, "must be 'now'"],
   [{ key: undefined }, 'key has no value'],
   [{ key: 'a', keyPrefix: 'a' }, 'cannot be combined'],
-  [{ form: 'now' }, 'no option form'],
+  [{ form: 'now' }, 'no option "form"'],
   [{ partition: 'a' }, 'Invalid partition'],
   [{ since: { 0: 'a' } }, 'Invalid offset'],
 ])('rejects the invalid read options %j immediately', (options, message) => {

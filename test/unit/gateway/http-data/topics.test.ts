@@ -226,7 +226,11 @@ it.each([
 
 it.each([
   ['a line that is not JSON', '{"value":"a"}\n{', '400 INVALID_RECORD'],
-  ['deep nesting', `{"value":${'['.repeat(99_999)}${']'.repeat(99_999)}}`, '400 INVALID_RECORD'],
+  [
+    'deep nesting',
+    `{"value":"","partition":${'['.repeat(99_999)}${']'.repeat(99_999)}}`,
+    '400 INVALID_RECORD',
+  ],
   [
     'an unknown partition',
     '{"value":"a"}\n{"value":"b","partition":7}',
@@ -279,9 +283,9 @@ it.each([
     /^HTTP.1.1 501.*Transfer-Encoding/s,
   ],
   [
-    'an object as the value',
+    'a number as the value',
     'POST  HTTP/1.1\r\nContent-Type: application/jsonl\r\nContent-Length: 12',
-    '{"value":5}',
+    '{"value":55}',
     /^HTTP.1.1 400.*must be a string/s,
   ],
 ])('a request with %s gets an error that names the cause', async (_, head, body, expected) => {

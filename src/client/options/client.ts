@@ -1,0 +1,38 @@
+/** The options of the `Kafka` constructor, and those that all clients share. */
+import { knownOptions, PLAIN } from '../../model/options.ts';
+import type { Abortable, KafkaConfig, RetryOptions } from '../types/config.ts';
+
+export const RETRY = {
+  fields: knownOptions<RetryOptions>('retry', {
+    maxRetryTime: PLAIN,
+    initialRetryTime: PLAIN,
+    factor: PLAIN,
+    multiplier: PLAIN,
+    retries: PLAIN,
+    restartOnFailure: PLAIN,
+  }),
+};
+
+export const KAFKA = knownOptions<KafkaConfig>('new Kafka()', {
+  brokers: PLAIN,
+  clientId: PLAIN,
+  connectionTimeout: PLAIN,
+  requestTimeout: PLAIN,
+  retry: RETRY,
+  logLevel: PLAIN,
+  logCreator: PLAIN,
+  ssl: PLAIN,
+  enforceRequestTimeout: PLAIN,
+  probeIntervalMs: PLAIN,
+  connectToLeaders: PLAIN,
+  createSocket: PLAIN,
+  tracing: PLAIN,
+  clock: PLAIN,
+  random: PLAIN,
+  sasl: PLAIN,
+  getToken: PLAIN,
+  authenticationTimeout: PLAIN,
+  reauthenticationThreshold: PLAIN,
+});
+
+export const CONNECT = knownOptions<Abortable>('connect()', { signal: PLAIN });

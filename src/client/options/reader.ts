@@ -1,0 +1,16 @@
+/** The options of `read()` and `table()`. */
+import { knownOptions, PLAIN } from '../../model/options.ts';
+import type { ReadOptions, TableOptions } from '../types/topic-reader.ts';
+
+export const READ = knownOptions<ReadOptions>(
+  'read()',
+  { since: PLAIN, until: PLAIN, key: PLAIN, keyPrefix: PLAIN, partition: PLAIN, signal: PLAIN },
+  { isStrict: true },
+);
+
+export const TABLE = knownOptions<TableOptions>(
+  'table()',
+  { keyPrefix: PLAIN, signal: PLAIN },
+  // A table passes these on to its reader.
+  { isStrict: true, ignored: ['since', 'until', 'key', 'partition'] },
+);

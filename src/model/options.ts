@@ -1,0 +1,173 @@
+/**
+ * Checks the keys of the options that applications pass to public calls. An unknown key is rejected
+ * if ignoring it would change which records are handled, or when. Any other unknown key gets one
+ * warning, because working programs pass them.
+ */
+import { editDistance, nearestName } from '../base/nearest-name.ts';
+
+/** Patterns match a key in lower case, without dots, dashes and underscores. */
+interface Rule {
+  /** Set if the option decides which records are handled, or when. Matches other names for it. */
+  readonly aliases?: RegExp;
+  /** Matches the values that mean the default, and can therefore be ignored. */
+  readonly usual?: RegExp;
+  readonly isFlag?: boolean;
+  /** The options of a nested object, or of each element of an array. */
+  readonly fields?: KnownOptions;
+}
+
+interface Extras {
+  /** Keys that callers pass along from other objects, and that get no warning. */
+  readonly ignored?: readonly string[];
+  /** Options that the call cannot honor. They are rejected unless their value is `usual` or false. */
+  readonly unsupported?: readonly (readonly [names: RegExp, instead: string, usual?: RegExp])[];
+  /** Rejects every unknown key. */
+  readonly isStrict?: boolean;
+}
+
+export interface KnownOptions extends Extras {
+  /** The call or object, as messages name it. */
+  readonly call: string;
+  readonly rules: ReadonlyMap<string, Rule>;
+}
+
+type KeyOf<Options> = Options extends unknown ? keyof Options : never;
+
+/** `rules` must name every key of `Options`, so a new option does not compile without its rule. */
+export function knownOptions<Options>(
+  call: string,
+  rules: Record<KeyOf<Options>, Rule>,
+  extras: Extras = {},
+): KnownOptions {
+  return { call, rules: new Map(Object.entries<Rule>(rules)), ...extras };
+}
+
+const NOTHING = /(?!)/;
+const OFF = /^(?:false|0|no|off|latest|largest|end)$/i;
+const ON = /^(?:true|1|yes|on|earliest|smallest|beginning)$/i;
+
+/** An option that is harmless to misspell, or that the call requires anyway. */
+export const PLAIN: Rule = {};
+
+/** An option that decides which records are handled, or when. */
+export function decisive(aliases = NOTHING, usual = OFF): Rule {
+  return { aliases, usual };
+}
+
+/** A decisive boolean. */
+export function flag(isOnByDefault: boolean, aliases = NOTHING): Rule {
+  return { aliases, usual: isOnByDefault ? ON : OFF, isFlag: true };
+}
+
+/** The limit on the warnings about one call, and on the keys that are remembered for it. */
+const WARNINGS_MAX = 100;
+const KEY_LENGTH_MAX = 100;
+
+type Given = Readonly<Record<string, unknown>>;
+
+export class OptionChecker {
+  private readonly Invalid: new (message: string) => Error;
+  private readonly warn: (message: string) => void;
+  /** The keys that have had their warning. True for a key that no value can make an error. */
+  private readonly warned = new Map<KnownOptions, Map<string, boolean>>();
+
+  constructor(Invalid: new (message: string) => Error, warn: (message: string) => void = () => {}) {
+    this.Invalid = Invalid;
+    this.warn = warn;
+  }
+
+  /** Runs for every message that is sent, so a plain option costs only one lookup. */
+  check(known: KnownOptions, options: unknown): void {
+    if (typeof options !== 'object' && !known.isStrict) return;
+    const given = options as Given;
+    for (const key in given) {
+      const rule = known.rules.get(key);
+      if (rule === PLAIN) continue;
+      if (rule === undefined) this.checkUnknown(known, given, key);
+      else this.checkValue(key, given[key], rule);
+    }
+  }
+
+  /** Rejects an option of `known` that was passed to another call instead, such as `run`. */
+  checkMisplaced(known: KnownOptions, options: object, other: KnownOptions, passed: object): void {
+    for (const [key, value] of Object.entries(passed)) {
+      const name = other.rules.has(key) ? undefined : meantBy(known, key);
+      if (name !== undefined && isLost(known, options as Given, name, value)) {
+        throw this.noOption(other, key, `set "${name}" in ${known.call}.`);
+      }
+    }
+  }
+
+  /** `key` identifies the warning within its call. */
+  warnOnce(known: KnownOptions, key: string, message: () => string, isHarmless = false): void {
+    const warned = this.warned.get(known) ?? new Map<string, boolean>();
+    if (warned.has(key) || warned.size >= WARNINGS_MAX || key.length > KEY_LENGTH_MAX) return;
+    this.warned.set(known, warned.set(key, isHarmless));
+    this.warn(message());
+  }
+
+  private checkValue(key: string, value: unknown, { isFlag, fields }: Rule): void {
+    // A string from an environment variable would count as true.
+    if (isFlag && typeof value === 'string' && OFF.test(value)) {
+      throw new this.Invalid(`Invalid ${key} '${value}': it must be true or false.`);
+    }
+    if (fields === undefined) return;
+    if (!Array.isArray(value)) return this.check(fields, value);
+    for (const element of value) this.check(fields, element);
+  }
+
+  private checkUnknown(known: KnownOptions, given: Given, key: string): void {
+    if (known.ignored?.includes(key) || this.warned.get(known)?.get(key)) return;
+    if (!Object.hasOwn(given, key)) return;
+    const value = given[key];
+    const name = meantBy(known, key);
+    if (known.isStrict || (name !== undefined && isLost(known, given, name, value))) {
+      throw this.noOption(known, key, adviceFor(known, key, name));
+    }
+    if (value === undefined || value === null) return;
+    const [, instead, usual = /^false$/] =
+      known.unsupported?.find(([names]) => name === undefined && names.test(plain(key))) ?? [];
+    if (instead !== undefined && !matches(usual, value)) {
+      throw this.noOption(known, key, `${instead}.`);
+    }
+    const message = () =>
+      `${known.call} ignores the unknown option "${key}"; ${adviceFor(known, key, name)}`;
+    this.warnOnce(known, key, message, (name ?? instead) === undefined);
+  }
+
+  private noOption({ call }: KnownOptions, key: string, advice: string): Error {
+    return new this.Invalid(`${call} has no option "${key}"; ${advice}`);
+  }
+}
+
+function plain(key: string): string {
+  return key.slice(0, KEY_LENGTH_MAX).toLowerCase().replaceAll(/[._-]/g, '');
+}
+
+/** The decisive option of which `key` is an alias or a misspelling. */
+function meantBy({ rules }: KnownOptions, key: string): string | undefined {
+  const text = plain(key);
+  for (const [name, { aliases }] of rules) {
+    if (aliases === undefined) continue;
+    const editsMax = Math.min(Math.floor(name.length / 5), 2);
+    if (aliases.test(text) || editDistance(text, plain(name)) <= editsMax) return name;
+  }
+  return undefined;
+}
+
+/** True if `value`, which was meant for the option `name`, would have changed the outcome. */
+function isLost({ rules }: KnownOptions, given: Given, name: string, value: unknown): boolean {
+  if (value === undefined || value === null || given[name] !== undefined) return false;
+  return !matches(rules.get(name)!.usual!, value);
+}
+
+function matches(pattern: RegExp, value: unknown): boolean {
+  const isScalar = ['string', 'number', 'boolean'].includes(typeof value);
+  return isScalar && pattern.test(String(value));
+}
+
+function adviceFor({ rules }: KnownOptions, key: string, meant: string | undefined): string {
+  const name = meant ?? nearestName(key, rules.keys());
+  if (name === undefined) return `it knows ${[...rules.keys()].join(', ')}.`;
+  return `did you mean "${name}"?`;
+}
