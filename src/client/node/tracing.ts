@@ -38,13 +38,14 @@ export function traceProducer(producer: Producer, spans: Spans): Producer {
 
 /**
  * Adds tracing to a transaction's sends. The application does not have to await a send, because
- * `commit` reports any failure. So each send's promise gets an empty `catch`, which prevents an
+ * `commit` reports any failure. So a traced send's promise gets an empty `catch`, which prevents an
  * unhandled rejection.
  */
 function traceTransaction(transaction: Transaction, spans: Spans): Transaction {
   const { send, sendBatch } = traceSender(transaction, spans);
-  transaction.send = (record) => markHandled(send(record));
-  transaction.sendBatch = (batch) => markHandled(sendBatch(batch));
+  transaction.send = (record) => (isTracing() ? markHandled(send(record)) : send(record));
+  transaction.sendBatch = (batch) =>
+    isTracing() ? markHandled(sendBatch(batch)) : sendBatch(batch);
   return transaction;
 }
 

@@ -17,6 +17,7 @@ import type * as Schedule from './scheduled-records.ts';
 import { Transactions } from './transaction/transaction-lifecycle.ts';
 import { CONNECT } from '../options/client.ts';
 import { CANCEL_SCHEDULED, PRODUCER, SCHEDULE } from '../options/producer.ts';
+import { copyOfError } from './send-errors.ts';
 
 const PRODUCER_EVENTS: ProducerEvents = clientEvents('producer');
 
@@ -44,7 +45,7 @@ export function createProducer(context: ClientContext, config: ProducerConfig): 
       await producer
         .scheduling((all, sending) => all.schedule(sending, call))
         .catch((error: Error) => {
-          throw withIds(error, ids);
+          throw Object.assign(copyOfError(error), { ids });
         });
       return { ids };
     },
@@ -66,15 +67,6 @@ export function createProducer(context: ClientContext, config: ProducerConfig): 
     status: () => cluster.status(),
     [Symbol.asyncDispose]: () => producer.disconnect(),
   };
-}
-
-/** Copies the error, because calls that wait for the same connection fail with the same object. */
-function withIds(error: Error, ids: string[]): Error {
-  const copy = Object.defineProperties(new Error(), Object.getOwnPropertyDescriptors(error));
-  return Object.assign(Object.setPrototypeOf(copy, Object.getPrototypeOf(error)) as Error, {
-    stack: error.stack,
-    ids,
-  });
 }
 
 class FlotillaProducer {
@@ -105,7 +97,12 @@ class FlotillaProducer {
     const { settings } = this;
     const { cluster } = this.parts;
     this.sender = new RecordSender(cluster, settings, partitioner);
-    const sending = { sender: this.sender, settings, checker: context.checker, checkState: () => this.checkState() };
+    const sending = {
+      sender: this.sender,
+      settings,
+      checker: context.checker,
+      checkState: () => this.checkState(),
+    };
     this.checked = new CheckedSender(sending);
     const { transactionalId } = settings;
     if (transactionalId === undefined) return;

@@ -22,6 +22,7 @@ import type { Partitioner } from './partitioners.ts';
 import type { ProducerSettings } from './producer-settings.ts';
 import { SendBuffer } from './buffer-memory-limiter.ts';
 import { type Queued, SendQueue } from './per-topic-send-queue.ts';
+import { throwWithCallers } from './send-errors.ts';
 
 type Assignment = ReadonlyMap<number, readonly NewRecord[]>;
 
@@ -148,7 +149,7 @@ export class RecordSender {
     signal?: AbortSignal,
   ): Promise<RecordMetadata[]> {
     const sent = Promise.resolve(delivery).then(({ promise }) => promise);
-    return unlessAborted(sent, signal);
+    return unlessAborted(sent, signal).catch(throwWithCallers);
   }
 
   /**

@@ -15,6 +15,7 @@ import { CheckedSender, type CheckedSenderOptions } from '../validate-and-send-m
 import type { RecordSender } from '../route-records-to-partition-queues.ts';
 import type { CoordinatorLink } from './coordinator-client.ts';
 import { SentOffsets } from './consumer-offset-commits.ts';
+import { throwWithCallers } from '../send-errors.ts';
 
 export interface TransactionOptions extends CheckedSenderOptions {
   readonly members: LocalMembers;
@@ -59,7 +60,11 @@ export class OpenTransaction {
    * application does not have to await each send.
    */
   private track<T>(start: () => Promise<T>): Promise<T> {
-    if (this.state !== 'open') return Promise.reject(this.notOpen());
+    if (this.state !== 'open') {
+      const rejected = Promise.reject(this.notOpen());
+      rejected.catch(() => undefined);
+      return rejected;
+    }
     const work = this.failure ? Promise.reject(onlyAbort(this.failure)) : start();
     const done = work
       .catch((error: unknown) => {
@@ -67,7 +72,15 @@ export class OpenTransaction {
       })
       .then(() => void this.inFlight.delete(done));
     this.inFlight.add(done);
-    return work;
+    // The handler that prevents an unhandled rejection is added late, because it hides the callers.
+    const result: Promise<T> = work.catch((error: unknown) => {
+      try {
+        return throwWithCallers(error);
+      } finally {
+        result.catch(() => undefined);
+      }
+    });
+    return result;
   }
 
   private async ending(work: Promise<void>): Promise<void> {
