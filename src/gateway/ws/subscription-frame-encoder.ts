@@ -18,7 +18,7 @@ const FRAMES_MAX = 64;
 export class PushFrames {
   private result: FetchResult | undefined;
   private encoder: ((id: number) => Answer) | undefined;
-  private readonly frames = new Map<number, Answer>();
+  private frames = new Map<number, Answer>();
 
   /**
    * `batches` are the batches of `result` that fit within the subscription's flow-control credit.
@@ -35,7 +35,9 @@ export class PushFrames {
     if (result !== this.result) {
       this.result = result;
       this.encoder = encoderOf(result, continuity, batches);
-      this.frames.clear();
+      // Do not use `clear`. V8 would leave the frames in a discarded table in its old generation,
+      // where they keep every batch that was pushed alive until the next full collection.
+      this.frames = new Map();
     }
     const frame = this.frames.get(id) ?? this.encoder!(id);
     if (this.frames.size < FRAMES_MAX) this.frames.set(id, frame);
