@@ -6,7 +6,7 @@ import type { CompactionView } from '../api/views/topics.ts';
 import type { ReplicaObserver } from '../partition/replica.ts';
 import type { Host } from '../host/multi-raft-host.ts';
 import type { MetadataImage } from '../metadata/image.ts';
-import { partitionKey } from '../model/topic-partition.ts';
+import { isOwnTopic, partitionKey } from '../model/topic-partition.ts';
 import { compactionOf } from './admin-operations/compaction-status.ts';
 import { unhealthyPartitions } from './diagnostics/health/unhealthy-partitions.ts';
 import { LATENCY_BUCKETS_SECONDS, startAtZero } from '../platform/metrics.ts';
@@ -15,6 +15,7 @@ import type { FetchObserver } from './replicas/leader-produce-and-fetch.ts';
 import type { RecentTraffic } from './diagnostics/traffic/per-second-traffic-counters.ts';
 import type { GaugeSample, Meter } from '../platform/metrics.ts';
 import type { Replica } from '../partition/replica.ts';
+import { attributesAt, CONTROL_BIT } from '../record/batch-header.ts';
 
 export function observeReplicas(
   meter: Meter,
@@ -72,14 +73,20 @@ export function observeReplicas(
       commit.observe(total);
       traffic.committed(total);
     },
-    appended: (bytes, records) => {
+    appended: (batch, records, partition) => {
       recordsIn.add(records);
-      bytesIn.add(bytes);
+      bytesIn.add(batch.length);
       batchesIn.add(1);
-      traffic.appended(bytes, records);
+      if (isFromProducer(batch, partition)) traffic.appended(batch.length, records);
     },
     synced: (seconds) => sync.observe(seconds),
   };
+}
+
+/** False for what brokers write themselves, such as offset commits and transaction markers. */
+function isFromProducer(batch: Uint8Array, partition: string): boolean {
+  if ((attributesAt(batch) & CONTROL_BIT) !== 0) return false;
+  return !partition.startsWith('__') || !isOwnTopic(partition.slice(0, partition.lastIndexOf('/')));
 }
 
 export function observeFetches(meter: Meter, traffic: RecentTraffic): FetchObserver {

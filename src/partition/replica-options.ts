@@ -80,8 +80,8 @@ export interface ReplicaModules<Self> {
 export interface ReplicaObserver {
   elected(reason: string): void;
   committedAfter(phases: CommitPhases): void;
-  /** Reports the size of an append. Called only on the leader. */
-  appended(bytes: number, records: number): void;
+  /** Reports a batch that was appended to the named partition. Called only on the leader. */
+  appended(batch: Uint8Array, records: number, partition: string): void;
 }
 
 /**

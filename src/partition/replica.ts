@@ -333,7 +333,7 @@ export class Replica {
     // this event loop turn must be checked against it.
     this.producers?.appended(request.bytes);
     this.uncommitted.add(end, request.bytes.length);
-    this.modules.observer.appended(request.bytes.length, request.offsetCount);
+    this.modules.observer.appended(request.bytes, request.offsetCount, this.options.name);
     const mayRepeat = request.sequence !== undefined;
     if (request.trace) this.traces.follow(request.trace, { end, term });
     const committed = this.acks.wait({ end, term, mayRepeat }, request.wait);

@@ -67,7 +67,10 @@ export interface UncompactedPartition extends LeaderBlocker {
 export interface Load {
   /** The status of the archive (tiered storage). Absent unless `remote.storage.url` is set. */
   readonly archive?: ArchiveStatus | undefined;
-  /** The number of partitions that this broker leads, including internal ones. */
+  /**
+   * The number of partitions that this broker leads. Like the cluster's partition count, it includes
+   * internal topics, but not the metadata partition.
+   */
   readonly leads: number;
   /**
    * A partition that rejects writes on this broker, and the reason. Only one is reported, because a

@@ -21,6 +21,7 @@ import {
   textIn,
   type Empty,
 } from './request-response-protobuf-codecs.ts';
+import { METADATA_PARTITION } from '../metadata/metadata-partition.ts';
 
 /** What a broker tells its peers. The additional fields are only for their health checks. */
 interface OwnLoad extends Load {
@@ -82,7 +83,7 @@ function loadOf(
   let obstacle: LeaderBlocker | undefined;
   let uncompacted: UncompactedPartition | undefined;
   for (const replica of replicas) {
-    if (replica.isLeader) leads += 1;
+    if (replica.isLeader && replica.options.id.topicId !== METADATA_PARTITION.topicId) leads += 1;
     const reason = replica.obstacle;
     // Report the first replica that cannot accept records, for example because its disk is full.
     // Skip failed replicas, because they are already reported as out of sync.

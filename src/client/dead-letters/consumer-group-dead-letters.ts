@@ -35,8 +35,8 @@ export interface ParkedRecord {
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;
   readonly headers: readonly RecordHeader[];
-  /** The topic and partition that hold the parked copy of the record. */
-  readonly place: TopicPartition;
+  /** Where the dead letter itself is stored. */
+  readonly place: TopicPartition & { readonly offset: number };
 }
 
 type Writer = Pick<BrokerApi, 'describeTopics' | 'produce'>;
@@ -192,6 +192,6 @@ function parkedFrom(record: RecordView, place: TopicPartition): ParkedRecord | u
     key: valueOf(KEY_HEADER),
     value: valueOf(NO_VALUE_HEADER) === null ? record.value : null,
     headers: record.headers.filter(({ key }) => !isRetryHeader(key)),
-    place,
+    place: { ...place, offset: record.offset },
   };
 }

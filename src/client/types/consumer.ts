@@ -243,7 +243,7 @@ export interface RetryLater {
   delays: Duration[];
   /**
    * The topic for records that fail their last attempt, or fail with an error that has `retriable:
-   * false`. The `flotilla parked` command lists and retries these records. The default is the group
+   * false`. `flotilla group dead-letters` lists and retries these records. The default is the group
    * id followed by `.parked`.
    */
   parkIn?: string;
@@ -264,8 +264,8 @@ export interface ConsumerRunConfig {
    */
   concurrency?: number;
   /**
-   * Retries failed records after the given delays, and moves them to a separate topic (parks them)
-   * if they still fail: `{ delays: ['1s', '5s', '30s'] }`.
+   * Retries failed records after the given delays, and makes them dead letters if they still fail:
+   * `{ delays: ['1s', '5s', '30s'] }`.
    */
   retryLater?: RetryLater;
   /**

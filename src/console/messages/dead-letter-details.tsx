@@ -1,6 +1,6 @@
 /**
- * Shows why a consumer gave up on a record and moved it to the dead letter topic (parked it). A
- * Retry button sends the record to the consumer group again.
+ * Shows why a consumer gave up on a record and moved it to the dead-letter topic. A Retry button
+ * sends the record to the consumer group again.
  */
 import { useSignal } from '@preact/signals';
 import { countOf } from '../../base/format-units.ts';
@@ -79,7 +79,7 @@ function PutBack({
   return (
     <PutBackDialog
       title="Retry this record?"
-      allLabel="Also retry all other parked records of this topic"
+      allLabel="Also retry all other dead letters of this topic"
       trustLabel={trustLabel}
       onClose={onClose}
       submit={async ({ isAll, isTrusted }) => {
@@ -92,13 +92,12 @@ function PutBack({
           decompress: decompressBatch,
         };
         const count = await write((broker) => changeParked(broker, topic, retryParked, options));
-        if (count === 0)
-          throw new Error('This record is no longer parked; it has already been retried.');
+        if (count === 0) throw new Error('This dead letter has already been retried or deleted.');
       }}
     >
       It is written to <UserText text={facts.retryIn ?? ''} />. Its group processes it again
-      immediately, as if it were new. It is then no longer parked, although this topic may still
-      show it for a while.
+      immediately, as if it were new. It is then no longer a dead letter, although this topic may
+      still show it for a while.
     </PutBackDialog>
   );
 }

@@ -118,9 +118,7 @@ function Ended({ topic, end }: { readonly topic: string; readonly end: ExportEnd
       {(why === 'lines' || why === 'bytes') && (
         <>
           <p>To export everything, use the command line:</p>
-          <Command
-            line={`npx flotilla consume ${topic} --format json --exit-at-end > ${topic}.jsonl`}
-          />
+          <Command line={`npx flotilla consume ${topic} --json --exit-at-end > ${topic}.jsonl`} />
         </>
       )}
     </>

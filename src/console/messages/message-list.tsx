@@ -14,15 +14,19 @@ import type { Direction } from './reader/partition-cursor.ts';
 import type { Prefix, Row } from './reader/decode-records-to-rows.ts';
 import { shortTime } from './format-short-timestamp.ts';
 import { previewOf } from './value/detect-content-type.ts';
+import type { FieldColumn } from './filter/parsed-filter-types.ts';
 
 export function MessageList({
   feed,
   target,
+  columns,
   isNewestFirst,
   hasNewer,
 }: {
   readonly feed: Feed;
   readonly target: ProduceTarget;
+  /** These replace the Value column, unless the list is empty. */
+  readonly columns: readonly FieldColumn[];
   readonly isNewestFirst: boolean;
   readonly hasNewer: boolean;
 }) {
@@ -50,9 +54,11 @@ export function MessageList({
                 Offset
               </th>
               <th scope="col">Key</th>
-              <th scope="col" class="wide">
-                Value
-              </th>
+              {(columns.length === 0 ? [{ title: 'Value' }] : columns).map(({ title }, at) => (
+                <th key={at} scope="col" class="wide">
+                  <UserText text={title} />
+                </th>
+              ))}
               <th scope="col" class="extra number">
                 Size
               </th>
@@ -62,6 +68,7 @@ export function MessageList({
             <MessageRows
               key={idOf(row)}
               row={row}
+              columns={columns}
               target={target}
               isOpen={idOf(row) === opened}
               isHere={here !== undefined && idOf(row) === idOf(here)}
@@ -129,19 +136,20 @@ narrow.addEventListener('change', ({ matches }) => (isNarrow.value = matches));
 
 interface MessageRowsProps {
   readonly row: Row;
+  readonly columns: readonly FieldColumn[];
   readonly target: ProduceTarget;
   readonly isOpen: boolean;
   readonly isHere: boolean;
 }
 
 /** Memoized, because a live tail has hundreds of rows that do not change. */
-function MessageRows({ row, target, isOpen, isHere }: MessageRowsProps) {
+function MessageRows({ row, columns, target, isOpen, isHere }: MessageRowsProps) {
   const body = useRef<HTMLTableSectionElement>(null);
   useLayoutEffect(() => {
     if (isHere) body.current?.scrollIntoView({ block: 'center' });
   }, [isHere]);
   return useMemo(() => {
-    const { partition, offset, timestampMs, key, value, fault } = row;
+    const { partition, offset, timestampMs, key, value } = row;
     const time = shortTime(timestampMs, Date.now());
     const toggle = (): void => setParameter('message', isOpen ? undefined : idOf(row));
     return (
@@ -170,25 +178,44 @@ function MessageRows({ row, target, isOpen, isHere }: MessageRowsProps) {
           <td>
             <Preview of={key} nothing="–" />
           </td>
-          <td class="wide">
-            {fault === undefined ? (
-              <Preview of={value} nothing={key === null ? 'null' : <Badge>tombstone</Badge>} />
-            ) : (
-              <span class="fault">{fault}</span>
-            )}
-          </td>
+          <ValueCells row={row} columns={columns} />
           <td class="extra number">{value === null ? '–' : sizeOf(row.valueBytes)}</td>
         </tr>
         {isOpen && (
           <tr class="detail">
-            <td colSpan={isNarrow.value ? 3 : 6}>
+            <td colSpan={isNarrow.value ? 3 : 5 + Math.max(1, columns.length)}>
               <MessageDetail target={target} partition={partition} offset={offset} />
             </td>
           </tr>
         )}
       </tbody>
     );
-  }, [row, target, isOpen, isHere, isOpen && isNarrow.value]);
+  }, [row, columns, target, isOpen, isHere, isOpen && isNarrow.value]);
+}
+
+function ValueCells({ row, columns }: Pick<MessageRowsProps, 'row' | 'columns'>) {
+  const { key, value, fault, cells } = row;
+  const nothing = key === null ? 'null' : <Badge>tombstone</Badge>;
+  if (fault === undefined && columns.length > 0) {
+    return (
+      <>
+        {columns.map(({ title }, at) => (
+          <td key={at} class="wide" data-column={title}>
+            <Preview of={cells[at] ?? null} nothing={value === null && at === 0 ? nothing : '–'} />
+          </td>
+        ))}
+      </>
+    );
+  }
+  return (
+    <td class="wide" colSpan={Math.max(1, columns.length)}>
+      {fault === undefined ? (
+        <Preview of={value} nothing={nothing} />
+      ) : (
+        <span class="fault">{fault}</span>
+      )}
+    </td>
+  );
 }
 
 function Preview({

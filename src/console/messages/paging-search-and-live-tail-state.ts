@@ -15,11 +15,13 @@ import { findPositions } from './reader/resolve-start-offsets.ts';
 import type { Row } from './reader/decode-records-to-rows.ts';
 import { retryingSource } from './reader/retry-broker-reads.ts';
 import type { Source, TopicSource } from './reader/broker-fetch-interface.ts';
+import type { FieldColumn } from './filter/parsed-filter-types.ts';
 
 export interface FeedQuery {
   readonly partitions: readonly number[];
   readonly position: Position;
   readonly matches: Matches | undefined;
+  readonly columns?: readonly FieldColumn[] | undefined;
 }
 
 export type Activity =
@@ -72,14 +74,14 @@ export class Feed {
   }
 
   async open(query: FeedQuery): Promise<void> {
-    const { position } = query;
+    const { position, matches, columns } = query;
     const isAtAnEnd = position.kind === 'start' || position.kind === 'end';
     const source = this.begin(query);
     const lifetime = this.lifetime.signal;
     await this.work('reading', async (signal) => {
       const positions = await findPositions(source, query.partitions, position);
       lifetime.throwIfAborted();
-      this.window = new MessageWindow({ source, matches: query.matches, positions });
+      this.window = new MessageWindow({ source, matches, columns, positions });
       if (isAtAnEnd) {
         return this.read(position.kind === 'end' ? 'older' : 'newer', ROWS_AT_ONCE, signal);
       }
@@ -114,8 +116,14 @@ export class Feed {
     const { window } = this;
     if (window === undefined || this.activity.value.kind !== 'idle') return;
     const source = this.source(this.lifetime.signal);
-    const { matches } = query;
-    const tail = new LiveTail({ source, matches, from: window.newest, rowsMax: LIVE_ROWS_AT_ONCE });
+    const { matches, columns } = query;
+    const tail = new LiveTail({
+      source,
+      matches,
+      columns,
+      from: window.newest,
+      rowsMax: LIVE_ROWS_AT_ONCE,
+    });
     await this.work('live', async (signal) => {
       const timer = setInterval(() => this.showNewRows(tail), LIVE_EVERY_MS);
       try {

@@ -12,9 +12,9 @@ import { fetchSchemaById } from './fetch-schema.ts';
 import { addDecodeNotice, clearDecodeNotices, DecodeNotices } from './schema-decode-warnings.tsx';
 import { ExportButton } from './export-button.tsx';
 import { Feed } from './paging-search-and-live-tail-state.ts';
-import { FilterError } from './filter/parsed-filter-types.ts';
+import { FilterError, type FieldColumn } from './filter/parsed-filter-types.ts';
 import { matcherOf } from './filter/compile-to-predicate.ts';
-import { parseFilter } from './filter/parse-filter.ts';
+import { parseColumns, parseFilter } from './filter/parse-filter.ts';
 import { FilterField } from './filter-field.tsx';
 import { MessageList } from './message-list.tsx';
 import { POSITION_HINT, parsePosition, type Position } from './parse-start-position.ts';
@@ -40,25 +40,30 @@ export function Messages({ topic, partitionCount, allowed, endOffsets }: Message
   }, [topic]);
   const filterError = useSignal<FilterError | undefined>(undefined);
   const positionError = useSignal<string | undefined>(undefined);
+  const columns = useSignal<readonly FieldColumn[]>([]);
+  const columnsError = useSignal<string | undefined>(undefined);
   const search = useSignal<Search | undefined>(undefined);
   // Track only the URL parameters that define the search. Opening a record changes the URL too, but
   // that must not restart the search.
   const wanted = useComputed(() =>
-    JSON.stringify(['search', 'at', 'partition'].map((name) => parameter(name) ?? null)),
+    JSON.stringify(['search', 'at', 'partition', 'columns'].map((name) => parameter(name) ?? null)),
   );
   useSignalEffect(() => {
-    const [text, at, partition] = JSON.parse(wanted.value) as (string | null)[];
+    const [text, at, partition, fields] = JSON.parse(wanted.value) as (string | null)[];
     filterError.value = undefined;
     const position = at == null ? END : parsePosition(at, Date.now());
     positionError.value = position === undefined ? POSITION_HINT : undefined;
+    const chosen = columnsIn(fields ?? '');
+    columnsError.value = chosen.error;
     try {
       const filter = parseFilter(text ?? '', Date.now());
       if (position === undefined) return;
       const all = Array.from({ length: partitionCount }, (_, index) => index);
       const partitions = partition === null ? all : all.filter((one) => `${one}` === partition);
       search.value = { filter, position, partitions };
+      columns.value = chosen.columns;
       clearDecodeNotices();
-      void feed.open({ position, partitions, matches: matcherOf(filter) });
+      void feed.open({ position, partitions, matches: matcherOf(filter), columns: chosen.columns });
     } catch (error) {
       if (!(error instanceof FilterError)) throw error;
       filterError.value = error;
@@ -80,7 +85,18 @@ export function Messages({ topic, partitionCount, allowed, endOffsets }: Message
     <div class="messages">
       <div class="message-tools">
         <FilterField error={filterError.value} />
-        <PositionField error={positionError.value} />
+        <ParameterField
+          name="at"
+          label="Jump to an offset or a time"
+          placeholder="Jump: 14:03, 2 h ago, 1500"
+          error={positionError.value}
+        />
+        <ParameterField
+          name="columns"
+          label="Fields to show as columns"
+          placeholder="Columns: value.data.item, header.type"
+          error={columnsError.value}
+        />
         <select
           aria-label="Partition"
           value={parameter('partition') ?? ''}
@@ -125,6 +141,7 @@ export function Messages({ topic, partitionCount, allowed, endOffsets }: Message
           <MessageList
             feed={feed}
             target={target}
+            columns={columns.value}
             isNewestFirst={isNewestFirst}
             hasNewer={hasNewer}
           />
@@ -134,32 +151,50 @@ export function Messages({ topic, partitionCount, allowed, endOffsets }: Message
   );
 }
 
-function PositionField({ error }: { readonly error: string | undefined }) {
-  const given = parameter('at') ?? '';
+/** An invalid list does not hide the records: the table keeps its usual columns. */
+function columnsIn(text: string): { columns: readonly FieldColumn[]; error?: string } {
+  try {
+    return { columns: parseColumns(text) };
+  } catch (error) {
+    if (!(error instanceof FilterError)) throw error;
+    return { columns: [], error: error.message };
+  }
+}
+
+interface ParameterFieldProps {
+  /** The URL parameter that the field edits. */
+  readonly name: 'at' | 'columns';
+  readonly label: string;
+  readonly placeholder: string;
+  readonly error: string | undefined;
+}
+
+function ParameterField({ name, label, placeholder, error }: ParameterFieldProps) {
+  const given = parameter(name) ?? '';
   return (
     <form
-      class="position-field"
+      class={`parameter-field ${name}`}
       onSubmit={(event) => {
         event.preventDefault();
-        setParameter('at', textsIn(event.currentTarget)('at').trim() || undefined);
+        setParameter(name, textsIn(event.currentTarget)(name).trim() || undefined);
       }}
     >
       <input
         key={given}
-        name="at"
+        name={name}
         type="search"
-        aria-label="Jump to an offset or a time"
-        placeholder="Jump: 14:03, 2 h ago, 1500"
+        aria-label={label}
+        placeholder={placeholder}
         autocomplete="off"
         defaultValue={given}
         aria-invalid={error !== undefined}
-        aria-describedby={error === undefined ? undefined : 'position-error'}
+        aria-describedby={error === undefined ? undefined : `${name}-error`}
         onInput={({ currentTarget }) => {
-          if (currentTarget.value === '') setParameter('at', undefined);
+          if (currentTarget.value === '') setParameter(name, undefined);
         }}
       />
       {error !== undefined && (
-        <p id="position-error" class="field-error" role="alert">
+        <p id={`${name}-error`} class="field-error" role="alert">
           {error}
         </p>
       )}

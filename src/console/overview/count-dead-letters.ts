@@ -1,36 +1,28 @@
-/**
- * Counts failed records for the overview page: the dead letters of share groups, and the records
- * that consumer groups set aside ("parked") after their last retry. Brokers do not track these
- * counts, so this module reads the topics. It is loaded lazily, because it needs the record codecs.
- */
+/** Finds the dead-letter topics and counts their records. Loaded lazily, because it needs the codecs. */
 import { decompressBatch as decompress } from '../../client/codecs/batch-compression.ts';
-import { groupOfParkedTopic } from '../../client/consumer/retries/retry-headers.ts';
-import { listDeadLetters } from '../../client/dead-letters/list-dead-letters.ts';
-import { readParked } from '../../client/dead-letters/consumer-group-dead-letters.ts';
+import { groupOfParkedTopic, parkedTopicOf } from '../../client/consumer/retries/retry-headers.ts';
 import type { GroupView } from '../groups/response-types.ts';
 import type { connection } from '../broker-client/broker-connection.ts';
 import type { GroupsView } from '../response-types.ts';
-import type { TopicSummaries, TopicSummary } from '../topics/response-types.ts';
-import type { DeadLetterCount } from './warnings.ts';
+import type { TopicSummaries, TopicSummary, TopicView } from '../topics/response-types.ts';
+import type { DeadLetterCount } from '../../api/views/dead-letter-count.ts';
+import { countDeadLetters } from '../../client/dead-letters/count-dead-letters.ts';
 
 type Connection = NonNullable<typeof connection.value>;
 
-/**
- * The maximum number of share groups whose dead letters are counted. The same limit applies to the
- * topics of parked records, which are records that a consumer set aside after it failed to process
- * them.
- */
+/** The most groups of each type whose dead letters are counted. */
 const GROUPS_MAX = 20;
-/** The most records to read from each partition. */
-const RECORDS_MAX = 500;
 
 export class DeadLetterCounter {
   private readonly broker: Connection;
+  /** Set if only this consumer group is counted. */
+  private readonly groupId: string | undefined;
   /** The counts of the previous call. A topic is read again only if it has changed. */
   private previous = new Map<string, DeadLetterCount>();
 
-  constructor(broker: Connection) {
+  constructor(broker: Connection, groupId: string | undefined) {
     this.broker = broker;
+    this.groupId = groupId;
   }
 
   /**
@@ -39,50 +31,47 @@ export class DeadLetterCounter {
    */
   async count(): Promise<DeadLetterCount[]> {
     const counts = new Map<string, DeadLetterCount>();
-    for (const source of await this.sources()) {
-      const { groupId, kind, topic } = source;
+    for (const { topic, ...group } of await this.sources()) {
       if (!topic.records) continue;
-      const key = JSON.stringify([groupId, kind, topic.name, topic.written, topic.records]);
-      const count = this.previous.get(key) ?? (await this.read(source).catch(() => undefined));
+      const source = { ...group, topic: topic.name };
+      const key = JSON.stringify([source, topic.written, topic.records]);
+      const options = { offsets: topic.records, decompress };
+      const count =
+        this.previous.get(key) ??
+        (await countDeadLetters(this.broker, source, options).catch(() => undefined));
       if (count !== undefined) counts.set(key, count);
     }
     this.previous = counts;
     return [...counts.values()];
   }
 
+  private async sourceOf(groupId: string): Promise<Source[]> {
+    const name = parkedTopicOf(groupId);
+    const view = await this.view<TopicView>(`/v1/topics/${encodeURIComponent(name)}`);
+    let [written, records] = [0, 0];
+    for (const { startOffset, endOffset } of view?.partitions ?? []) {
+      written += endOffset ?? 0;
+      records += (endOffset ?? 0) - (startOffset ?? 0);
+    }
+    return [{ groupId, groupType: 'consumer', topic: { name, written, records } }];
+  }
+
   private async sources(): Promise<Source[]> {
+    if (this.groupId !== undefined) return await this.sourceOf(this.groupId);
     const topics = (await this.view<TopicSummaries>('/v1/topics?summary'))?.topics ?? [];
-    const groups = (await this.view<GroupsView>('/v1/groups'))?.groups ?? [];
     const sources = topics
       .flatMap((topic): Source[] => {
         const groupId = groupOfParkedTopic(topic.name);
-        return groupId === undefined ? [] : [{ groupId, kind: 'parked record', topic }];
+        return groupId === undefined ? [] : [{ groupId, groupType: 'consumer', topic }];
       })
       .slice(0, GROUPS_MAX);
+    const groups = (await this.view<GroupsView>('/v1/groups'))?.groups ?? [];
     for (const { groupId } of groups.filter(({ type }) => type === 'share').slice(0, GROUPS_MAX)) {
       const group = await this.view<GroupView>(`/v1/groups/${encodeURIComponent(groupId)}`);
       const topic = topics.find(({ name }) => name === group?.rules?.deadLetterTopic);
-      if (topic !== undefined) sources.push({ groupId, kind: 'dead letter', topic });
+      if (topic !== undefined) sources.push({ groupId, groupType: 'share', topic });
     }
     return sources;
-  }
-
-  private async read({ groupId, kind, topic: summary }: Source): Promise<DeadLetterCount> {
-    const { name: topic, records } = summary;
-    const source = { groupId, kind, topic };
-    const isLarge = (records ?? 0) > RECORDS_MAX;
-    if (kind === 'dead letter') {
-      const letters = await listDeadLetters(
-        this.broker,
-        { groupId, topic, decompress },
-        RECORDS_MAX,
-      );
-      return { ...source, count: letters.length, ...(isLarge && { bound: 'at least' }) };
-    }
-    if (isLarge) return { ...source, count: records ?? 0, bound: 'up to' };
-    let count = 0;
-    for await (const _ of readParked(this.broker, topic, { decompress })) count += 1;
-    return { ...source, count };
   }
 
   /**
@@ -107,6 +96,6 @@ export class DeadLetterCounter {
   }
 }
 
-interface Source extends Pick<DeadLetterCount, 'groupId' | 'kind'> {
-  readonly topic: TopicSummary;
+interface Source extends Pick<DeadLetterCount, 'groupId' | 'groupType'> {
+  readonly topic: Pick<TopicSummary, 'name' | 'records' | 'written'>;
 }

@@ -1,21 +1,21 @@
 import { useSignal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { connection } from '../broker-client/broker-connection.ts';
-import type { DeadLetterCount } from './warnings.ts';
+import type { DeadLetterCount } from '../../api/views/dead-letter-count.ts';
 
 const INTERVAL_MS = 15_000;
 
 /**
  * Returns the dead letter counts, which are refreshed periodically. The list is empty until the
- * first count is complete.
+ * first count is complete. `groupId` limits the list to that consumer group.
  */
-export function useDeadLetters(): readonly DeadLetterCount[] {
+export function useDeadLetters(groupId?: string): readonly DeadLetterCount[] {
   const counts = useSignal<readonly DeadLetterCount[]>([]);
   const broker = connection.value;
   useEffect(() => {
     if (broker === undefined) return undefined;
     const counter = import('./count-dead-letters.ts').then(
-      ({ DeadLetterCounter }) => new DeadLetterCounter(broker),
+      ({ DeadLetterCounter }) => new DeadLetterCounter(broker, groupId),
     );
     let isActive = true;
     let timer: ReturnType<typeof setTimeout> | undefined;
@@ -32,6 +32,7 @@ export function useDeadLetters(): readonly DeadLetterCount[] {
       isActive = false;
       clearTimeout(timer);
     };
-  }, [broker, counts]);
-  return counts.value;
+  }, [broker, groupId, counts]);
+  // After a change of `groupId`, the signal has the previous group's counts for a moment.
+  return counts.value.filter((one) => one.groupId === (groupId ?? one.groupId));
 }

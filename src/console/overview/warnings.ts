@@ -4,26 +4,12 @@ import { countOf } from '../../base/format-units.ts';
 import type { BrokerRow } from '../response-types.ts';
 import { bytes } from '../format-values.ts';
 import type { TransactionRow } from '../transactions/response-types.ts';
+import { showDeadLetters, type DeadLetterCount } from '../../api/views/dead-letter-count.ts';
 
 export interface Warning {
   readonly text: string;
   /** The path segments of the console page that shows the details. */
   readonly page?: readonly string[];
-}
-
-export interface DeadLetterCount {
-  readonly groupId: string;
-  /**
-   * What the records that a group has given up on are called: dead letters in a share group, and
-   * parked records in a consumer group.
-   */
-  readonly kind: 'dead letter' | 'parked record';
-  readonly topic: string;
-  readonly count: number;
-  /**
-   * Set if the count is only a bound, because the topic is too large to count its records exactly.
-   */
-  readonly bound?: 'at least' | 'up to';
 }
 
 interface WarningSources {
@@ -79,12 +65,10 @@ function diskWarning(broker: WarningSources['brokers'][number]): Warning[] {
   return [{ text, page: ['brokers', String(broker.nodeId)] }];
 }
 
-function deadLetterWarning({ groupId, kind, topic, count, bound }: DeadLetterCount): Warning {
-  const amount = `${bound === undefined ? '' : `${bound} `}${countOf(count, kind)}`;
-  return {
-    text: `Group ${groupId} has ${amount} in ${topic}.`,
-    page: kind === 'dead letter' ? ['groups', groupId] : ['topics', topic],
-  };
+function deadLetterWarning(letters: DeadLetterCount): Warning {
+  const { groupId, groupType, topic } = letters;
+  const page = groupType === 'share' ? ['groups', groupId] : ['topics', topic];
+  return { text: showDeadLetters(letters), page };
 }
 
 function versionWarning(brokers: WarningSources['brokers']): Warning[] {

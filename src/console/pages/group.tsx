@@ -25,6 +25,8 @@ import {
 import { Timeline } from '../groups/event-history.tsx';
 import { useView } from '../broker-client/use-api-subscription.ts';
 import { count } from '../format-values.ts';
+import { withDeadLetters } from '../../api/views/dead-letter-count.ts';
+import { useDeadLetters } from '../overview/use-dead-letter-counts.ts';
 
 const PARTITIONS: readonly Column<PartitionRow>[] = [
   ...partitionColumns('Committed'),
@@ -78,6 +80,7 @@ export function Group({ groupId }: { readonly groupId: string }) {
   const path = `/v1/groups/${encodeURIComponent(groupId)}`;
   const view = useView<GroupView>(path, 2000);
   const explanation = useView<ExplanationView>(`${path}/explain`, 3000);
+  const deadLetters = useDeadLetters(groupId);
   const isMissing = view.value.error?.name === 'GROUP_ID_NOT_FOUND';
   return (
     <>
@@ -95,7 +98,11 @@ export function Group({ groupId }: { readonly groupId: string }) {
       ) : (
         <>
           <section aria-label="Diagnosis">
-            <Show view={explanation}>{(value) => <Findings {...value} />}</Show>
+            <Show view={explanation}>
+              {({ findings, notAsked }) => (
+                <Findings findings={withDeadLetters(findings, deadLetters)} notAsked={notAsked} />
+              )}
+            </Show>
           </section>
           <Show view={view}>
             {(group) =>

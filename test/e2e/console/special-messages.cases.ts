@@ -27,7 +27,7 @@ export const cases: ConsoleCases = (rig) => {
     const { port } = registry.address() as AddressInfo;
     cluster = await startCluster({
       brokers: 1,
-      topics: { orders: 1, avro: 1 },
+      topics: { orders: 1, avro: 1, events: 1 },
       config: { 'console.writes': true, 'schema.registry.url': `http://127.0.0.1:${port}` },
     });
   });
@@ -67,6 +67,33 @@ export const cases: ConsoleCases = (rig) => {
     expect(Buffer.from(batches[0]!).includes(TEA)).toBe(true);
   });
 
+  it('the record table shows the chosen fields as columns, also in the live tail', async () => {
+    await using producer = cluster.kafka().producer();
+    await producer.connect();
+    const send = (data: string) => {
+      // The fields lie beyond the prefix of the value that a row keeps.
+      const value = `{"source":"${'/shop'.repeat(100)}","data":${data}}`;
+      return producer.send({ topic: 'events', messages: [{ value, headers: { type: 'paid' } }] });
+    };
+    await send('{"item":"tea","id":12345678901234567890}');
+    const page = await rig().open('/topics/events', { url: cluster.url });
+    const field = page.getByRole('searchbox', { name: 'Fields to show as columns' });
+    await field.fill('item');
+    await field.press('Enter');
+    await page.getByText('A column is value, value.FIELD or header.NAME.').waitFor();
+    await field.fill('value.data.item,value.data.id header.type');
+    await field.press('Enter');
+    await page.getByRole('columnheader', { name: 'value.data.id' }).waitFor();
+    const cells = () => page.locator('.message-table td.wide').allTextContents();
+    await expect.poll(cells).toEqual(['tea', '12345678901234567890', 'paid']);
+    await page.reload();
+    await expect.poll(cells).toHaveLength(3);
+    await page.getByRole('button', { name: 'Live tail' }).click();
+    await send('{"item":"cake"}');
+    await expect.poll(async () => (await cells()).slice(0, 3)).toEqual(['cake', '–', 'paid']);
+    await rig().check(page);
+  });
+
   it('the console shows why a consumer parked (set aside) a message that it failed to process, and can retry the message', async () => {
     const kafka = cluster.kafka({ logLevel: 0 });
     await using producer = kafka.producer();
@@ -84,7 +111,12 @@ export const cases: ConsoleCases = (rig) => {
         handled.push(String(message.value));
       },
     });
-    const page = await rig().open('/topics', { url: cluster.url });
+    const page = await rig().open('/groups/kitchen', { url: cluster.url });
+    const diagnosis = page.getByRole('region', { name: 'Diagnosis' });
+    await diagnosis.getByText('Group kitchen has 2 dead letters in kitchen.parked.').waitFor();
+    await diagnosis.getByText('group dead-letters list kitchen').waitFor();
+    await rig().check(page);
+    await page.getByRole('link', { name: 'Topics' }).click();
     await page.getByRole('link', { name: 'kitchen.parked' }).click();
     await page.getByText('cake').first().waitFor();
     await page
@@ -103,8 +135,8 @@ export const cases: ConsoleCases = (rig) => {
     // Retry the same record again, as a user might do from a second tab that is out of date.
     await page.getByRole('button', { name: 'Retry' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Retry' }).click();
-    await page.getByText('This record is no longer parked').waitFor();
-    await page.getByRole('checkbox', { name: 'Also retry all other parked' }).check();
+    await page.getByText('This dead letter has already been retried').waitFor();
+    await page.getByRole('checkbox', { name: 'Also retry all other dead letters' }).check();
     await page.getByRole('dialog').getByRole('button', { name: 'Retry' }).click();
     await expect.poll(() => handled).toEqual(['tea', 'cake']);
   });

@@ -4,7 +4,7 @@ import { batch, marker } from './batch.ts';
 import { clusterRequest } from './cluster-requests.ts';
 import { codecGzip, codecLz4, codecSnappy, codecZstd } from './codecs.ts';
 import { clientFrame, serverFrame } from './gateway-frames.ts';
-import { messageFilter, messageJson } from './console.ts';
+import { messageColumns, messageFilter, messageJson } from './console.ts';
 import { forwardRequest, forwardResponse } from './forwarded.ts';
 import { hardState, indexFiles, logFiles, metaProperties, startsFile } from './files.ts';
 import { formationRequest, formationResponse } from './formation.ts';
@@ -113,6 +113,7 @@ export const TARGETS: readonly Target[] = [
   loginHeaders,
   tokenGrants,
   messageFilter,
+  messageColumns,
   messageJson,
   schemaValue,
   schemaText,

@@ -1,12 +1,13 @@
-/** Fuzzes the console's parsers: the search field, and JSON in message values. */
+/** Fuzzes the console's parsers: the search and columns fields, and JSON in message values. */
 import { FilterError } from '../../../src/console/messages/filter/parsed-filter-types.ts';
 import { valuesAt } from '../../../src/console/messages/filter/json-path.ts';
 import { matcherOf } from '../../../src/console/messages/filter/compile-to-predicate.ts';
-import { parseFilter } from '../../../src/console/messages/filter/parse-filter.ts';
+import { parseColumns, parseFilter } from '../../../src/console/messages/filter/parse-filter.ts';
 import { jsonLines } from '../../../src/console/messages/value/json-pretty-printer.ts';
 import { Finding } from '../finding.ts';
 import { seedOf, type Seed } from '../seed.ts';
 import { accepted, refused, type Target } from '../target.ts';
+import { cellsOf } from '../../../src/console/messages/filter/columns.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
@@ -43,6 +44,19 @@ export const messageFilter: Target = {
     const isMatch = matcherOf(filter)?.(RECORD) ?? true;
     const kinds = filter.flat().map(({ field, operator }) => `${field.kind}${operator}`);
     return accepted(`${kinds.slice(0, 3).join(' ')} ${isMatch}`);
+  },
+};
+
+export const messageColumns: Target = {
+  name: 'console-columns',
+  what: 'parseColumns for the columns field, and the cells of a record',
+  refusals: [FilterError],
+  weight: 5,
+  inputBytesMax: 300,
+  seeds: () => textSeeds('value.customer.id, header.trace', "value value.items.0.'a, b'"),
+  run: (input) => {
+    const cells = cellsOf(RECORD, parseColumns(decoder.decode(input)));
+    return accepted(cells.map((cell) => cell === null).join(' '));
   },
 };
 

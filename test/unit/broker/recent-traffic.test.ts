@@ -3,6 +3,8 @@ import {
   RecentTraffic,
   TRAFFIC_SECONDS,
 } from '../../../src/broker/diagnostics/traffic/per-second-traffic-counters.ts';
+import { brokersAtWork } from '../../../src/broker/admin-operations/report-load-per-broker.ts';
+import { simulate } from '../../../src/testing/index.ts';
 
 const NOTHING = { bytesIn: 0, recordsIn: 0, bytesOut: 0, recordsOut: 0 };
 
@@ -32,4 +34,27 @@ it('the traffic statistics drop data that is older than a minute, even if there 
     const latest = Object.values(traffic.latest());
     expect(latest).toEqual(Array.from({ length: TRAFFIC_SECONDS }, () => NOTHING));
   }
+});
+
+it("the brokers' load counts only the records of producers, and one leader per partition", async () => {
+  await simulate({ topics: { orders: 1, __own: 1 } }, async (cluster) => {
+    const producer = cluster.kafka().producer({ transactionalId: 'shop' });
+    await producer.connect();
+    const transaction = await producer.transaction();
+    await transaction.send({ topic: 'orders', messages: [{ value: 'tea' }, { value: 'cake' }] });
+    await transaction.send({ topic: '__own', messages: [{ value: 'jam' }] });
+    const topics = [{ topic: 'orders', partitions: [{ partition: 0, offset: '1' }] }];
+    await transaction.sendOffsets({ consumerGroupId: 'billing', topics });
+    await transaction.commit();
+    await producer.disconnect();
+    await cluster.sleep(3000);
+    const broker = await cluster.client();
+    const loads = await brokersAtWork(broker);
+    const seconds = loads.flatMap(({ traffic }) => Object.values(traffic!));
+    const partitions = (await broker.describeTopics()).flatMap((topic) => topic.partitions);
+    expect({
+      records: seconds.reduce((sum, { recordsIn }) => sum + recordsIn, 0),
+      leaders: loads.reduce((sum, { leads }) => sum + leads!, 0),
+    }).toEqual({ records: 3, leaders: partitions.length });
+  });
 });

@@ -13,7 +13,7 @@ test('a cluster has no warnings if its disks have space, its brokers run the sam
       { groupId: 'idle', lag: 0, trend: 'steady' },
     ],
     transactions: [{ isOverdue: false, text: 'Just opened.' }],
-    deadLetters: [{ groupId: 'mail', kind: 'dead letter', topic: 'dlq.mail', count: 0 }],
+    deadLetters: [{ groupId: 'mail', groupType: 'share', topic: 'dlq.mail', count: 0 }],
   });
   expect(warnings).toEqual([]);
 });
@@ -26,7 +26,7 @@ test('warns about disks, transactions, dead letters, versions and lag, in that o
     ],
     groups: [{ groupId: 'reports', lag: 1148, trend: 'growing' }],
     transactions: [{ isOverdue: true, text: 'Transaction pay has been open for 5 min.' }],
-    deadLetters: [{ groupId: 'mail', kind: 'dead letter', topic: 'dlq.mail', count: 50 }],
+    deadLetters: [{ groupId: 'mail', groupType: 'share', topic: 'dlq.mail', count: 50 }],
   });
   expect(warnings).toEqual([
     { text: expect.stringMatching(/^The disk of broker 2 is 96% full/), page: ['brokers', '2'] },

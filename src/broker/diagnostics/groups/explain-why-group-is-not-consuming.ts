@@ -21,6 +21,8 @@ import type { GroupView } from './describe-group-with-lag.ts';
 
 const RANK: Readonly<Record<Finding['level'], number>> = { problem: 0, notice: 1, fine: 2 };
 const RECENT_MS = 600_000;
+/** A group that has not committed for this long counts as idle. */
+const IDLE_MS = 60_000;
 const REBALANCES_MAX = 15;
 const REPEATED_LOSSES = 3;
 
@@ -33,7 +35,7 @@ export function explainGroup(facts: GroupFacts): Finding[] {
   // must not be reported as healthy either.
   if (sorted.some(({ level, kind }) => level === 'problem' || kind === 'falls-behind'))
     return sorted;
-  return [...sorted, isQueue ? healthyQueue(view) : healthyGroup(view)];
+  return [...sorted, isQueue ? healthyQueue(view) : healthyGroup(facts)];
 }
 
 function explainConsumers(facts: GroupFacts): Finding[] {
@@ -208,7 +210,7 @@ function noMembers(view: GroupView): Finding {
   };
 }
 
-function healthyGroup(view: GroupView): Finding {
+function healthyGroup({ view, nowMs }: GroupFacts): Finding {
   const { group, partitions } = view;
   const members = countOf(group.members.length, 'member');
   if (group.state !== 'Stable' && group.members.length > 0) {
@@ -224,7 +226,7 @@ function healthyGroup(view: GroupView): Finding {
     return {
       kind: 'all-read',
       level: 'fine',
-      text: `The group is caught up on ${read}${group.members.length === 0 ? '' : `, with ${members}`}. Its consumers are idle because there are no new records.`,
+      text: `The group is caught up on ${read}${group.members.length === 0 ? '' : `, with ${members}`}.${activityOf(view, nowMs)}`,
     };
   }
   return {
@@ -232,4 +234,16 @@ function healthyGroup(view: GroupView): Finding {
     level: 'fine',
     text: `The group is reading ${read} with ${members}, and its lag is ${countOf(lag, 'record')}.`,
   };
+}
+
+/** A lag of 0 does not tell an idle group from one that keeps up, but its commits do. */
+function activityOf({ group, signs, partitions }: GroupView, nowMs: number): string {
+  if (signs === undefined || group.members.length === 0) return '';
+  const lastMs = partitions.reduce(
+    (latest, { committedAtMs = -Infinity }) => Math.max(latest, committedAtMs),
+    -Infinity,
+  );
+  return nowMs - lastMs < IDLE_MS
+    ? ` It last committed offsets at ${clockTime(lastMs, nowMs)}.`
+    : ' Its consumers are idle because there are no new records.';
 }

@@ -61,10 +61,12 @@ export function groupOfRetryTopic(topic: string): string {
   return topic.replace(RETRY_TOPIC, '');
 }
 
-/**
- * Extracts the group id from a topic name of the form `GROUP.parked`, the default name of the topic
- * for records that have no retries left. Returns undefined for any other name.
- */
+/** The default name of a consumer group's dead-letter topic. */
+export function parkedTopicOf(groupId: string): string {
+  return `${groupId}.parked`;
+}
+
+/** The inverse of `parkedTopicOf`. Returns undefined for any other name. */
 export function groupOfParkedTopic(topic: string): string | undefined {
   return /^(.+)\.parked$/.exec(topic)?.[1];
 }

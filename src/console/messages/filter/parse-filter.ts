@@ -11,6 +11,7 @@ import { parseTime } from '../../../model/time.ts';
 import {
   FilterError,
   type Field,
+  type FieldColumn,
   type Filter,
   type Operator,
   type Term,
@@ -18,10 +19,14 @@ import {
 
 const CHARACTERS_MAX = 1000;
 const TERMS_MAX = 50;
+const COLUMNS_MAX = 6;
 
 const SPACE = /\s*/y;
 const WORD = /\S+/y;
 const NAME = /[^\s:=<>!"'.]+/y;
+/** In a list of columns, a comma also ends a name. */
+const COLUMN_NAME = /[^\s:=<>!"'.,]+/y;
+const COLUMN_GAP = /[\s,]*/y;
 const OPERATOR = /!=|<=|>=|[:=<>]/y;
 /**
  * Matches a comparison operator after an unknown field name, such as the `=` in `customer.id = 42`.
@@ -55,6 +60,11 @@ export function parseFilter(text: string, nowMs: number): Filter {
   return new FilterReader(text, nowMs).read();
 }
 
+/** Parses a list of fields, such as `value.data.item, header.type`. Throws FilterError. */
+export function parseColumns(text: string): FieldColumn[] {
+  return new FilterReader(text, 0).columns();
+}
+
 class FilterReader {
   private readonly text: string;
   private readonly nowMs: number;
@@ -84,6 +94,21 @@ class FilterReader {
       this.fail('OR needs a term after it.', this.text.trimEnd().length - 2);
     }
     return alternatives;
+  }
+
+  columns(): FieldColumn[] {
+    const columns: FieldColumn[] = [];
+    for (this.skip(COLUMN_GAP); this.at < this.text.length; this.skip(COLUMN_GAP)) {
+      const from = this.at;
+      if (columns.length === COLUMNS_MAX) this.fail(`Choose at most ${COLUMNS_MAX} columns.`, from);
+      const name = this.take(COLUMN_NAME)?.toLowerCase() ?? '';
+      const path = Object.hasOwn(FIELDS, name) ? this.path(COLUMN_NAME) : undefined;
+      const field = path && fieldOf(FIELDS[name]!, path);
+      if (field?.kind !== 'value' && !(field?.kind === 'header' && field.name !== undefined))
+        this.fail('A column is value, value.FIELD or header.NAME.', from);
+      columns.push({ title: this.text.slice(from, this.at), field });
+    }
+    return columns;
   }
 
   private term(): Term {
@@ -146,11 +171,11 @@ class FilterReader {
   }
 
   /** Parses `.customer."first name"`. Returns undefined if a dot is not followed by a name. */
-  private path(): string[] | undefined {
+  private path(pattern = NAME): string[] | undefined {
     const path: string[] = [];
     while (this.text[this.at] === '.') {
       this.at += 1;
-      const name = this.quoted() ?? this.take(NAME);
+      const name = this.quoted() ?? this.take(pattern);
       if (name === undefined) return undefined;
       path.push(name);
     }

@@ -22,6 +22,13 @@ export interface Term {
 
 export type Filter = readonly (readonly Term[])[];
 
+/** A field that the record table shows as a column. */
+export interface FieldColumn {
+  /** The field as the user wrote it. */
+  readonly title: string;
+  readonly field: Extract<Field, { kind: 'value' | 'header' }>;
+}
+
 /** A syntax error, with the character range [from, to) that caused it. */
 export class FilterError extends Error {
   override readonly name = 'FilterError';

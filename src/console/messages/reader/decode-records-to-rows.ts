@@ -7,6 +7,8 @@ import type { TopicPartition } from '../../../model/topic-partition.ts';
 import { baseOffsetAt, crcIsTrue, startTimestampAt } from '../../../record/batch-header.ts';
 import { iterateRecords, type RecordView } from '../../../record/iterate-records.ts';
 import { RegisteredValues, type SchemaAccess } from './decode-with-schema.ts';
+import type { FieldColumn } from '../filter/parsed-filter-types.ts';
+import { cellsOf } from '../filter/columns.ts';
 
 export interface ReadRecord extends RecordView {
   readonly partition: number;
@@ -39,13 +41,16 @@ export interface Row {
    */
   readonly valueBytes: number;
   readonly headersCount: number;
+  /** The contents of the columns that the user has chosen. */
+  readonly cells: readonly (Prefix | null)[];
   readonly fault?: string;
 }
 
 const KEY_BYTES_MAX = 128;
 const VALUE_BYTES_MAX = 400;
 
-export function rowOf({ partition, offset, timestampMs, key, value, ...rest }: ReadRecord): Row {
+export function rowOf(record: ReadRecord, columns: readonly FieldColumn[] = []): Row {
+  const { partition, offset, timestampMs, key, value, ...rest } = record;
   return {
     partition,
     offset,
@@ -54,6 +59,7 @@ export function rowOf({ partition, offset, timestampMs, key, value, ...rest }: R
     value: prefixOf(value, VALUE_BYTES_MAX),
     valueBytes: (rest.sent?.value ?? value)?.length ?? 0,
     headersCount: rest.headers.length,
+    cells: cellsOf(record, columns).map((cell) => prefixOf(cell, VALUE_BYTES_MAX)),
     ...(rest.fault === undefined ? {} : { fault: rest.fault }),
   };
 }

@@ -9,10 +9,12 @@ import { baseOffsetAt, lastOffsetDeltaAt, recordsCountAt } from '../../../record
 import type { Matches } from '../filter/compile-to-predicate.ts';
 import { recordsIn, rowOf, type Row } from './decode-records-to-rows.ts';
 import type { Source, TopicSource } from './broker-fetch-interface.ts';
+import type { FieldColumn } from '../filter/parsed-filter-types.ts';
 
 export interface TailOptions {
   readonly source: TopicSource;
   readonly matches: Matches | undefined;
+  readonly columns?: readonly FieldColumn[] | undefined;
   /** The start offset for each partition. */
   readonly from: readonly { readonly partition: number; readonly at: number }[];
   /** The maximum number of rows that are buffered between two calls to `take`. */
@@ -98,14 +100,14 @@ export class LiveTail {
   }
 
   private async inspect(batch: Uint8Array, partition: number, from: number): Promise<void> {
-    const { matches, rowsMax } = this.options;
+    const { matches, columns, rowsMax } = this.options;
     const records = await recordsIn(batch, { topic: this.options.source.topic, partition });
     const found = records.filter(
       (record) =>
         record.offset >= from &&
         (matches === undefined || record.fault !== undefined || matches(record)),
     );
-    this.rows.push(...found.slice(-rowsMax).map(rowOf));
+    this.rows.push(...found.slice(-rowsMax).map((record) => rowOf(record, columns)));
     const surplus = Math.max(0, this.rows.length - rowsMax);
     this.rows.splice(0, surplus);
     this.skipped += surplus + Math.max(0, found.length - rowsMax);

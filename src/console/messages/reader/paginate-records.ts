@@ -9,10 +9,12 @@ import { PartitionCursor, type Direction } from './partition-cursor.ts';
 import type { PartitionPosition } from './resolve-start-offsets.ts';
 import { rowOf, type Row } from './decode-records-to-rows.ts';
 import type { TopicSource } from './broker-fetch-interface.ts';
+import type { FieldColumn } from '../filter/parsed-filter-types.ts';
 
 export interface WindowOptions {
   readonly source: TopicSource;
   readonly matches: Matches | undefined;
+  readonly columns?: readonly FieldColumn[] | undefined;
   readonly positions: readonly PartitionPosition[];
   /** Rows that are already loaded. Paging continues before the first of them and after the last. */
   readonly rows?: readonly Row[];
@@ -92,7 +94,7 @@ export class MessageWindow {
 }
 
 function readerOf(options: WindowOptions, direction: Direction): MergedReader<Row> {
-  const { source, matches, positions } = options;
+  const { source, matches, columns, positions } = options;
   const ahead = Math.ceil(ROWS_AHEAD_MAX / Math.max(positions.length, 1));
   const itemsMax = Math.min(Math.max(ahead, ROWS_AHEAD_OF_ONE_MIN), ROWS_AHEAD_OF_ONE_MAX);
   const cursors = positions.map(
@@ -107,7 +109,7 @@ function readerOf(options: WindowOptions, direction: Direction): MergedReader<Ro
         logEnd: end,
         take: (record) => {
           const isWanted = matches === undefined || record.fault !== undefined || matches(record);
-          return isWanted ? rowOf(record) : undefined;
+          return isWanted ? rowOf(record, columns) : undefined;
         },
       }),
   );

@@ -310,3 +310,19 @@ it('the group diagnosis shell-quotes the group id in the commands that it sugges
   const [finding] = explainGroup({ ...scenario, view: { ...scenario.view, group } });
   expect(finding!.command).toContain(`group seek 'a'"'"'; rm -rf /' -t orders`);
 });
+
+describe('a group without lag', () => {
+  const verdict = (scenario: Scenario): string => explainGroup(facts(scenario)).at(-1)!.text;
+  const old = { committedAtMs: NOW - 5 * MINUTE };
+
+  it('is not called idle while it commits in any partition', () => {
+    const text = verdict({ members: [{}], partitions: [old, {}] });
+    expect(text).toContain('last committed offsets at 14:04:59Z');
+    expect(text).not.toContain('idle');
+  });
+
+  it('is called idle once its members have stopped committing', () => {
+    expect(verdict({ members: [{}], partitions: [old] })).toContain('idle');
+    expect(verdict({ partitions: [old] })).not.toContain('idle');
+  });
+});

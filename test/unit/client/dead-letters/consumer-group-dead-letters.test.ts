@@ -87,7 +87,7 @@ test('many large dead-letter records can be retried in one call', async () => {
     return {
       id: `orders/0/${offset}`,
       facts: { ...facts, retryIn: 'orders' },
-      place,
+      place: { ...place, offset },
       parkedAtMs: 1,
       key: null,
       value: new Uint8Array(100_000),
@@ -131,7 +131,7 @@ test('retrying a dead letter fails if its retry topic belongs to another group',
     key: null,
     value: Buffer.from('refund 1000 EUR'),
     headers: [],
-    place: { topic: PARKED, partition: 0 },
+    place: { topic: PARKED, partition: 0, offset: 0 },
   };
   const written = async () => {
     const tp = { topic: 'payments.retry.1s', partition: 0 };

@@ -1,0 +1,38 @@
+import { countOf } from '../../base/format-units.ts';
+import { shellOperand } from '../../base/shell-quoting.ts';
+import type { Finding } from './group-diagnostic-finding.ts';
+
+export interface DeadLetterSource {
+  readonly groupId: string;
+  readonly groupType: 'consumer' | 'share';
+  readonly topic: string;
+}
+
+export interface DeadLetterCount extends DeadLetterSource {
+  readonly count: number;
+  /** Set if the count is only a bound, because the topic is too large to count exactly. */
+  readonly bound?: 'at least' | 'up to';
+}
+
+export function showDeadLetters({ groupId, topic, count, bound }: DeadLetterCount): string {
+  const amount = `${bound === undefined ? '' : `${bound} `}${countOf(count, 'dead letter')}`;
+  return `Group ${groupId} has ${amount} in ${topic}.`;
+}
+
+/** Adds a notice about the dead letters to a group's findings, before the one that says "fine". */
+export function withDeadLetters(
+  findings: readonly Finding[],
+  counts: readonly DeadLetterCount[],
+): Finding[] {
+  const notices = counts
+    .filter(({ count }) => count > 0)
+    .map((one): Finding => ({
+      kind: 'dead-letters',
+      level: 'notice',
+      text: showDeadLetters(one),
+      next: 'Fix the cause, then retry or delete them.',
+      command: `npx flotilla group dead-letters list ${shellOperand(one.groupId)}`,
+    }));
+  const isFine = ({ level }: Finding): boolean => level === 'fine';
+  return [...findings.filter((one) => !isFine(one)), ...notices, ...findings.filter(isFine)];
+}
