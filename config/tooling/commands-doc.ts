@@ -13,7 +13,21 @@ const INTRODUCTION = `# Commands
 
 This page lists every command of the \`flotilla\` CLI. In a checkout, run them with \`npx flotilla\`. Add \`--help\` to a command to see the same text in the terminal.
 
-If \`flotilla\` is on your \`PATH\`, \`source <(flotilla completion bash)\` enables tab completion for commands, options and names. zsh and fish are also supported.`;
+If \`flotilla\` is on your \`PATH\`, \`source <(flotilla completion bash)\` enables tab completion for commands, options and names. zsh and fish are also supported.
+
+With \`--json\`, standard output has only JSON, and progress and errors go to standard error. \`--format json\` means the same. Commands that run a server or print a file in another format have no \`--json\`.`;
+
+const ENVIRONMENT: readonly Parameter[] = [
+  ['BROKERS', 'the default for `--broker`'],
+  ['USER', 'the default for `--user`'],
+  ['PASSWORD', "the user's password, unless `--password-file` is given"],
+  ['TOKEN', 'the token to log in with, unless a user or `--token-file` is given'],
+  ['CA', "a PEM file with the certificate authorities to trust for `wss://` (default: Node's)"],
+  ['CERT', 'a PEM file with a client certificate'],
+  ['KEY', "a PEM file with that certificate's private key"],
+  ['CONFIG_NAME', 'a broker setting, for `broker` and `dev`'],
+  ['DEBUG', '`1` prints the stack trace of an error'],
+].map(([name, description]) => ({ term: `\`FLOTILLA_${name}\``, description: description! }));
 
 /** An argument or an option. */
 interface Parameter {
@@ -35,6 +49,8 @@ export async function commandsDoc(): Promise<string> {
     '## Common options',
     'Many commands accept these options. Each command below lists the ones that apply to it.',
     table('Option', [...common.values()]),
+    '## Environment variables',
+    table('Variable', ENVIRONMENT),
     ...commands.flatMap((command) => section(command, common)),
   ];
   return `${blocks.join('\n\n')}\n`;

@@ -7,12 +7,12 @@ import type { ObjectStore } from '../platform/object-store.ts';
 import { CliError } from './cli-error.ts';
 import type { ArchiveSource } from './restore/archive-reader.ts';
 
-/** Purges the topic `name` and the deleted topics that had this name. Yields a line for each step. */
+/** Purges the topic `name` and the deleted topics that had this name. Yields each step. */
 export async function* purgeArchive(
   store: ObjectStore,
   source: ArchiveSource,
   name: string,
-): AsyncGenerator<string> {
+): AsyncGenerator<{ readonly objects: number; readonly text: string }> {
   const [newest, ...older] = await source.catalogs();
   const { image } = await source.readCatalog(newest!);
   const topic = image.topic(name);
@@ -33,12 +33,18 @@ export async function* purgeArchive(
     const deleted = deletedTopicOf(image, topicId);
     if (deleted === undefined) continue;
     const objects = await purgeTopic(store, source.clusterId, { topicId, ...deleted });
-    yield `Erased the deleted topic ${name} (${topicId}): ${countOf(objects, 'object')}.`;
+    yield {
+      objects,
+      text: `Erased the deleted topic ${name} (${topicId}): ${countOf(objects, 'object')}.`,
+    };
   }
   if (topic === undefined) return;
   for (const partition of topic.partitions.keys()) {
     const stored = source.partition({ topicId: topic.topicId, partition });
     const { objects, startOffset } = await purgeHistory(stored);
-    yield `Erased ${countOf(objects, 'object')} of ${name}/${partition}. The archive still has the records from offset ${startOffset}.`;
+    yield {
+      objects,
+      text: `Erased ${countOf(objects, 'object')} of ${name}/${partition}. The archive still has the records from offset ${startOffset}.`,
+    };
   }
 }

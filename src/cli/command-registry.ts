@@ -21,13 +21,13 @@ const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, () => Prom
         return (program) => registerComplete(program, buildProgram);
       },
     },
-    'Inspection commands': {
+    'Topic and group commands': {
       topic: async () => (await import('./commands/topic.ts')).registerTopic,
       group: async () => (await import('./commands/group.ts')).registerGroup,
       leaders: async () => (await import('./commands/leaders.ts')).registerLeaders,
       txn: async () => (await import('./commands/txn.ts')).registerTxn,
       scheduled: async () => (await import('./commands/scheduled.ts')).registerScheduled,
-      parked: async () => (await import('./commands/consumer-dead-letters.ts')).registerParked,
+      parked: async () => (await import('./commands/parked.ts')).registerParked,
     },
     'Cluster commands': {
       cluster: async () => (await import('./commands/cluster.ts')).registerCluster,
@@ -40,6 +40,8 @@ const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, () => Prom
       user: async () => (await import('./commands/user.ts')).registerUser,
       acl: async () => (await import('./commands/acl.ts')).registerAcl,
       cert: async () => (await import('./commands/cert.ts')).registerCert,
+    },
+    'Backup commands': {
       archive: async () => (await import('./commands/archive.ts')).registerArchive,
       restore: async () => (await import('./commands/restore.ts')).registerRestore,
     },

@@ -1,7 +1,7 @@
 /** The compaction progress shown by `flotilla topic describe`. */
-import type { BrokerApi, ConfigEntry, TopicDescription } from '../api/broker-api.ts';
+import type { ConfigEntry, TopicDescription } from '../api/broker-api.ts';
 import { showWait, type CompactionView } from '../api/views/topics.ts';
-import { partitionSizes } from '../broker/admin-operations/describe-topic-sizes.ts';
+import type { PartitionSize } from '../broker/admin-operations/describe-topic-sizes.ts';
 import { showTime } from './history/output-formatting.ts';
 import type { Column } from './output/table.ts';
 
@@ -31,13 +31,12 @@ export function isCompacted(configs: readonly ConfigEntry[]): boolean {
   return configs.find(({ name }) => name === 'cleanup.policy')?.value.includes('compact') === true;
 }
 
-export async function compactionRows(
-  broker: Pick<BrokerApi, 'ask'>,
-  { name, partitions }: TopicDescription,
-): Promise<readonly CompactionRow[]> {
-  const { sizes } = await partitionSizes(broker, name);
+export function compactionRows(
+  { partitions }: TopicDescription,
+  sizes: ReadonlyMap<number, PartitionSize>,
+): readonly CompactionRow[] {
   return partitions.map(({ partition }) => {
-    const view = sizes.find((size) => size.partition === partition)?.compaction;
+    const view = sizes.get(partition)?.compaction;
     const wait = view && showWait(view, showTime);
     return { partition, ...view, ...(wait === undefined ? {} : { wait }) };
   });

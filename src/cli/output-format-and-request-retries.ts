@@ -1,7 +1,4 @@
-/**
- * Shared by all read-only commands: the `--format` option, table or JSON output, and retries during
- * an election.
- */
+/** Shared by all commands: the `--json` option, text or JSON output, and retries during an election. */
 import { Option, type Command } from 'commander';
 import type { BrokerApi } from '../api/broker-api.ts';
 import { addBrokerOption, withCluster, type BrokerOption } from './connect/broker-urls.ts';
@@ -11,17 +8,26 @@ import {
   retrying,
   retryingAtStart,
 } from './connect/cluster-client.ts';
-import { writeOutput } from './output/non-blocking-stdout-writer.ts';
+import { printNotice, writeOutput } from './output/non-blocking-stdout-writer.ts';
 import { renderJson, renderTable, type Column, type OutputFormat } from './output/table.ts';
+import { withCommandName } from './output/rewrite-npx-in-suggested-commands.ts';
 
-export interface ReadingOptions extends BrokerOption {
+export interface FormatOption {
   readonly format: OutputFormat;
 }
 
-export function addFormatOption(command: Command): Command {
-  return command.addOption(
-    new Option('--format <format>', 'output format').choices(['text', 'json']).default('text'),
-  );
+export interface ReadingOptions extends BrokerOption, FormatOption {}
+
+/** The help of `--json` for a command that has no text output. */
+export const ALWAYS_JSON = 'has no effect, because the output is always JSON';
+
+/** Adds `--json`, and `--format json` as a hidden alias. Both set `options.format`. */
+export function addFormatOption(command: Command, help = 'print JSON instead of text'): Command {
+  return command
+    .addOption(new Option('--json', help).implies({ format: 'json' }))
+    .addOption(
+      new Option('--format <format>').choices(['text', 'json']).default('text').hideHelp(),
+    );
 }
 
 export function addReadingOptions(command: Command): Command {
@@ -38,6 +44,29 @@ export async function printRows<Row>(
   rows: readonly Row[],
 ): Promise<void> {
   await writeOutput(format === 'json' ? renderJson(rows) : renderTable(columns, rows));
+}
+
+/** Prints the outcome of a command: `value` as JSON, or else `text`. */
+export async function printResult(
+  options: FormatOption,
+  value: object,
+  text: string,
+): Promise<void> {
+  await (options.format === 'json' ? printJson(options, value) : printStep(options, text));
+}
+
+/**
+ * Prints a plan or a progress report. With `--json`, it goes to standard error, so that standard
+ * output has only the document from `printJson` or `printResult`.
+ */
+export async function printStep({ format }: FormatOption, text: string): Promise<void> {
+  if (format === 'json') printNotice(text.trimEnd());
+  else await writeOutput(`${withCommandName(text.trimEnd())}\n`);
+}
+
+/** Ends a command whose text output consists of its steps. */
+export async function printJson({ format }: FormatOption, value: object): Promise<void> {
+  if (format === 'json') await writeOutput(renderJson(value));
 }
 
 /** Retries transient errors for a few seconds. */

@@ -136,8 +136,8 @@ test('`archive purge` erases trimmed records and deleted topics at once, and not
     const store = world.bucket.store();
     const purge = async (name: string): Promise<string> => {
       let output = '';
-      for await (const line of purgeArchive(store, await ArchiveSource.find(store), name))
-        output += line;
+      for await (const { text } of purgeArchive(store, await ArchiveSource.find(store), name))
+        output += text;
       return output;
     };
     await archive(world, TIERED);

@@ -38,7 +38,8 @@ test('the compaction status reports that tombstone removal is waiting for a repl
     expect(view.lastPassMs).toBeGreaterThan(awaySinceMs);
     expect(showWait(view, () => '10:12')).toBe('broker 3 has been away since 10:12');
     const [topic] = await cluster.broker(1).describeTopics(['table']);
-    const [row] = await compactionRows(cluster.broker(1), topic!);
+    const { sizes } = await partitionSizes(cluster.broker(1), 'table');
+    const [row] = compactionRows(topic!, new Map([[0, sizes[0]!]]));
     expect(row?.wait).toMatch(/^broker 3 has been away since 20/);
     await cluster.startBroker(3);
     await pause(simulation, 3000);

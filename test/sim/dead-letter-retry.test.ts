@@ -14,7 +14,7 @@ import {
   putBack,
   type Step,
 } from '../../src/client/dead-letters/retry-or-delete-dead-letters.ts';
-import { checkSources } from '../../src/cli/group/find-dead-letters.ts';
+import { ShareGroupLetters } from '../../src/cli/dead-letters/share-group.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { DEAD_LETTER_HEADERS } from '../../src/api/share/requests.ts';
 import {
@@ -207,8 +207,9 @@ it('a dead letter is not requeued if the share group does not consume the topic 
     await queue.useDeadLetters();
     await queue.join('ann');
     await write(stage, { topic: 'payments' }, 'x');
-    const found = { queue: MAILBOX, letters: await open(stage) };
-    await expect(checkSources(stage.broker, found)).rejects.toThrow('does not read payments');
+    const topic = new ShareGroupLetters(MAILBOX.topic, MAILBOX.groupId);
+    const letters = await open(stage);
+    await expect(topic.checkRetry(stage.broker, letters)).rejects.toThrow('does not read payments');
   }));
 
 it('requeuing a dead letter is rejected until the group has fetched from the source topic', () =>
@@ -216,9 +217,10 @@ it('requeuing a dead letter is rejected until the group has fetched from the sou
     await queue.useDeadLetters();
     const member = await queue.join('ann');
     await write(stage, {}, 'x');
-    const found = { queue: MAILBOX, letters: await open(stage) };
-    await expect(checkSources(stage.broker, found)).rejects.toThrow('does not read orders');
+    const topic = new ShareGroupLetters(MAILBOX.topic, MAILBOX.groupId);
+    const letters = await open(stage);
+    await expect(topic.checkRetry(stage.broker, letters)).rejects.toThrow('does not read orders');
     await member.fetch();
     await stage.pause(1000);
-    await checkSources(stage.broker, found);
+    await topic.checkRetry(stage.broker, letters);
   }));

@@ -2,6 +2,7 @@
 import type { BrokerOption } from '../connect/broker-urls.ts';
 import type { Durability } from './minimal-replicated-log/batched-fsync-file-writer.ts';
 import type { ClientTransport } from './minimal-replicated-log/replica.ts';
+import type { OutputFormat } from '../output/table.ts';
 
 export interface BenchFlags extends BrokerOption {
   readonly records?: number;
@@ -24,7 +25,7 @@ export interface BenchFlags extends BrokerOption {
   readonly ceilSeconds: number;
   readonly directory?: string;
   readonly verbose?: true;
-  readonly json?: true;
+  readonly format?: OutputFormat;
 }
 
 export interface ConsumeFlags extends BrokerOption {
@@ -36,7 +37,7 @@ export interface ConsumeFlags extends BrokerOption {
   readonly partitions: number;
   readonly directory?: string;
   readonly verbose?: true;
-  readonly json?: true;
+  readonly format?: OutputFormat;
 }
 
 export interface CeilFlags {

@@ -1,10 +1,14 @@
 /** Defines the options of `flotilla bench`. The implementation (run-bench-subcommands.ts) is loaded lazily. */
 import { Command, Option } from 'commander';
 import { parseCount, parseInteger, parsePartition } from '../option-value-parsers.ts';
-import { addBrokerOption } from '../connect/broker-urls.ts';
 import { E2E_RECORD_BYTES_MIN, parseAmount, parseBytes } from './option-value-parsers.ts';
 import type { BenchFlags } from './option-types.ts';
 import type { CeilFlags, ConsumeFlags } from './option-types.ts';
+import {
+  addFormatOption,
+  addReadingOptions,
+  ALWAYS_JSON,
+} from '../output-format-and-request-retries.ts';
 
 const RECORD_BYTES_MAX = 1024 * 1024;
 const SECONDS_MAX = 86_400;
@@ -43,7 +47,7 @@ function consumeCommand(): Command {
   const command = new Command('consume')
     .description('measure read throughput: subscribe to each partition from its start')
     .argument('[topic]', 'default: a new topic, filled first and deleted at the end');
-  return addBrokerOption(command)
+  return addReadingOptions(command)
     .option(
       '--duration <s>',
       'seconds; reads the topic again until the time is up',
@@ -62,7 +66,6 @@ function consumeCommand(): Command {
     .option('--partitions <n>', 'partitions of the new topic', parseInteger(1, 10_000), 1)
     .addOption(directoryOption())
     .option('-v, --verbose', 'also show the settings, CPU usage and other details')
-    .option('--json', 'print one JSON document instead of text')
     .action(async (topic: string | undefined, flags: ConsumeFlags) => {
       const { runConsumeBench } = await import('./run-bench-subcommands.ts');
       await runConsumeBench(topic, flags);
@@ -87,10 +90,8 @@ function e2eCommand(): Command {
  * logic, which is the upper limit (ceiling) for a broker's performance on this machine.
  */
 export function ceilCommand(): Command {
-  return new Command('ceil')
-    .description(
-      'measure the baseline for this machine: replication without any broker logic; prints JSON',
-    )
+  return addFormatOption(new Command('ceil'), ALWAYS_JSON)
+    .description('measure the baseline for this machine: replication without any broker logic')
     .option('--batch-bytes <size>', 'size of each batch', parseBytes(1, 64 << 20), 16 * 1024)
     .addOption(inFlightOption())
     .option('--duration <s>', 'seconds', parseAmount(0.01, SECONDS_MAX), 3)
@@ -111,7 +112,7 @@ export function ceilCommand(): Command {
 }
 
 function addLoadOptions(command: Command, recordBytesMin: number): Command {
-  return addBrokerOption(command)
+  return addReadingOptions(command)
     .option('--records <n>', 'stop after this many records', parseCount)
     .option(
       '--duration <s>',
@@ -146,8 +147,7 @@ function addLoadOptions(command: Command, recordBytesMin: number): Command {
       2,
     )
     .addOption(directoryOption())
-    .option('-v, --verbose', 'also show the settings, CPU usage and other details')
-    .option('--json', 'print one JSON document instead of text');
+    .option('-v, --verbose', 'also show the settings, CPU usage and other details');
 }
 
 function rateOption(description: string): Option {

@@ -58,7 +58,9 @@ export async function runConsumeBench(
     },
     modules,
   );
-  await writeOutput(flags.json ? renderJson(report) : renderConsumeReport(report, { isVerbose }));
+  await writeOutput(
+    flags.format === 'json' ? renderJson(report) : renderConsumeReport(report, { isVerbose }),
+  );
 }
 
 export async function runE2eBench(topic: string | undefined, flags: BenchFlags): Promise<void> {
@@ -108,7 +110,7 @@ export function benchOptions(
     durability: flags.durability,
     // The baseline is the throughput ceiling that the result is compared with. Only --verbose and
     // --json show it, so do not measure it otherwise.
-    ceilMs: flags.ceil && (flags.verbose ?? flags.json) ? flags.ceilSeconds * 1000 : 0,
+    ceilMs: flags.ceil && (flags.verbose ?? flags.format === 'json') ? flags.ceilSeconds * 1000 : 0,
     partitionCount: flags.partitions ?? 1,
     connections: flags.connections ?? 1,
     signal,
@@ -149,7 +151,9 @@ async function connectWith(
 
 async function print(report: BenchReport, flags: BenchFlags): Promise<void> {
   const isVerbose = flags.verbose === true;
-  await writeOutput(flags.json ? renderJson(report) : renderReport(report, { isVerbose }));
+  await writeOutput(
+    flags.format === 'json' ? renderJson(report) : renderReport(report, { isVerbose }),
+  );
   if (report.batches > 0) return;
   throw new CliError(
     `No batch was acknowledged: ${report.firstFailure ?? 'it was interrupted'}`,

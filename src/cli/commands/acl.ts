@@ -12,15 +12,15 @@ import type { BrokerApi } from '../../api/broker-api.ts';
 import { shellWord } from '../../base/shell-quoting.ts';
 import { WILDCARD, type Acl, type AclFilter } from '../../model/acl.ts';
 import { parseHost, parsePrincipal, wantedTarget } from '../acl/parse-acl.ts';
-import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
 import {
   addReadingOptions,
   changeCluster,
+  printResult,
   readFromCluster,
   type ReadingOptions,
 } from '../output-format-and-request-retries.ts';
-import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
-import { renderJson, renderTable, type Column } from '../output/table.ts';
+import { printNotice } from '../output/non-blocking-stdout-writer.ts';
+import { renderTable, type Column } from '../output/table.ts';
 
 const COLUMNS: readonly Column<Acl>[] = [
   { head: 'PRINCIPAL', cell: (acl) => acl.principal },
@@ -90,7 +90,7 @@ function registerAdd(command: Command): void {
     const options = given[4];
     const acl = ruleOf(given.slice(0, 4) as AclArguments, options);
     await changeCluster(options, (broker) => broker.ask(createAcls, [acl]));
-    await print(options, [acl], `Added: ${showAcl(acl)}\n`);
+    await printResult(options, [acl], `Added: ${showAcl(acl)}\n`);
     const { isUnknown, access } = await readFromCluster(options, async (broker) => ({
       isUnknown: await isUnknownTopic(broker, acl),
       access: await broker.ask(explainAccess, acl),
@@ -112,7 +112,7 @@ function registerRemove(command: Command): void {
         broker.ask(deleteAcls, [acl]),
       );
       const outcome = removed.length === 0 ? 'There is no such rule' : 'Removed';
-      await print(options, removed, `${outcome}: ${showAcl(acl)}\n`);
+      await printResult(options, removed, `${outcome}: ${showAcl(acl)}\n`);
       const access = await readFromCluster(options, (broker) => broker.ask(explainAccess, acl));
       if (acl.permission === 'allow' && access.isAllowed)
         printNotice(answerTo(acl, access, 'may still'));
@@ -143,7 +143,7 @@ function registerList(command: Command): void {
       Promise.all(filters.map((filter) => broker.ask(listAcls, filter))),
     );
     const acls = found.flat().toSorted((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
-    await print(options, acls, renderTable(COLUMNS, acls));
+    await printResult(options, acls, renderTable(COLUMNS, acls));
   });
 }
 
@@ -177,12 +177,8 @@ function registerWhy(command: Command): void {
       ...(host === undefined ? {} : { host }),
     };
     const answer = await readFromCluster(options, (broker) => broker.ask(explainAccess, question));
-    await print(options, { ...question, ...answer }, `${answerTo(question, answer)}\n`);
+    await printResult(options, { ...question, ...answer }, `${answerTo(question, answer)}\n`);
   });
-}
-
-async function print(options: ReadingOptions, value: object, text: string): Promise<void> {
-  await writeOutput(options.format === 'json' ? renderJson(value) : withCommandName(text));
 }
 
 type AccessQuery = Pick<Acl, 'principal' | 'operation' | 'resource' | 'name'>;

@@ -17,15 +17,18 @@ import { purgeArchive } from '../archive-purge.ts';
 import { describeRepair } from '../archive-repair-text.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
-import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
-import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import { printNotice } from '../output/non-blocking-stdout-writer.ts';
 import type { Column } from '../output/table.ts';
 import {
   addFormatOption,
   addReadingOptions,
   changeCluster,
+  printJson,
+  printResult,
   printRows,
+  printStep,
   readFromCluster,
+  type FormatOption,
   type ReadingOptions,
 } from '../output-format-and-request-retries.ts';
 import { ArchiveSource } from '../restore/archive-reader.ts';
@@ -39,9 +42,9 @@ import {
   withStore,
   type SourceOptions,
 } from '../restore/archive-location-options.ts';
-import type { ArchiveStatus, RepairMode } from '../../api/archive-status.ts';
+import type { ArchiveRepair, ArchiveStatus, RepairMode } from '../../api/archive-status.ts';
 
-type RepairOptions = BrokerOption & ConfirmOptions & { readonly dryRun?: boolean };
+type RepairOptions = ReadingOptions & ConfirmOptions & { readonly dryRun?: boolean };
 type StatusRow = Partial<ArchiveStatus> & { readonly nodeId: number };
 
 const STATUS_COLUMNS: readonly Column<StatusRow>[] = [
@@ -72,7 +75,7 @@ export function registerArchive(program: Command): void {
     ).option('--topic <name>', 'check only this topic'),
   ).action(check);
   addYesOption(
-    addBrokerOption(
+    addReadingOptions(
       archive
         .command('repair')
         .description(
@@ -83,7 +86,7 @@ export function registerArchive(program: Command): void {
     ),
   ).action(repair);
   addYesOption(
-    addBrokerOption(
+    addReadingOptions(
       archive
         .command('reset')
         .description('discard the archive of a partition, and upload its log again')
@@ -93,13 +96,15 @@ export function registerArchive(program: Command): void {
     ),
   ).action(reset);
   addYesOption(
-    addSourceOptions(
-      archive
-        .command('purge')
-        .description(
-          'erase the deleted records of a topic now, instead of after remote.delete.delay.ms',
-        )
-        .argument('<topic>'),
+    addFormatOption(
+      addSourceOptions(
+        archive
+          .command('purge')
+          .description(
+            'erase the deleted records of a topic now, instead of after remote.delete.delay.ms',
+          )
+          .argument('<topic>'),
+      ),
     ),
   ).action(purge);
 }
@@ -165,11 +170,16 @@ async function repair(tp: TopicPartition, options: RepairOptions): Promise<void>
   const ask = (mode: RepairMode) =>
     changeCluster(options, (broker) => broker.ask(repairArchive, { ...tp, mode }));
   const plan = await ask('plan-repair');
-  await writeOutput(`${describeRepair(name, plan)}\n`);
-  if (plan.kind === 'none' || options.dryRun === true) return;
+  await printStep(options, describeRepair(name, plan));
+  if (plan.kind === 'none' || options.dryRun === true)
+    return printJson(options, { ...tp, plan, isDone: false });
   await confirm(`Repair the archive of ${name}?`, options);
   await ask('repair');
-  await writeOutput(`Repaired the archive of ${name}. Its leader is uploading again.\n`);
+  await printResult(
+    options,
+    { ...tp, plan, isDone: true },
+    `Repaired the archive of ${name}. Its leader is uploading again.`,
+  );
 }
 
 async function reset(
@@ -185,25 +195,34 @@ async function reset(
       options,
     );
     await changeCluster(options, (broker) => broker.ask(resetBucket, {}));
-    return writeOutput('The controller has started a new archive at its remote.storage.url.\n');
+    return printResult(
+      options,
+      { isDone: true },
+      'The controller has started a new archive at its remote.storage.url.',
+    );
   }
   const name = showTopicPartition(tp);
+  let plan: ArchiveRepair | undefined;
   try {
     const request = { ...tp, mode: 'plan-reset' } as const;
-    const plan = await changeCluster(options, (broker) => broker.ask(repairArchive, request));
-    await writeOutput(`${describeRepair(name, plan)}\n`);
+    plan = await changeCluster(options, (broker) => broker.ask(repairArchive, request));
+    await printStep(options, describeRepair(name, plan));
   } catch (error) {
     // An older broker can reset an archive, but cannot say what that drops.
     if (options.dryRun === true || !isFromOlderBroker(error)) throw error;
     printNotice('The broker cannot show what a reset drops, and keeps none of it.');
   }
-  if (options.dryRun === true) return;
+  if (options.dryRun === true) return printJson(options, { ...tp, plan, isDone: false });
   await confirm(
     `Discard the archive of ${name}? Consumers lose the records that are only in the archive.`,
     options,
   );
   await changeCluster(options, (broker) => broker.ask(resetArchive, tp));
-  await writeOutput(`Discarded the archive of ${name}. Its leader is uploading the log again.\n`);
+  await printResult(
+    options,
+    { ...tp, plan, isDone: true },
+    `Discarded the archive of ${name}. Its leader is uploading the log again.`,
+  );
 }
 
 /** The first error comes from an older leader, and the second from an older gateway. */
@@ -212,14 +231,22 @@ function isFromOlderBroker(error: unknown): boolean {
   return error.errorName === 'UNSUPPORTED_VERSION' || error.message.includes('of an unknown kind');
 }
 
-async function purge(topic: string, options: SourceOptions & ConfirmOptions): Promise<void> {
+async function purge(
+  topic: string,
+  options: SourceOptions & ConfirmOptions & FormatOption,
+): Promise<void> {
   await confirm(
     `Erase the deleted records of ${topic}, and all deleted topics of that name? They cannot be restored afterward.`,
     options,
   );
+  let objects = 0;
   const erase = async (store: ObjectStore): Promise<void> => {
     const source = await ArchiveSource.find(store, options.clusterId);
-    for await (const line of purgeArchive(store, source, topic)) await writeOutput(`${line}\n`);
+    for await (const step of purgeArchive(store, source, topic)) {
+      objects += step.objects;
+      await printStep(options, step.text);
+    }
   };
   await withStore(options, erase, { mayDelete: true });
+  await printJson(options, { topic, objects });
 }

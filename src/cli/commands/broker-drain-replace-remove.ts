@@ -10,7 +10,6 @@ import { machineOf } from '../../metadata/rack-aware-placement.ts';
 import type { BrokerState } from '../../model/broker-decommission-status.ts';
 import { NODE_ID_MAX, nodeId, type NodeId } from '../../model/branded-id-and-offset-types.ts';
 import { parseInteger } from '../option-value-parsers.ts';
-import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
 import { CliError } from '../cli-error.ts';
 import {
@@ -22,9 +21,15 @@ import {
 import { planToLeave } from '../reassignments/plan-reassignments.ts';
 import { handedOver } from '../reassignments/wait-for-leadership-drain.ts';
 import { MOVING_EXIT_CODE, STALL_TIMEOUT_S } from '../reassignments/watch-reassignments.ts';
-import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
-import { changeCluster, readFromCluster } from '../output-format-and-request-retries.ts';
-import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import {
+  addReadingOptions,
+  changeCluster,
+  printJson,
+  printResult,
+  printStep,
+  readFromCluster,
+  type ReadingOptions,
+} from '../output-format-and-request-retries.ts';
 
 const parseNode = (text: string): NodeId => nodeId(parseInteger(0, NODE_ID_MAX)(text));
 
@@ -35,29 +40,29 @@ export function registerMembers(broker: Command): void {
 }
 
 function registerDrain(broker: Command): void {
-  addBrokerOption(
+  addReadingOptions(
     broker
       .command('drain')
       .description('move leadership away from a broker before you stop it; it keeps its replicas')
       .argument('<node>', 'node id', parseNode)
       .option('--no-wait', 'do not wait until all leadership has moved'),
-  ).action(async (id: NodeId, options: BrokerOption & { readonly wait: boolean }) => {
+  ).action(async (id: NodeId, options: ReadingOptions & { readonly wait: boolean }) => {
     await setState(id, 'draining', options);
-    await writeOutput(
-      withCommandName(
-        `Broker ${id} is transferring its leadership and gets no new replicas. To undo this: npx flotilla broker undrain ${id}\n`,
-      ),
+    await printStep(
+      options,
+      `Broker ${id} is transferring its leadership and gets no new replicas. To undo this: npx flotilla broker undrain ${id}`,
     );
-    if (options.wait) await writeOutput(`${await handedOver(id, options)}\n`);
+    if (options.wait) await printStep(options, await handedOver(id, options));
+    await printJson(options, { nodeId: id, state: 'draining' });
   });
-  addBrokerOption(
+  addReadingOptions(
     broker
       .command('undrain')
       .description('let a drained broker lead again')
       .argument('<node>', 'node id', parseNode),
-  ).action(async (id: NodeId, options: BrokerOption) => {
+  ).action(async (id: NodeId, options: ReadingOptions) => {
     await setState(id, 'active', options);
-    await writeOutput(`Broker ${id} is active again.\n`);
+    await printResult(options, { nodeId: id, state: 'active' }, `Broker ${id} is active again.`);
   });
 }
 
@@ -104,13 +109,13 @@ async function retire(id: NodeId, options: MoveOptions, next?: NodeId): Promise<
       'list the brokers with: npx flotilla cluster describe',
     );
   }
+  const moves = state === 'removed' ? [] : planToLeave(placements, id, eligibleBrokers, next);
   if (state !== 'removed') {
-    const moves = planToLeave(placements, id, eligibleBrokers, next);
     if (options.dryRun !== true) await setState(id, 'draining', options);
     const reason = next === undefined ? leaveReason(id) : `broker ${next} replaces ${id}`;
     await startMoves(moves, reason, { ...options, watch: true });
-  } else if (options.dryRun === true) await writeOutput('Nothing needs to move.\n');
-  if (options.dryRun === true) return;
+  } else if (options.dryRun === true) await printStep(options, 'Nothing needs to move.');
+  if (options.dryRun === true) return printJson(options, { nodeId: id, state, moves });
   await remove(id, options);
   const machine = machineOf(brokers.find((broker) => broker.nodeId === id)!);
   const sharesMachine = brokers.some(
@@ -119,7 +124,11 @@ async function retire(id: NodeId, options: MoveOptions, next?: NodeId): Promise<
   const caveat = sharesMachine
     ? ', unless it contains the directories of other brokers (see its "brokers" subdirectory)'
     : '';
-  await writeOutput(`Broker ${id} is removed. Its data directory can be deleted${caveat}.\n`);
+  await printResult(
+    options,
+    { nodeId: id, state: 'removed', moves },
+    `Broker ${id} is removed. Its data directory can be deleted${caveat}.`,
+  );
 }
 
 /**
@@ -146,7 +155,7 @@ async function remove(id: NodeId, options: MoveOptions): Promise<void> {
   }
 }
 
-async function setState(id: NodeId, state: BrokerState, options: BrokerOption): Promise<void> {
+async function setState(id: NodeId, state: BrokerState, options: ReadingOptions): Promise<void> {
   await changeCluster(options, (broker) =>
     broker.ask(setBrokerState, { nodeId: id, state: state }),
   );

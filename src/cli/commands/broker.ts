@@ -27,17 +27,25 @@ import { newId } from '../generate-kafka-uuid.ts';
 import { relocate } from '../broker/update-addresses-in-data-dir.ts';
 import { readBrokerConfig } from '../broker/read-broker-config.ts';
 import { withStopFile } from '../broker/request-shutdown-on-windows.ts';
-import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import { printNotice } from '../output/non-blocking-stdout-writer.ts';
 import { registerMembers } from './broker-drain-replace-remove.ts';
+import {
+  addFormatOption,
+  printResult,
+  type FormatOption,
+} from '../output-format-and-request-retries.ts';
 
 export function registerBroker(program: Command): void {
   const broker = program
     .command('broker')
     .description('format and run a broker, and change which brokers belong to the cluster');
-  broker
+  const command = broker
     .command('new-id')
-    .description('print an id for a cluster or for a data directory')
-    .action(async () => await writeOutput(`${newId()}\n`));
+    .description('print an id for a cluster or for a data directory');
+  addFormatOption(command).action(async (options: FormatOption) => {
+    const id = newId();
+    await printResult(options, { id }, id);
+  });
   registerFormat(broker);
   registerFromBackup(broker);
   registerRelocate(broker);
@@ -48,7 +56,7 @@ export function registerBroker(program: Command): void {
   registerMembers(broker);
 }
 
-interface FormatCommandOptions {
+interface FormatCommandOptions extends FormatOption {
   readonly clusterId: string;
   readonly nodeId: number;
   readonly voters: readonly VoterArgument[];
@@ -56,7 +64,7 @@ interface FormatCommandOptions {
 }
 
 function registerFormat(broker: Command): void {
-  broker
+  const command = broker
     .command('format')
     .description('format the data directory of a new broker')
     .requiredOption(
@@ -70,35 +78,43 @@ function registerFormat(broker: Command): void {
       'all brokers, the same list on each: 1@host:peer-port,2@..., or with directory ids: 1@host:peer-port:directory-id,2@...',
       parseVoters,
     )
-    .requiredOption('--data <directory>', 'a new or empty directory')
-    .action(async (options: FormatCommandOptions) => {
-      const directory = resolve(options.data);
-      await formatBroker(directory, options);
-      await writeOutput(
-        `Formatted ${directory} for broker ${options.nodeId} of cluster ${options.clusterId}.\n`,
-      );
-    });
+    .requiredOption('--data <directory>', 'a new or empty directory');
+  addFormatOption(command).action(async (options: FormatCommandOptions) => {
+    const directory = resolve(options.data);
+    await formatBroker(directory, options);
+    const { nodeId, clusterId } = options;
+    await printResult(
+      options,
+      { nodeId, clusterId, directory },
+      `Formatted ${directory} for broker ${nodeId} of cluster ${clusterId}.`,
+    );
+  });
 }
 
 function registerFromBackup(broker: Command): void {
-  broker
+  const command = broker
     .command('from-backup')
     .description(
       'confirm that the directories of all brokers come from one backup; run it for every broker before you start any',
     )
-    .requiredOption('--data <directory>', 'data directory of a stopped broker')
-    .action(async (options: { readonly data: string }) => {
-      const directory = resolve(options.data);
-      const { nodeId } = await fromBackup(directory);
-      await writeOutput(
-        `Broker ${nodeId} will continue from the backup in ${directory}. Run this for all other brokers too, then start them.\n`,
-      );
-    });
+    .requiredOption('--data <directory>', 'data directory of a stopped broker');
+  addFormatOption(command).action(async (options: FormatOption & { readonly data: string }) => {
+    const directory = resolve(options.data);
+    const { nodeId } = await fromBackup(directory);
+    await printResult(
+      options,
+      { nodeId, directory },
+      `Broker ${nodeId} will continue from the backup in ${directory}. Run this for all other brokers too, then start them.`,
+    );
+  });
 }
 
 function registerRelocate(broker: Command): void {
-  type Options = { readonly data: string; readonly brokers: readonly VoterArgument[] };
-  broker
+  type Options = FormatOption & {
+    readonly data: string;
+    readonly brokers: readonly VoterArgument[];
+  };
+  const command = broker
     .command('relocate')
     .description(
       'tell a stopped broker the new addresses of its cluster; needed only if all brokers have moved',
@@ -108,24 +124,26 @@ function registerRelocate(broker: Command): void {
       '--brokers <list>',
       'all brokers with their new addresses: 1@host:peer-port,2@...',
       parseAddresses,
-    )
-    .action(async (options: Options) => {
-      const { nodeId } = await relocate(resolve(options.data), options.brokers);
-      await writeOutput(
-        `Broker ${nodeId} will look for the others at these addresses. Run this for all other brokers too, then start them.\n`,
-      );
-    });
+    );
+  addFormatOption(command).action(async (options: Options) => {
+    const { nodeId } = await relocate(resolve(options.data), options.brokers);
+    await printResult(
+      options,
+      { nodeId },
+      `Broker ${nodeId} will look for the others at these addresses. Run this for all other brokers too, then start them.`,
+    );
+  });
 }
 
 function registerCheckConfig(broker: Command): void {
-  broker
+  const command = broker
     .command('check-config')
     .description('validate the settings of a broker without starting it')
-    .option('--config <file>', 'configuration file; FLOTILLA_CONFIG_ variables override it')
-    .action(async (options: Pick<StartOptions, 'config'>) => {
-      await readBrokerConfig(options);
-      await writeOutput('The settings are valid.\n');
-    });
+    .option('--config <file>', 'configuration file; FLOTILLA_CONFIG_ variables override it');
+  addFormatOption(command).action(async (options: FormatOption & Pick<StartOptions, 'config'>) => {
+    await readBrokerConfig(options);
+    await printResult(options, { isValid: true }, 'The settings are valid.');
+  });
 }
 
 interface StartOptions extends FormatOnceOptions, LocalOptions {
@@ -173,14 +191,15 @@ function registerStart(broker: Command): void {
 }
 
 function registerStop(broker: Command): void {
-  broker
+  const command = broker
     .command('stop')
     .description(
       'stop the broker that uses a data directory on this machine, and wait until it has exited',
     )
     .option('--config <file>', "the broker's configuration file, which names its data directory")
-    .option('--data <directory>', "the broker's data directory; overrides data.dir")
-    .action(async (options: Pick<StartOptions, 'config' | 'data'>) => {
+    .option('--data <directory>', "the broker's data directory; overrides data.dir");
+  addFormatOption(command).action(
+    async (options: FormatOption & Pick<StartOptions, 'config' | 'data'>) => {
       const { dataDir } = await readBrokerConfig(options);
       const [{ stopBroker }, { META_PROPERTIES, readMetaProperties }, { NodeDisk }] =
         await Promise.all([
@@ -191,19 +210,26 @@ function registerStop(broker: Command): void {
       // A broker that is still waiting for its seed brokers to form a cluster has not written its
       // meta properties file yet. Stop it without reading its node id from that file.
       if (!existsSync(resolve(dataDir, META_PROPERTIES)) && (await stopBroker(dataDir))) {
-        return writeOutput('The broker has stopped.\n');
+        return printResult(options, { wasRunning: true }, 'The broker has stopped.');
       }
       const { nodeId } = await readMetaProperties(new NodeDisk(), dataDir);
       // With `--brokers N`, stop the supervisor process. If only the broker were stopped, the
       // supervisor would restart it.
       if (await stopBroker(localDirectory(dataDir))) {
-        return writeOutput(`Broker ${nodeId} and the other local brokers have stopped.\n`);
+        return printResult(
+          options,
+          { nodeId, wasRunning: true },
+          `Broker ${nodeId} and the other local brokers have stopped.`,
+        );
       }
       const hasStopped = await stopBroker(dataDir);
-      await writeOutput(
-        hasStopped ? `Broker ${nodeId} has stopped.\n` : `Broker ${nodeId} is not running.\n`,
+      await printResult(
+        options,
+        { nodeId, wasRunning: hasStopped },
+        hasStopped ? `Broker ${nodeId} has stopped.` : `Broker ${nodeId} is not running.`,
       );
-    });
+    },
+  );
 }
 
 function registerJoin(broker: Command): void {

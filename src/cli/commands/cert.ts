@@ -8,13 +8,16 @@ import {
   makeDevCertificates,
   type DevCertificatesOptions,
 } from '../cert/dev-certificates.ts';
-import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
-import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { shellOf } from '../output/platform-shell-commands.ts';
+import {
+  addFormatOption,
+  printResult,
+  type FormatOption,
+} from '../output-format-and-request-retries.ts';
 
 export function registerCert(program: Command): void {
   const cert = program.command('cert').description('create certificates to try TLS');
-  cert
+  const command = cert
     .command('dev')
     .description('create a certificate authority (CA), and certificates for brokers and users')
     .option('--directory <directory>', 'output directory', 'certificates')
@@ -28,14 +31,13 @@ export function registerCert(program: Command): void {
       `users to create certificates for, besides ${ADMIN}, comma-separated`,
       parseUsers,
     )
-    .option('--days <n>', 'how long the certificates are valid', parseInteger(1, 3650), 365)
-    .action(async (options: DevCertificatesOptions) => {
-      await writeOutput(
-        withCommandName(
-          describeCertificates(resolve(options.directory), makeDevCertificates(options)),
-        ),
-      );
-    });
+    .option('--days <n>', 'how long the certificates are valid', parseInteger(1, 3650), 365);
+  addFormatOption(command).action(async (options: DevCertificatesOptions & FormatOption) => {
+    const directory = resolve(options.directory);
+    const created = makeDevCertificates(options);
+    const text = describeCertificates(directory, created);
+    await printResult(options, { directory, created }, text);
+  });
 }
 
 export function describeCertificates(directory: string, made: readonly string[]): string {

@@ -3,7 +3,6 @@ import type { Command } from 'commander';
 import { finalizeUpgrade } from '../../broker/admin-operation-registry.ts';
 import { BALANCE_REASON } from '../../metadata/reassignment-reasons.ts';
 import { planBalance } from '../../metadata/plan-replica-balancing.ts';
-import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
 import { isBrokerError, retrying } from '../connect/cluster-client.ts';
 import {
@@ -20,8 +19,14 @@ import {
   watchMoves,
   type WatchOptions,
 } from '../reassignments/watch-reassignments.ts';
-import { changeCluster, readFromCluster } from '../output-format-and-request-retries.ts';
-import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import {
+  addReadingOptions,
+  changeCluster,
+  printJson,
+  printResult,
+  readFromCluster,
+  type ReadingOptions,
+} from '../output-format-and-request-retries.ts';
 import { readUpgradeState } from '../rolling-upgrade-progress.ts';
 
 export function registerClusterMoves(cluster: Command): void {
@@ -32,10 +37,12 @@ export function registerClusterMoves(cluster: Command): void {
   ).action(async (options: MoveOptions) => {
     const found = await readPlacement(options);
     showRacks(found);
-    await startMoves(planBalance(found.placements, found.eligibleBrokers), BALANCE_REASON, options);
+    const moves = planBalance(found.placements, found.eligibleBrokers);
+    await startMoves(moves, BALANCE_REASON, options);
+    await printJson(options, { moves });
   });
   addWatchOptions(
-    addBrokerOption(
+    addReadingOptions(
       cluster
         .command('moves')
         .description(
@@ -43,10 +50,15 @@ export function registerClusterMoves(cluster: Command): void {
         ),
     ),
   ).action(async (options: WatchOptions & { readonly watch?: boolean }) => {
-    if (options.watch === true) await watchMoves(options);
-    else if ((await showMoves(options)).count > 0) process.exitCode = MOVING_EXIT_CODE;
+    if (options.watch === true) {
+      await watchMoves(options);
+      return printJson(options, { count: 0, moves: [] });
+    }
+    const { count, shown: moves, obstacle } = await showMoves(options);
+    await printJson(options, { count, moves, obstacle });
+    if (count > 0) process.exitCode = MOVING_EXIT_CODE;
   });
-  addBrokerOption(
+  addReadingOptions(
     cluster
       .command('upgrade')
       .description('show the versions of the brokers, or finish an upgrade')
@@ -54,13 +66,13 @@ export function registerClusterMoves(cluster: Command): void {
         '--finalize',
         'enable features that older brokers do not support; older brokers can then no longer join',
       ),
-  ).action(async (options: BrokerOption & { readonly finalize?: boolean }) => {
+  ).action(async (options: ReadingOptions & { readonly finalize?: boolean }) => {
     if (options.finalize === true) {
       const finalize = (): Promise<void> =>
         changeCluster(options, (broker) => broker.ask(finalizeUpgrade, { isAutomatic: false }));
       await retrying(finalize, { giveUpAfterMs: REGISTERED_MS_MAX, mayRepeat: isOldVersion });
     }
-    const { sentence, older } = await readFromCluster(options, readUpgradeState);
+    const { sentence, older, canFinish } = await readFromCluster(options, readUpgradeState);
     // Check for brokers on the older version even if the finalize request succeeded. A metadata
     // leader that itself runs the older version finds nothing to finalize, so it reports success.
     if (options.finalize === true && older.length > 0)
@@ -68,7 +80,7 @@ export function registerClusterMoves(cluster: Command): void {
         sentence,
         'restart every broker with the new version, then run this command again.',
       );
-    await writeOutput(`${sentence}\n`);
+    await printResult(options, { olderBrokers: older, canFinalize: canFinish }, sentence);
   });
 }
 

@@ -16,11 +16,15 @@ import { runConsume } from '../consume/consume-to-stdout.ts';
 import { runShareConsume } from '../consume/consume-in-share-group.ts';
 import { parseStartAt, type StartAt } from '../consume/parse-offset-option.ts';
 import { interruption } from '../shutdown-signals.ts';
+import { addFormatOption } from '../output-format-and-request-retries.ts';
+import type { WantedKeys } from '../../client/topic-reader/read-options.ts';
 
 interface Options extends BrokerOption {
   readonly offset: StartAt;
   readonly count?: number;
   readonly partition?: number;
+  readonly key?: string;
+  readonly keyPrefix?: string;
   readonly exitAtEnd?: boolean;
   readonly table?: boolean;
   readonly raw?: boolean;
@@ -59,6 +63,13 @@ export function registerConsume(program: Command): void {
     )
     .option('-n, --count <n>', 'stop after this many records', parseCount)
     .option('-p, --partition <n>', 'read only this partition', parsePartition)
+    .option('-k, --key <key>', 'print only the records with this key')
+    .addOption(
+      new Option(
+        '--key-prefix <text>',
+        'print only the records whose key begins with this text',
+      ).conflicts('key'),
+    )
     .option('-e, --exit-at-end', 'stop at the current end of the topic')
     .option('--table', 'print the last value of each key, sorted by key, and stop')
     .option('--uncommitted', 'also print the records of open and aborted transactions')
@@ -67,12 +78,8 @@ export function registerConsume(program: Command): void {
       '-f, --template <format>',
       "template for each record, such as '%p %o %k %v\\n'; also %t topic, %T timestamp, %s size, %h headers, %%",
       compileFormat,
-    )
-    .addOption(
-      new Option('--format <format>', 'text prints the values, json one object per line')
-        .choices(['text', 'json'])
-        .default('text'),
     );
+  addFormatOption(command, 'print each record as a JSON object on one line');
   addBrokerOption(command).action(async (topic: string, options: Options) => {
     const group = options.group ?? options.shareGroup;
     if (group !== undefined) return await consumeInGroup(topic, group, options);
@@ -83,6 +90,7 @@ export function registerConsume(program: Command): void {
         topic,
         options: {
           startAt: options.offset,
+          keys: keysOf(options),
           ...(options.count === undefined ? {} : { count: options.count }),
           ...(options.partition === undefined ? {} : { partition: options.partition }),
           ...(options.exitAtEnd === undefined ? {} : { exitAtEnd: options.exitAtEnd }),
@@ -97,11 +105,22 @@ export function registerConsume(program: Command): void {
   });
 }
 
+function keysOf({ key, keyPrefix }: Options): WantedKeys | undefined {
+  const text = key ?? keyPrefix;
+  return text === undefined ? undefined : { prefix: Buffer.from(text), isWhole: key !== undefined };
+}
+
 async function consumeInGroup(topic: string, groupId: string, options: Options): Promise<void> {
   const { offset, partition, exitAtEnd, count, table, raw } = options;
   if (table === true) {
     throw new CliError(
       '--table cannot be combined with -g: a member of a group may get only some of the keys.',
+      'remove one of them.',
+    );
+  }
+  if (keysOf(options) !== undefined) {
+    throw new CliError(
+      'A key filter cannot be combined with a group: the group would skip the other records for good.',
       'remove one of them.',
     );
   }
@@ -150,7 +169,7 @@ function wantedWriter({ template, format, table }: Options): RecordWriter {
   if (template === undefined && format === 'json') return writeJsonLine;
   if (template === undefined) return table === true ? writeKeyAndValue : writeValueLine;
   if (format === 'json') {
-    throw new CliError('-f and --format json cannot be combined.', 'remove one of them.');
+    throw new CliError('-f and --json cannot be combined.', 'remove one of them.');
   }
   return template;
 }

@@ -1,10 +1,13 @@
 import type { Command } from 'commander';
 import { showBytes } from '../../base/format-units.ts';
-import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
-import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { renderTable } from '../output/table.ts';
+import {
+  addReadingOptions,
+  printResult,
+  type ReadingOptions,
+} from '../output-format-and-request-retries.ts';
 
-interface BundleOptions extends BrokerOption {
+interface BundleOptions extends ReadingOptions {
   readonly output?: string;
   readonly log?: readonly string[];
 }
@@ -18,7 +21,7 @@ export function registerDebug(program: Command): void {
     )
     .option('--output <file>', 'a new file (default: flotilla-debug-TIME.tar.gz)')
     .option('--log <file>', 'add the end of this log file; may be repeated', collect);
-  addBrokerOption(bundle).action(async (options: BundleOptions) => {
+  addReadingOptions(bundle).action(async (options: BundleOptions) => {
     const { makeBundle } = await import('../debug/collect-diagnostics-bundle.ts');
     const { path, files } = await makeBundle(options);
     const table = renderTable(
@@ -29,8 +32,10 @@ export function registerDebug(program: Command): void {
       ],
       files,
     );
-    await writeOutput(
-      `${table}\nWrote ${path}. It omits everything that looks like a password, a token, a key or part of a record, but contains the names of topics, groups and hosts. Check it before you send it: tar xzf ${path}\n`,
+    await printResult(
+      options,
+      { path, files },
+      `${table}\nWrote ${path}. It omits everything that looks like a password, a token, a key or part of a record, but contains the names of topics, groups and hosts. Check it before you send it: tar xzf ${path}`,
     );
   });
 }

@@ -1,17 +1,16 @@
 import type { Command } from 'commander';
 import { resolve } from 'node:path';
-import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
 import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { renderJson } from '../output/table.ts';
+import { addReadingOptions, type ReadingOptions } from '../output-format-and-request-retries.ts';
 
 const PROBLEMS_EXIT_CODE = 10;
 
-interface DoctorOptions extends BrokerOption {
+interface DoctorOptions extends ReadingOptions {
   readonly config?: string;
   readonly data?: string;
-  readonly json?: boolean;
 }
 
 export function registerDoctor(program: Command): void {
@@ -24,13 +23,12 @@ export function registerDoctor(program: Command): void {
     .option(
       '--data <directory>',
       "check this machine instead, using a broker's data directory; overrides data.dir",
-    )
-    .option('--json', 'print all checks as JSON');
-  addBrokerOption(command).action(async (options: DoctorOptions) => {
+    );
+  addReadingOptions(command).action(async (options: DoctorOptions) => {
     const checks = await examine(options);
     const { renderChecks } = await import('../doctor/check-result.ts');
     await writeOutput(
-      options.json === true ? renderJson({ checks }) : withCommandName(renderChecks(checks)),
+      options.format === 'json' ? renderJson({ checks }) : withCommandName(renderChecks(checks)),
     );
     if (checks.some(({ isOk }) => !isOk)) process.exitCode = PROBLEMS_EXIT_CODE;
   });

@@ -1,13 +1,13 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { renderJson } from '../output/table.ts';
+import { addFormatOption, ALWAYS_JSON } from '../output-format-and-request-retries.ts';
 
 export function registerGenerate(program: Command): void {
   const generate = program
     .command('generate')
     .description('print a dashboard or alert rules for the broker metrics');
-  generate
-    .command('grafana-dashboard')
+  addFormatOption(generate.command('grafana-dashboard'), ALWAYS_JSON)
     .description('print a dashboard to import into Grafana, for a Prometheus data source')
     .action(async () => {
       const { grafanaDashboard } = await import('../generate/grafana-dashboard.ts');

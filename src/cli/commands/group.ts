@@ -1,6 +1,6 @@
 import { shellOperand } from '../../base/shell-quoting.ts';
 import { Option, type Command } from 'commander';
-import type { BrokerDescription } from '../../api/broker-api.ts';
+import type { BrokerApi, BrokerDescription } from '../../api/broker-api.ts';
 import { countOf, showDuration } from '../../base/format-units.ts';
 import { explanationOf } from '../../broker/diagnostics/groups/collect-diagnosis-input.ts';
 import { viewGroup } from '../../broker/diagnostics/groups/describe-group-with-lag.ts';
@@ -13,7 +13,6 @@ import type {
 } from '../../api/group/requests.ts';
 import type { ErrorName } from '../../model/errors.ts';
 import { collectName, parsePartition } from '../option-value-parsers.ts';
-import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
 import { parseStartAt, type StartAt } from '../consume/parse-offset-option.ts';
@@ -39,14 +38,22 @@ import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts'
 import {
   addReadingOptions,
   changeCluster,
+  printJson,
   printRows,
+  printStep,
   readFromCluster,
   type ReadingOptions,
 } from '../output-format-and-request-retries.ts';
 import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';
-import { registerDeadLetters } from './share-group-dead-letters.ts';
+import { registerDeadLetters } from './dead-letters.ts';
 import { registerGroupConfig } from './group-config.ts';
+import { partitionSizes } from '../../broker/admin-operations/describe-topic-sizes.ts';
+import { parkedTopicOf } from '../../client/consumer/retries/retry-headers.ts';
+import { countDeadLetters } from '../../client/dead-letters/count-dead-letters.ts';
+import { decompressed } from '../batch-compression.ts';
+import { isBrokerError } from '../connect/cluster-client.ts';
+import { withDeadLetters, type DeadLetterCount } from '../../api/views/dead-letter-count.ts';
 
 const LIST_COLUMNS: readonly Column<GroupListing>[] = [
   { head: 'GROUP', cell: (group) => group.groupId },
@@ -247,21 +254,34 @@ function registerExplain(group: Command): void {
   const command = group
     .command('explain')
     .description('explain why a group is not consuming; exit code 10 if something is wrong')
-    .argument('<group>')
-    .option('--json', 'the same as --format json');
-  type Options = ReadingOptions & { readonly json?: boolean };
-  addReadingOptions(command).action(async (groupId: string, options: Options) => {
+    .argument('<group>');
+  addReadingOptions(command).action(async (groupId: string, options: ReadingOptions) => {
     const explanation = await readFromCluster(options, async (broker) => {
       const found = await explanationOf(broker, groupId);
       if (found === undefined) throw noSuchGroup(groupId);
-      return found;
+      const findings = withDeadLetters(found.findings, await deadLettersOf(broker, groupId));
+      return { ...found, findings };
     });
-    const isJson = options.json === true || options.format === 'json';
+    const isJson = options.format === 'json';
     await writeOutput(
       isJson ? renderJson(explanation) : withCommandName(renderExplanation(explanation)),
     );
     if (!explanation.isWell) process.exitCode = UNHEALTHY_EXIT_CODE;
   });
+}
+
+/** Counts the dead letters in `GROUP.parked`, if that topic exists and the user may read it. */
+async function deadLettersOf(broker: BrokerApi, groupId: string): Promise<DeadLetterCount[]> {
+  const topic = parkedTopicOf(groupId);
+  try {
+    const { sizes } = await partitionSizes(broker, topic);
+    const offsets = sizes.reduce((sum, one) => sum + one.endOffset - one.startOffset, 0);
+    const source = { groupId, groupType: 'consumer', topic } as const;
+    return [await countDeadLetters(broker, source, { offsets, decompress: decompressed })];
+  } catch (error) {
+    if (isBrokerError(error)) return [];
+    throw error;
+  }
 }
 
 interface HistoryOptions extends ReadingOptions {
@@ -294,8 +314,8 @@ function registerDelete(group: Command): void {
     .command('delete')
     .description('delete groups and their committed offsets; the groups must have no members')
     .argument('<group...>');
-  type Options = BrokerOption & ConfirmOptions;
-  addBrokerOption(addYesOption(command)).action(async (groupIds: string[], options: Options) => {
+  type Options = ReadingOptions & ConfirmOptions;
+  addReadingOptions(addYesOption(command)).action(async (groupIds: string[], options: Options) => {
     const what = `${groupIds.length === 1 ? 'group' : 'the groups'} ${groupIds.join(', ')}`;
     await confirm(`Permanently delete ${what} and all committed offsets?`, options);
     const { groups } = await changeCluster(options, (broker) =>
@@ -303,9 +323,10 @@ function registerDelete(group: Command): void {
     );
     const kept: CliError[] = [];
     for (const { groupId, error } of groups) {
-      if (error === undefined) await writeOutput(`Deleted group ${groupId}.\n`);
+      if (error === undefined) await printStep(options, `Deleted group ${groupId}.`);
       else kept.push(notDeleted(groupId, error));
     }
+    await printJson(options, groups);
     const last = kept.pop();
     for (const { message } of kept) printNotice(message);
     if (last !== undefined) throw last;

@@ -13,6 +13,7 @@ import {
 } from '../output-format-and-request-retries.ts';
 import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import { renderTable, type Column } from '../output/table.ts';
+import { findTopic } from '../find-topic.ts';
 
 export interface LeaderRow extends PartitionLeadership {
   readonly topic: string;
@@ -30,7 +31,7 @@ export const LEADER_COLUMNS: readonly Column<LeaderRow>[] = [
 const WATCH_MS = 250;
 const WATCH_SILENCE_MS_MAX = 60_000;
 
-export function leaderRows(topic: TopicDescription): LeaderRow[] {
+function leaderRows(topic: TopicDescription): LeaderRow[] {
   return topic.partitions.map((partition) => ({ topic: topic.name, ...partition }));
 }
 
@@ -43,26 +44,35 @@ export function registerLeaders(program: Command): void {
   const command = program
     .command('leaders')
     .description('show the leader of each partition')
+    .argument('[topic...]', 'default: all topics')
     .option('--watch', 'keep running and show every change until Ctrl-C');
-  addReadingOptions(command).action(async (options: ReadingOptions & { watch?: boolean }) => {
-    if (options.watch === true) {
-      await withCluster(options, (client) => watch(client, options, interruption()));
-      return;
-    }
-    const topics = await readFromCluster(options, (broker) => broker.describeTopics());
-    await printRows(options.format, LEADER_COLUMNS, allLeaderRows(topics));
+  type Options = ReadingOptions & { readonly watch?: boolean };
+  addReadingOptions(command).action(async (given: string[], options: Options) => {
+    const names = given.length === 0 ? undefined : [...new Set(given)];
+    const read = () =>
+      readFromCluster(options, (broker) =>
+        names === undefined
+          ? broker.describeTopics()
+          : Promise.all(names.map((name) => findTopic(broker, name))),
+      );
+    if (options.watch !== true)
+      return await printRows(options.format, LEADER_COLUMNS, allLeaderRows(await read()));
+    // An unknown topic is an error only at the start. Later, it is shown as deleted.
+    if (names !== undefined) await read();
+    await withCluster(options, (client) => watch(client, names, options, interruption()));
   });
 }
 
 /** Redraws the table on a terminal. For a pipe or JSON output, prints one line per change. */
 async function watch(
   client: ClusterClient,
+  names: readonly string[] | undefined,
   options: ReadingOptions,
   interrupted: AbortSignal,
 ): Promise<void> {
   let shown = new Map<string, LeaderRow>();
   while (!interrupted.aborted) {
-    const topics = await retrying(() => client.use((broker) => broker.describeTopics()), {
+    const topics = await retrying(() => client.use((broker) => broker.describeTopics(names)), {
       giveUpAfterMs: WATCH_SILENCE_MS_MAX,
       mayRepeat: mayReadAgain,
       signal: interrupted,

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { resolve } from 'node:path';
 import { countOf } from '../../base/format-units.ts';
 import { parseInteger } from '../option-value-parsers.ts';
-import { addFormatOption } from '../output-format-and-request-retries.ts';
+import { addFormatOption, ALWAYS_JSON } from '../output-format-and-request-retries.ts';
 import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import type { OutputFormat } from '../output/table.ts';
 
@@ -32,10 +32,9 @@ export function registerLog(program: Command): void {
     printNotice(`${countOf(faults, 'fault')} found.`);
     process.exitCode = 1;
   });
-  log
-    .command('export')
+  addFormatOption(log.command('export'), ALWAYS_JSON)
     .description(
-      'print the records of a topic for "produce --format json"; needs no cluster and changes nothing',
+      'print the records of a topic for "produce --json"; needs no cluster and changes nothing',
     )
     .requiredOption('--data <directory>', 'data directory of a stopped broker')
     .requiredOption('--topic <name>', 'topic to export')

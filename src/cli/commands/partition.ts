@@ -1,9 +1,13 @@
 import type { Command } from 'commander';
 import { nodeId } from '../../model/branded-id-and-offset-types.ts';
 import { collectTransfer, type Transfer } from '../option-value-parsers.ts';
-import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
-import { changeCluster } from '../output-format-and-request-retries.ts';
-import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import {
+  addReadingOptions,
+  changeCluster,
+  printJson,
+  printStep,
+  type ReadingOptions,
+} from '../output-format-and-request-retries.ts';
 import { askPartition } from '../find-topic.ts';
 
 export function registerPartition(program: Command): void {
@@ -19,15 +23,19 @@ export function registerPartition(program: Command): void {
       'such as 0:2 (partition 0 to broker 2); may be repeated',
       collectTransfer,
     );
-  type Options = BrokerOption & { partition: readonly Transfer[] };
-  addBrokerOption(command).action(async (topic: string, options: Options) => {
+  type Options = ReadingOptions & { partition: readonly Transfer[] };
+  addReadingOptions(command).action(async (topic: string, options: Options) => {
     for (const one of options.partition) {
       const { partition } = one;
       const tp = { topic, partition };
       await changeCluster(options, (broker) =>
         askPartition(broker, tp, () => broker.transferLeadership(tp, nodeId(one.nodeId))),
       );
-      await writeOutput(`Broker ${one.nodeId} now leads ${topic}/${partition}.\n`);
+      await printStep(options, `Broker ${one.nodeId} now leads ${topic}/${partition}.`);
     }
+    await printJson(
+      options,
+      options.partition.map(({ partition, nodeId: leader }) => ({ topic, partition, leader })),
+    );
   });
 }

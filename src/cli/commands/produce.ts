@@ -1,4 +1,4 @@
-import { Option, type Command } from 'commander';
+import { InvalidArgumentError, Option, type Command } from 'commander';
 import { createReadStream, fstatSync, type Stats } from 'node:fs';
 import type { Acks } from '../../api/broker-api.ts';
 import { COMPRESSION_NAMES } from '../../record/compression.ts';
@@ -9,6 +9,8 @@ import { interruption } from '../shutdown-signals.ts';
 import { kafkaConfig } from '../connect/client-library-config.ts';
 import { parseEncoding } from '../produce/stdin-encoding.ts';
 import { runProduce, type ProduceOptions } from '../produce/produce-from-stdin.ts';
+import { addFormatOption } from '../output-format-and-request-retries.ts';
+import type { RecordHeader } from '../../record/iterate-records.ts';
 
 const ACKS: Readonly<Record<string, Acks>> = { all: -1, '-1': -1, '1': 1, '0': 0 };
 
@@ -25,6 +27,15 @@ export function registerProduce(program: Command): void {
     .argument('<topic>')
     .option('-p, --partition <n>', 'write to this partition only', parsePartition)
     .option('-k, --key <key>', 'key of every record; chooses the partition as in Kafka')
+    .addOption(
+      new Option(
+        '-K, --key-separator <text>',
+        "split each line into key and value at the first occurrence of this text; '\\t' is a tab",
+      )
+        .argParser(parseSeparator)
+        .conflicts('key'),
+    )
+    .option('-H, --header <name=value>', 'header of every record; may be repeated', collectHeader)
     .addOption(
       new Option('--acks <acks>', 'wait for a synced majority (all), the leader (1) or nothing (0)')
         .choices(['all', '1', '0'])
@@ -52,19 +63,12 @@ export function registerProduce(program: Command): void {
     )
     .option('--stop-on-error', 'stop at the first rejected line')
     .option('--trace', 'print when each batch was queued, synced, acknowledged and committed')
-    .addOption(
-      new Option(
-        '--format <format>',
-        'text: each line is a value; json: each line is a record as "consume --format json" prints it',
-      )
-        .choices(['text', 'json'])
-        .default('text'),
-    )
     .option(
       '--encoding <name>',
       'encoding of the input, such as utf-16le or windows-1252; bytes keeps it unchanged (default: taken from the byte order mark, else bytes)',
       parseEncoding,
     );
+  addFormatOption(command, 'each line is a record, as "consume --json" prints it');
   type Options = BrokerOption & Omit<ProduceOptions, 'acks'> & { readonly acks: string };
   addBrokerOption(command).action(async (topic: string, options: Options) => {
     const input = openInput();
@@ -79,6 +83,17 @@ export function registerProduce(program: Command): void {
       }),
     );
   });
+}
+
+function parseSeparator(text: string): string {
+  if (text !== '' && !text.includes('\n')) return text.replaceAll('\\t', '\t');
+  throw new InvalidArgumentError('It must be text within a line, such as a colon.');
+}
+
+function collectHeader(text: string, collected: readonly RecordHeader[] = []): RecordHeader[] {
+  const at = text.indexOf('=');
+  if (at <= 0) throw new InvalidArgumentError('It must look like NAME=VALUE.');
+  return [...collected, { key: text.slice(0, at), value: Buffer.from(text.slice(at + 1)) }];
 }
 
 /**

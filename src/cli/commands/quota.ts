@@ -9,16 +9,15 @@ import {
   type QuotaChange,
   type QuotaEntity,
 } from '../../model/quotas.ts';
-import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
 import {
   addReadingOptions,
   changeCluster,
+  printResult,
   printRows,
   readFromCluster,
   type ReadingOptions,
 } from '../output-format-and-request-retries.ts';
-import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
 import type { Column } from '../output/table.ts';
 
 type Limits = QuotaChange['limits'];
@@ -29,7 +28,7 @@ const COLUMNS: readonly Column<Quota>[] = [
   { head: 'LIMITS', cell: ({ limits }) => showLimits(limits) },
 ];
 
-interface EntityOptions extends BrokerOption {
+interface EntityOptions extends ReadingOptions {
   readonly forUser?: string;
   readonly forClient?: string;
 }
@@ -46,7 +45,11 @@ export function registerQuota(program: Command): void {
   ).action(async (limits: Limits, options: EntityOptions) => {
     const entity = entityOf(options);
     await changeCluster(options, (broker) => broker.ask(changeQuotas, [{ ...entity, limits }]));
-    await writeOutput(`Set for ${showEntity(entity)}: ${showLimits(limits)}\n`);
+    await printResult(
+      options,
+      { ...entity, limits },
+      `Set for ${showEntity(entity)}: ${showLimits(limits)}`,
+    );
   });
   addEntityOptions(
     quota.command('remove').description('remove all quotas of a user or client'),
@@ -54,7 +57,7 @@ export function registerQuota(program: Command): void {
     const entity = entityOf(options);
     const limits = Object.fromEntries(QUOTA_LIMITS.map((name) => [name, null]));
     await changeCluster(options, (broker) => broker.ask(changeQuotas, [{ ...entity, limits }]));
-    await writeOutput(`Removed all quotas for ${showEntity(entity)}.\n`);
+    await printResult(options, entity, `Removed all quotas for ${showEntity(entity)}.`);
   });
   addReadingOptions(quota.command('list').description('list all quotas')).action(
     async (options: ReadingOptions) => {
@@ -65,7 +68,7 @@ export function registerQuota(program: Command): void {
 }
 
 function addEntityOptions(command: Command): Command {
-  return addBrokerOption(
+  return addReadingOptions(
     command
       .option('--for-user <name>', "'*' for each user without a quota of its own")
       .option('--for-client <id>', "a client id; '*' for each client without a quota of its own"),

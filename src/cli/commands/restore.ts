@@ -4,9 +4,9 @@ import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
 import { countOf, showBytes } from '../../base/format-units.ts';
 import { collectSetting, parseTimeOption } from '../option-value-parsers.ts';
 import { CliError } from '../cli-error.ts';
-import { addBrokerOption, withCluster, type BrokerOption } from '../connect/broker-urls.ts';
+import { withCluster } from '../connect/broker-urls.ts';
 import { mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
-import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import { printNotice } from '../output/non-blocking-stdout-writer.ts';
 import { renderTable, type Column } from '../output/table.ts';
 import { ArchiveSource } from '../restore/archive-reader.ts';
 import type { RestoreJob } from '../restore/restore-context.ts';
@@ -21,8 +21,13 @@ import {
   withStore,
   type SourceOptions,
 } from '../restore/archive-location-options.ts';
+import {
+  addReadingOptions,
+  printResult,
+  type ReadingOptions,
+} from '../output-format-and-request-retries.ts';
 
-interface RestoreOptions extends BrokerOption, SourceOptions {
+interface RestoreOptions extends ReadingOptions, SourceOptions {
   readonly topic?: string;
   readonly as?: string;
   readonly catalog?: number;
@@ -46,7 +51,7 @@ const RETRY_MS_MAX = 120_000;
 const PROGRESS_EVERY_MS = 5000;
 
 export function registerRestore(program: Command): void {
-  addBrokerOption(
+  addReadingOptions(
     addSourceOptions(
       program
         .command('restore')
@@ -95,7 +100,7 @@ async function run(options: RestoreOptions): Promise<void> {
     skipsDamaged: options.skipDamaged,
     usesNewestOffsets: options.newestOffsets,
   };
-  const output = await withStore(options, (store) =>
+  const result = await withStore(options, (store) =>
     withCluster(options, async (client) => {
       const { clusterId } = await retrying(
         () => client.use((broker) => broker.describeCluster()),
@@ -114,12 +119,11 @@ async function run(options: RestoreOptions): Promise<void> {
         now: Date.now,
         progress: progressPrinter(),
       };
-      return options.dryRun === true
-        ? showPreview(await previewRestore(job, request))
-        : showSummary(await restore(job, request));
+      return await (options.dryRun === true ? previewRestore : restore)(job, request);
     }),
   );
-  await writeOutput(output);
+  const text = 'partitions' in result ? showPreview(result) : showSummary(result);
+  await printResult(options, result, text);
 }
 
 function progressPrinter(): RestoreJob['progress'] {

@@ -3,14 +3,15 @@ import type { Command } from 'commander';
 import { cancelScheduled, listScheduled } from '../../broker/admin-operations/scheduled-records.ts';
 import { COUNT_MAX } from '../../broker/scheduled-records/validate-schedule-requests.ts';
 import { parseInteger } from '../option-value-parsers.ts';
-import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
 import { newId } from '../generate-kafka-uuid.ts';
 import {
   addReadingOptions,
   changeCluster,
+  printJson,
   printRows,
   readFromCluster,
+  type FormatOption,
   type ReadingOptions,
 } from '../output-format-and-request-retries.ts';
 import { printNotice } from '../output/non-blocking-stdout-writer.ts';
@@ -41,7 +42,7 @@ export function registerScheduled(program: Command): void {
       .argument('<topic>')
       .option('--limit <count>', 'how many to show', parseInteger(1, COUNT_MAX), 100),
   ).action(list);
-  addBrokerOption(
+  addReadingOptions(
     scheduled
       .command('cancel')
       .description('cancel pending records')
@@ -72,7 +73,7 @@ async function list(topic: string, options: ReadingOptions & { limit: number }):
 async function cancel(
   topic: string,
   ids: string[],
-  options: BrokerOption & { all?: true },
+  options: ReadingOptions & { all?: true },
 ): Promise<void> {
   if ((ids.length === 0) !== (options.all === true)) {
     throw new CliError(
@@ -80,10 +81,10 @@ async function cancel(
       `see what is pending with: npx flotilla scheduled list ${topic}`,
     );
   }
-  if (options.all) return printCancelled(await cancelAll(topic, options));
+  if (options.all) return printCancelled(await cancelAll(topic, options), options);
   const request = { topic, requestId: newId(), ids };
   const cancelled = await changeCluster(options, (broker) => broker.ask(cancelScheduled, request));
-  printCancelled(cancelled.length);
+  await printCancelled(cancelled.length, options);
   const missing = ids.filter((id) => !cancelled.includes(id));
   if (missing.length === 0) return;
   throw new CliError(
@@ -92,7 +93,7 @@ async function cancel(
   );
 }
 
-async function cancelAll(topic: string, options: BrokerOption): Promise<number> {
+async function cancelAll(topic: string, options: ReadingOptions): Promise<number> {
   let count = 0;
   await changeCluster(options, async (broker) => {
     for (;;) {
@@ -107,6 +108,7 @@ async function cancelAll(topic: string, options: BrokerOption): Promise<number> 
   return count;
 }
 
-function printCancelled(count: number): void {
+async function printCancelled(count: number, options: FormatOption): Promise<void> {
   printNotice(`Cancelled ${count} scheduled ${count === 1 ? 'record' : 'records'}.`);
+  await printJson(options, { count });
 }

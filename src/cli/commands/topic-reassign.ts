@@ -19,8 +19,12 @@ import {
   type MoveOptions,
 } from '../reassignments/start-reassignments.ts';
 import { planReplicationFactor } from '../reassignments/plan-reassignments.ts';
-import { changeCluster, readFromCluster } from '../output-format-and-request-retries.ts';
-import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import {
+  changeCluster,
+  printJson,
+  printResult,
+  readFromCluster,
+} from '../output-format-and-request-retries.ts';
 import { findTopic } from '../find-topic.ts';
 
 interface Wanted {
@@ -58,6 +62,7 @@ function registerReassign(topic: Command): void {
       return { topic: name, partition, from, to: replicas };
     });
     await startMoves(moves, 'reassigned by hand', options);
+    await printJson(options, { moves });
   });
 }
 
@@ -72,8 +77,10 @@ async function cancel(name: string, options: MoveOptions): Promise<void> {
     return back.length;
   });
   const verb = options.dryRun === true ? 'would go' : 'goes';
-  await writeOutput(
-    `${countOf(count, 'partition')} of ${name} ${verb} back to the previous replicas.\n`,
+  await printResult(
+    options,
+    { topic: name, count },
+    `${countOf(count, 'partition')} of ${name} ${verb} back to the previous replicas.`,
   );
 }
 
@@ -111,5 +118,6 @@ function registerReplicationFactor(topic: Command): void {
     const { placements, eligibleBrokers } = await readPlacement(options);
     const moves = planReplicationFactor(placements, name, count, eligibleBrokers);
     await startMoves(moves, replicationReason(count), { ...options, topic: name });
+    await printJson(options, { moves });
   });
 }

@@ -8,19 +8,26 @@ import { parseTime } from '../../model/time.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
-import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
 import { findTopic } from '../find-topic.ts';
 import { parsePartition } from '../option-value-parsers.ts';
-import { changeCluster, readFromCluster } from '../output-format-and-request-retries.ts';
-import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import {
+  addReadingOptions,
+  changeCluster,
+  printJson,
+  printResult,
+  printStep,
+  readFromCluster,
+  type ReadingOptions,
+} from '../output-format-and-request-retries.ts';
+import { printNotice } from '../output/non-blocking-stdout-writer.ts';
 import { renderTable, type Column } from '../output/table.ts';
 
 type Cutoff =
   | { readonly kind: 'offset'; readonly offset: number }
   | { readonly kind: 'timestamp'; readonly timestampMs: number };
 
-interface TrimOptions extends BrokerOption, ConfirmOptions {
+interface TrimOptions extends ReadingOptions, ConfirmOptions {
   readonly before: Cutoff;
   readonly partition?: number;
 }
@@ -50,7 +57,7 @@ export function registerTrim(topic: Command): void {
       parseCutoff,
     )
     .option('--partition <n>', 'trim only this partition (default: all)', parsePartition);
-  addBrokerOption(addYesOption(command)).action(run);
+  addReadingOptions(addYesOption(command)).action(run);
 }
 
 function parseCutoff(text: string): Cutoff {
@@ -66,8 +73,9 @@ async function run(name: string, options: TrimOptions): Promise<void> {
   const { topicId, trims, undo } = await readFromCluster(options, (broker) =>
     plan(broker, name, options),
   );
-  if (trims.length === 0) return writeOutput(`Topic ${name} has no records before that point.\n`);
-  await writeOutput(renderTable(COLUMNS, trims));
+  if (trims.length === 0)
+    return printResult(options, [], `Topic ${name} has no records before that point.`);
+  await printStep(options, renderTable(COLUMNS, trims));
   printNotice(undo);
   await confirm(`Delete ${recordsIn(trims)} of topic ${name}?`, options);
   const partitions = trims.map(({ partition, beforeOffset }) => ({ partition, beforeOffset }));
@@ -76,7 +84,8 @@ async function run(name: string, options: TrimOptions): Promise<void> {
   );
   const failed = new Set(kept.map(({ partition }) => partition));
   const done = trims.filter(({ partition }) => !failed.has(partition));
-  if (done.length > 0) await writeOutput(`Deleted ${recordsIn(done)} of topic ${name}.\n`);
+  if (done.length > 0) await printStep(options, `Deleted ${recordsIn(done)} of topic ${name}.`);
+  await printJson(options, done);
   if (kept.length === 0) return;
   for (const { partition, reason } of kept) printNotice(`${name}/${partition}: ${reason}`);
   throw new CliError(`The trim did not finish in ${countOf(kept.length, 'partition')}.`);

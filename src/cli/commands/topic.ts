@@ -1,8 +1,7 @@
 import type { Command } from 'commander';
-import type { TopicDescription } from '../../api/broker-api.ts';
-import { countOf } from '../../base/format-units.ts';
+import type { BrokerApi, PartitionLeadership, TopicDescription } from '../../api/broker-api.ts';
+import { countOf, showBytes } from '../../base/format-units.ts';
 import { collectSetting, parseCount } from '../option-value-parsers.ts';
-import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
 import {
   addChangeOptions,
   changesOf,
@@ -13,6 +12,7 @@ import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
 import {
   addReadingOptions,
   changeCluster,
+  printResult,
   printRows,
   readFromCluster,
   type ReadingOptions,
@@ -21,9 +21,14 @@ import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.t
 import { renderJson, renderTable, type Column } from '../output/table.ts';
 import { findTopic } from '../find-topic.ts';
 import { COMPACTION_COLUMNS, compactionRows, isCompacted } from '../format-compaction-progress.ts';
-import { LEADER_COLUMNS, leaderRows } from './leaders.ts';
+import { LEADER_COLUMNS, type LeaderRow } from './leaders.ts';
 import { registerTopicMoves } from './topic-reassign.ts';
 import { registerTrim } from './topic-trim.ts';
+import {
+  partitionSizes,
+  type PartitionSize,
+} from '../../broker/admin-operations/describe-topic-sizes.ts';
+import { isBrokerError } from '../connect/cluster-client.ts';
 
 type Settings = Readonly<Record<string, string>>;
 
@@ -32,6 +37,16 @@ const TOPIC_COLUMNS: readonly Column<TopicDescription>[] = [
   { head: 'PARTITIONS', cell: (topic) => topic.partitions.length },
   { head: 'REPLICAS', cell: (topic) => topic.partitions[0]?.replicas.length },
   { head: 'TOPIC-ID', cell: (topic) => topic.topicId },
+];
+
+const PARTITION_COLUMNS: readonly Column<LeaderRow & ReturnType<typeof withSize>>[] = [
+  ...LEADER_COLUMNS,
+  { head: 'START', cell: (row) => row.startOffset ?? undefined },
+  { head: 'END', cell: (row) => row.endOffset ?? undefined },
+  {
+    head: 'SIZE',
+    cell: ({ sizeBytes }) => (sizeBytes === null ? undefined : showBytes(sizeBytes)),
+  },
 ];
 
 export function registerTopic(program: Command): void {
@@ -62,12 +77,12 @@ function registerCreate(topic: Command): void {
       parseCount,
     )
     .option('--config <name=value>', 'topic config; may be repeated', collectSetting);
-  type Options = BrokerOption & {
+  type Options = ReadingOptions & {
     partitions?: number;
     replicationFactor?: number;
     config?: Settings;
   };
-  addBrokerOption(command).action(async (name: string, options: Options) => {
+  addReadingOptions(command).action(async (name: string, options: Options) => {
     const created = await changeCluster(options, (broker) =>
       broker.createTopic({
         name,
@@ -79,8 +94,10 @@ function registerCreate(topic: Command): void {
       }),
     );
     for (const warning of created.warnings) printNotice(`Warning: ${warning}`);
-    await writeOutput(
-      `Created topic ${created.name}: ${countOf(created.partitionCount, 'partition')}, replication factor ${created.replicationFactor}.\n`,
+    await printResult(
+      options,
+      created,
+      `Created topic ${created.name}: ${countOf(created.partitionCount, 'partition')}, replication factor ${created.replicationFactor}.`,
     );
   });
 }
@@ -97,14 +114,18 @@ function registerList(topic: Command): void {
 function registerDescribe(topic: Command): void {
   const command = topic
     .command('describe')
-    .description('show the partitions and configs of a topic')
+    .description('show the partitions, offsets, sizes and configs of a topic')
     .argument('<name>');
   addReadingOptions(command).action(async (name: string, options: ReadingOptions) => {
     const { found, configs, compaction } = await readFromCluster(options, async (broker) => {
       const topic = await findTopic(broker, name);
       const entries = await broker.describeTopicConfig(name);
-      const rows = isCompacted(entries) ? await compactionRows(broker, topic) : undefined;
-      return { found: topic, configs: entries, compaction: rows };
+      const sizes = await sizesOf(broker, name);
+      return {
+        found: { ...topic, partitions: topic.partitions.map((one) => withSize(one, sizes)) },
+        configs: entries,
+        compaction: isCompacted(entries) ? compactionRows(topic, sizes) : undefined,
+      };
     });
     const changed = configs.filter((entry) => entry.source === 'topic');
     if (options.format === 'json') {
@@ -113,7 +134,10 @@ function registerDescribe(topic: Command): void {
     }
     const parts = [
       renderTable(TOPIC_COLUMNS, [found]),
-      renderTable(LEADER_COLUMNS, leaderRows(found)),
+      renderTable(
+        PARTITION_COLUMNS,
+        found.partitions.map((one) => ({ topic: name, ...one })),
+      ),
       ...(compaction === undefined ? [] : [renderTable(COMPACTION_COLUMNS, compaction)]),
       ...(changed.length === 0 ? [] : [renderTable(CONFIG_COLUMNS, changed)]),
     ];
@@ -121,18 +145,37 @@ function registerDescribe(topic: Command): void {
   });
 }
 
+/** Returns the sizes by partition. A broker that is too old to report them is not an error. */
+async function sizesOf(broker: BrokerApi, topic: string): Promise<Map<number, PartitionSize>> {
+  const { sizes } = await partitionSizes(broker, topic).catch((error: unknown) => {
+    if (isBrokerError(error) && !error.retriable) return { sizes: [] };
+    throw error;
+  });
+  return new Map(sizes.map((size) => [size.partition, size]));
+}
+
+/** The offsets and the size are null if the partition's leader did not report them. */
+function withSize(partition: PartitionLeadership, sizes: ReadonlyMap<number, PartitionSize>) {
+  const {
+    startOffset = null,
+    endOffset = null,
+    sizeBytes = null,
+  } = sizes.get(partition.partition) ?? {};
+  return { ...partition, startOffset, endOffset, sizeBytes };
+}
+
 function registerDelete(topic: Command): void {
   const command = topic
     .command('delete')
     .description('permanently delete a topic and its records')
     .argument('<name>');
-  type Options = BrokerOption & ConfirmOptions;
-  addBrokerOption(addYesOption(command)).action(async (name: string, options: Options) => {
+  type Options = ReadingOptions & ConfirmOptions;
+  addReadingOptions(addYesOption(command)).action(async (name: string, options: Options) => {
     const { partitions } = await readFromCluster(options, (broker) => findTopic(broker, name));
     const what = `topic ${name} with its ${countOf(partitions.length, 'partition')}`;
     await confirm(`Permanently delete ${what} and all records?`, options);
     await changeCluster(options, (broker) => broker.deleteTopic(name));
-    await writeOutput(`Deleted topic ${name}.\n`);
+    await printResult(options, { name }, `Deleted topic ${name}.`);
   });
 }
 
@@ -142,13 +185,19 @@ function registerAddPartitions(topic: Command): void {
     .description('add partitions to a topic; keys may map to other partitions afterwards')
     .argument('<name>')
     .requiredOption('--to <n>', 'new total number of partitions', parseCount);
-  addBrokerOption(command).action(async (name: string, options: BrokerOption & { to: number }) => {
-    await changeCluster(options, async (broker) => {
-      await findTopic(broker, name);
-      await broker.addPartitions(name, options.to);
-    });
-    await writeOutput(`Topic ${name} now has ${options.to} partitions.\n`);
-  });
+  addReadingOptions(command).action(
+    async (name: string, options: ReadingOptions & { to: number }) => {
+      await changeCluster(options, async (broker) => {
+        await findTopic(broker, name);
+        await broker.addPartitions(name, options.to);
+      });
+      await printResult(
+        options,
+        { name, partitionCount: options.to },
+        `Topic ${name} now has ${options.to} partitions.`,
+      );
+    },
+  );
 }
 
 function registerConfig(topic: Command): void {

@@ -4,18 +4,19 @@ import { showAcl } from '../../broker/access-control/acl/format-acl.ts';
 import { showUser, type Acl } from '../../model/acl.ts';
 import { SCRAM_MECHANISMS, type UserEntry } from '../../model/scram-user-credentials.ts';
 import { credentialOf } from '../../security/scram-password-hashing.ts';
-import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
+import type { BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
 import { newPassword } from '../read-new-password.ts';
 import {
   addReadingOptions,
   changeCluster,
+  printResult,
   printRows,
   readFromCluster,
   type ReadingOptions,
 } from '../output-format-and-request-retries.ts';
-import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import { printNotice } from '../output/non-blocking-stdout-writer.ts';
 import type { Column } from '../output/table.ts';
 
 const COLUMNS: readonly Column<UserEntry>[] = [
@@ -40,8 +41,8 @@ function registerAdd(user: Command): void {
       '--new-password-file <file>',
       'file that contains the password (default: prompt for it, or read standard input)',
     );
-  type Options = BrokerOption & ConfirmOptions & { newPasswordFile?: string };
-  addYesOption(addBrokerOption(command)).action(async (name: string, options: Options) => {
+  type Options = ReadingOptions & ConfirmOptions & { newPasswordFile?: string };
+  addYesOption(addReadingOptions(command)).action(async (name: string, options: Options) => {
     const isKnown = (await entriesOf(name, options)).length > 0;
     if (isKnown) {
       const question = `User ${name} already exists. With a new password, its clients can no longer log in. Change it?`;
@@ -54,7 +55,11 @@ function registerAdd(user: Command): void {
       }),
     );
     await changeCluster(options, (broker) => broker.ask(changeUsers, { set, removed: [] }));
-    await writeOutput(isKnown ? `Changed the password of ${name}.\n` : `Added the user ${name}.\n`);
+    await printResult(
+      options,
+      { user: name, isNew: !isKnown },
+      isKnown ? `Changed the password of ${name}.` : `Added the user ${name}.`,
+    );
   });
 }
 
@@ -70,7 +75,7 @@ function registerRemove(user: Command): void {
     .command('remove')
     .description('remove a user, and close its connections')
     .argument('<name>');
-  addBrokerOption(command).action(async (name: string, options: BrokerOption) => {
+  addReadingOptions(command).action(async (name: string, options: ReadingOptions) => {
     const removed = await entriesOf(name, options);
     if (removed.length === 0) {
       throw new CliError(
@@ -79,7 +84,7 @@ function registerRemove(user: Command): void {
       );
     }
     await changeCluster(options, (broker) => broker.ask(changeUsers, { set: [], removed }));
-    await writeOutput(`Removed the user ${name}.\n`);
+    await printResult(options, { user: name }, `Removed the user ${name}.`);
     const rules = await rulesOf(name, options);
     if (rules.length === 0) return;
     const lines = rules.map((acl) => `npx flotilla acl remove ${showAcl(acl)}`);

@@ -29,10 +29,12 @@ import {
 import { TableOutput } from './latest-per-key-output.ts';
 import type { StartAt } from './parse-offset-option.ts';
 import { resolveRange, type ReadRange } from './resolve-offset-range.ts';
+import type { WantedKeys } from '../../client/topic-reader/read-options.ts';
 
 export interface ConsumeOptions {
   readonly startAt: StartAt;
   readonly partition?: number;
+  readonly keys?: WantedKeys | undefined;
   readonly count?: number;
   readonly exitAtEnd?: boolean;
   /** Print only the last record of each key. */
@@ -71,6 +73,7 @@ export async function runConsume(run: ConsumeRun): Promise<void> {
   const reader = await createReader(run, {
     topic,
     ranges,
+    keys: options.keys,
     exitAtEnd,
     readUncommitted,
     output,

@@ -13,10 +13,12 @@ import { isBrokerError } from '../connect/cluster-client.ts';
 import type { DecodeRecord } from './decode-record.ts';
 import type { RecordOutput } from './buffered-record-writer.ts';
 import type { ReadRange } from './resolve-offset-range.ts';
+import { isWanted, type WantedKeys } from '../../client/topic-reader/read-options.ts';
 
 export interface RangeReaderOptions {
   readonly topic: string;
   readonly ranges: ReadonlyMap<number, ReadRange>;
+  readonly keys?: WantedKeys | undefined;
   /** Stop at the end of the ranges instead of waiting for new records. */
   readonly exitAtEnd: boolean;
   readonly readUncommitted: boolean;
@@ -48,7 +50,7 @@ export class RangeReader extends TopicReader {
       marksNow: options.exitAtEnd,
       isBounded: options.exitAtEnd,
       partition: options.ranges.size === 1 ? [...options.ranges.keys()][0] : undefined,
-      keys: undefined,
+      keys: options.keys,
     });
     this.options = options;
   }
@@ -96,12 +98,12 @@ export class RangeReader extends TopicReader {
    * `KafkaBatch.records` would take a third more CPU time.
    */
   private async print(batch: KafkaBatch, signal: AbortSignal): Promise<void> {
-    const { output, decode } = this.options;
+    const { output, decode, keys } = this.options;
     const end = this.endOf(batch.partition);
     for (const { bytes, from } of batch.taken.batches) {
       for (const record of iterateRecords(bytes)) {
         if (record.offset >= end || output.isComplete || signal.aborted) return;
-        if (record.offset < from) continue;
+        if (record.offset < from || (keys && !isWanted(keys, record.key))) continue;
         const decoded = decode === undefined ? record : decode(record, batch.partition);
         const isFull = output.add(batch, decoded instanceof Promise ? await decoded : decoded);
         if (isFull) await output.flush();
@@ -122,7 +124,8 @@ export class RangeReader extends TopicReader {
    */
   protected override scheduleRefresh(): void {}
 
-  protected override withOptions(link: FeedLink | undefined): FeedLink | undefined {
+  protected override withOptions(plain: FeedLink | undefined): FeedLink | undefined {
+    const link = super.withOptions(plain);
     if (link === undefined || !this.options.readUncommitted) return link;
     return { subscribe: (options) => link.subscribe({ ...options, readUncommitted: true }) };
   }

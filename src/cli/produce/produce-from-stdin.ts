@@ -27,10 +27,13 @@ import {
 } from './read-records-from-stdin.ts';
 import { StallWatch } from './stall-detector.ts';
 import { TraceReport } from './print-latency-traces.ts';
+import type { RecordHeader } from '../../record/iterate-records.ts';
 
 export interface ProduceOptions {
   readonly partition?: number;
   readonly key?: string;
+  readonly keySeparator?: string;
+  readonly header?: readonly RecordHeader[];
   readonly acks: Acks;
   readonly batchBytes: number;
   readonly lingerMs: number;
@@ -65,8 +68,12 @@ export async function runProduce(run: ProduceRun): Promise<number> {
   await installNatives();
   const { format = 'text', partition } = options;
   const key = options.key === undefined ? null : new TextEncoder().encode(options.key);
-  if (format === 'json' && key !== null) {
-    throw new CliError('-k and --format json cannot be combined: each JSON line has its own key.');
+  const separator = options.keySeparator ? Buffer.from(options.keySeparator) : undefined;
+  const hasKeys = key !== null || separator !== undefined;
+  if (format === 'json' && hasKeys) {
+    throw new CliError(
+      `${key === null ? '-K' : '-k'} and --json cannot be combined: each JSON line has its own key.`,
+    );
   }
   if (options.trace === true && options.acks === 0) {
     throw new CliError(
@@ -79,10 +86,10 @@ export async function runProduce(run: ProduceRun): Promise<number> {
     readLimits(client, topic, partition),
     interrupted,
   );
-  if (needsKeys && format === 'text' && key === null) {
+  if (needsKeys && format === 'text' && !hasKeys) {
     throw new CliError(
       `Topic "${topic}" is compacted, so each record needs a key.`,
-      'give all of them one with -k KEY, or each its own with --format json.',
+      'give all of them one with -k KEY, or each its own with -K SEPARATOR or --json.',
     );
   }
   const report = new ProduceReport(topic, options.acks, printAboveProgress);
@@ -103,7 +110,7 @@ export async function runProduce(run: ProduceRun): Promise<number> {
     report,
     traces,
   });
-  if (lineBytesMaxOf({ format, key, messageBytesMax }) < 0) {
+  if (lineBytesMaxOf({ format, key, separator, messageBytesMax }) < 0) {
     throw new CliError(`The key alone exceeds the maximum batch size of "${topic}".`);
   }
   await unlessInterrupted(producer.connect(interrupted), interrupted);
@@ -117,6 +124,8 @@ export async function runProduce(run: ProduceRun): Promise<number> {
       format,
       encoding: options.encoding,
       key,
+      separator,
+      headers: options.header ?? [],
       partition,
       partitionCount,
       messageBytesMax,

@@ -4,7 +4,7 @@
  */
 import { BatchBuilder, recordBytesMax, type NewRecord } from '../../record/batch-builder.ts';
 import { BATCH_HEADER_BYTES } from '../../record/batch-header.ts';
-import { DECOMPRESSED_BYTES_MAX } from '../../record/iterate-records.ts';
+import { DECOMPRESSED_BYTES_MAX, type RecordHeader } from '../../record/iterate-records.ts';
 import { DECODED_BYTES_MAX } from '../../schema/decoding-limits.ts';
 import { CliError } from '../cli-error.ts';
 import { orAborted } from '../shutdown-signals.ts';
@@ -23,6 +23,10 @@ export interface ReadInputOptions {
   readonly format: InputFormat;
   readonly encoding: Encoding | undefined;
   readonly key: Uint8Array | null;
+  /** Splits a line of text into key and value. */
+  readonly separator: Uint8Array | undefined;
+  /** Added to every record. */
+  readonly headers: readonly RecordHeader[];
   /** If set, overrides the partition of every record. */
   readonly partition: number | undefined;
   readonly partitionCount: number;
@@ -63,7 +67,7 @@ export async function readInput(
   const input = untilAborted(options.input, interrupted);
   const { isText, chunks } = await recognise(input, encoding, printNotice);
   const take =
-    format === 'json' ? takeJson(options, producer, report) : takeValue(options, producer, report);
+    format === 'json' ? takeJson(options, producer, report) : takeText(options, producer, report);
   let nowMs = 0;
   const mustStop = (): boolean => stopsOnError && report.rejectedRecords > 0;
   const splitter = new LineSplitter(lineBytesMax, {
@@ -97,21 +101,48 @@ export async function readInput(
 export function lineBytesMaxOf({
   format,
   key,
+  separator,
   messageBytesMax,
-}: Pick<ReadInputOptions, 'format' | 'key' | 'messageBytesMax'>): number {
+}: Pick<ReadInputOptions, 'format' | 'key' | 'separator' | 'messageBytesMax'>): number {
   if (format === 'json') return messageBytesMax * JSON_BYTES_PER_BYTE + DECODED_FIELDS_BYTES_MAX;
-  return valueBytesMax(key?.length, messageBytesMax);
+  return valueBytesMax(key?.length, messageBytesMax) + (separator?.length ?? 0);
 }
 
-/** Returns the line handler for text input, where the whole line is the record's value. */
-function takeValue(
-  { key }: ReadInputOptions,
+function takeText(
+  options: ReadInputOptions,
   producer: LineProducer,
   report: ProduceReport,
 ): TakeLine {
+  const { key, separator, headers } = options;
+  const append = appendIfFits(options, producer, report);
+  if (separator !== undefined) {
+    return (bytes, line, timestampMs) => {
+      const at = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).indexOf(separator);
+      if (at < 0) return report.lineRejected(line, 'it has no key separator');
+      const value = bytes.subarray(at + separator.length);
+      append({ key: bytes.subarray(0, at), value, headers, timestampMs }, line);
+    };
+  }
+  if (headers.length > 0)
+    return (value, line, timestampMs) => append({ key, value, headers, timestampMs }, line);
+  // The limit on the line's length already ensures that such a record fits.
   return (value, line, timestampMs) => {
     report.bytes += value.length;
     producer.append({ key, value, timestampMs }, line);
+  };
+}
+
+function appendIfFits(
+  { messageBytesMax, isCompressed }: ReadInputOptions,
+  producer: LineProducer,
+  report: ProduceReport,
+): (record: NewRecord, line: number, partition?: number) => void {
+  const batchBytesMax = isCompressed ? DECOMPRESSED_BYTES_MAX : messageBytesMax;
+  return (record, line, partition) => {
+    const sizeBytes = loneBatchBytes(record, batchBytesMax);
+    if (sizeBytes > batchBytesMax) return report.lineTooLong(line, sizeBytes, batchBytesMax);
+    report.bytes += record.value?.length ?? 0;
+    producer.append(record, line, partition);
   };
 }
 
@@ -120,8 +151,8 @@ function takeJson(
   producer: LineProducer,
   report: ProduceReport,
 ): TakeLine {
-  const { partitionCount, messageBytesMax, isCompressed } = options;
-  const batchBytesMax = isCompressed ? DECOMPRESSED_BYTES_MAX : messageBytesMax;
+  const { partitionCount, headers } = options;
+  const append = appendIfFits(options, producer, report);
   let isFirst = true;
   return (bytes, line, nowMs) => {
     if (isBlank(bytes)) return report.blankLine();
@@ -138,10 +169,8 @@ function takeJson(
           `it names partition ${partition}, but the last partition is ${partitionCount - 1}; omit "partition" to choose it by key`,
         );
       }
-      const sizeBytes = loneBatchBytes(record, batchBytesMax);
-      if (sizeBytes > batchBytesMax) return report.lineTooLong(line, sizeBytes, batchBytesMax);
-      report.bytes += record.value?.length ?? 0;
-      producer.append(record, line, partition);
+      const added = headers.length > 0 && { headers: [...(record.headers ?? []), ...headers] };
+      append(added ? { ...record, ...added } : record, line, partition);
     } catch (error) {
       if (!(error instanceof NoRecord)) throw error;
       report.lineRejected(line, error.message);
@@ -157,7 +186,7 @@ function takeJson(
 function rejectJsonDocument(firstLine: Uint8Array): void {
   if (!/^\s*(?:\[|\{\s*$)/.test(new TextDecoder().decode(firstLine))) return;
   throw new CliError(
-    'The input is a JSON array or an indented object, but --format json needs one JSON object on each line. Nothing was sent.',
+    'The input is a JSON array or an indented object, but --json needs one JSON object on each line. Nothing was sent.',
     "convert it first: jq -c '.[]' for an array, or jq -c . for objects",
   );
 }

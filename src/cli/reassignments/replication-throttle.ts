@@ -6,9 +6,11 @@ import { listMoves, movePartitions } from '../../broker/admin-operation-registry
 import type { MoveOptions as Settings } from '../../broker/admin-operations/reassign-partitions.ts';
 import type { CopyRate } from '../../model/replication-throttle-rate.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
-import type { BrokerOption } from '../connect/broker-urls.ts';
-import { changeCluster } from '../output-format-and-request-retries.ts';
-import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import {
+  changeCluster,
+  printStep,
+  type ReadingOptions,
+} from '../output-format-and-request-retries.ts';
 import type { Column } from '../output/table.ts';
 
 export const RATE_HELP =
@@ -41,7 +43,7 @@ export function parseRate(text: string): CopyRate {
 export async function changeRates(
   planned: readonly TopicPartition[],
   settings: Settings,
-  options: BrokerOption & { readonly topic?: string },
+  options: ReadingOptions & { readonly topic?: string },
 ): Promise<number> {
   if (settings.rate === undefined) return 0;
   const names = new Set(planned.map(showTopicPartition));
@@ -61,7 +63,7 @@ export async function changeRates(
   });
   if (count === 0) return 0;
   const verb = settings.validateOnly === true ? 'would get' : count === 1 ? 'gets' : 'get';
-  await writeOutput(`${countOf(count, 'partition')} being moved ${verb} the new rate.\n`);
+  await printStep(options, `${countOf(count, 'partition')} being moved ${verb} the new rate.`);
   return count;
 }
 

@@ -13,9 +13,14 @@ import { racksBy } from '../../metadata/rack-aware-placement.ts';
 import type { CopyRate } from '../../model/replication-throttle-rate.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { parseInteger } from '../option-value-parsers.ts';
-import { addBrokerOption, type BrokerOption } from '../connect/broker-urls.ts';
-import { changeCluster, readFromCluster } from '../output-format-and-request-retries.ts';
-import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import type { BrokerOption } from '../connect/broker-urls.ts';
+import {
+  addReadingOptions,
+  changeCluster,
+  printStep,
+  readFromCluster,
+} from '../output-format-and-request-retries.ts';
+import { printNotice } from '../output/non-blocking-stdout-writer.ts';
 import { renderTable, type Column } from '../output/table.ts';
 import { changeRates, parseRate, RATE_HELP } from './replication-throttle.ts';
 import {
@@ -37,7 +42,7 @@ const SECONDS_MAX = 0x7fff_ffff;
 
 export function addMoveOptions(command: Command): Command {
   return addWatchOptions(
-    addBrokerOption(command)
+    addReadingOptions(command)
       .option('--dry-run', 'only show what would move')
       .option('--rate <size>', RATE_HELP, parseRate),
   );
@@ -102,8 +107,8 @@ export async function startMoves(
     await changeCluster(options, (broker) =>
       broker.ask(movePartitions, { moves: wantedOf(moves), ...settings }),
     );
-    await writeOutput(renderTable(PLAN_COLUMNS, moves));
-  } else if (slower === 0) await writeOutput('Nothing needs to move.\n');
+    await printStep(options, renderTable(PLAN_COLUMNS, moves));
+  } else if (slower === 0) await printStep(options, 'Nothing needs to move.');
   if (options.dryRun === true) return;
   if (options.watch === true) await watchMoves(options);
   else if (moves.length > 0) printNotice('Watch it with: npx flotilla cluster moves --watch');

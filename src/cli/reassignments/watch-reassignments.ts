@@ -10,11 +10,14 @@ import { countOf } from '../../base/format-units.ts';
 import { listMoves } from '../../broker/admin-operation-registry.ts';
 import { progressOfMove } from '../../broker/reassignments/reassignment-progress.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
-import type { BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
 import { mayReadAgain } from '../connect/cluster-client.ts';
-import { readFromCluster } from '../output-format-and-request-retries.ts';
-import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import {
+  printStep,
+  readFromCluster,
+  type ReadingOptions,
+} from '../output-format-and-request-retries.ts';
+import { printNotice } from '../output/non-blocking-stdout-writer.ts';
 import { renderTable, type Column } from '../output/table.ts';
 import { rateColumns, RateMeter } from './replication-throttle.ts';
 
@@ -28,7 +31,7 @@ export const STALL_TIMEOUT_S = 120;
 const WATCH_MS = 1000;
 const SHOWN_MAX = 20;
 
-export interface WatchOptions extends BrokerOption {
+export interface WatchOptions extends ReadingOptions {
   /** How many seconds all moves may stay blocked before the command gives up. */
   readonly patience?: number;
 }
@@ -47,6 +50,8 @@ const COLUMNS: readonly Column<ShownMove>[] = [
 interface MovesSnapshot {
   /** Number of partitions still moving. */
   readonly count: number;
+  /** The first of them, with their progress. */
+  readonly shown: readonly ShownMove[];
   /** Why all moves are blocked. Undefined if at least one is making progress. */
   readonly obstacle?: string;
 }
@@ -55,17 +60,17 @@ interface MovesSnapshot {
  * Prints the moves in progress. The copy rate needs two samples, so it is shown only with
  * `--watch`, which supplies `meter`.
  */
-export async function showMoves(option: BrokerOption, meter?: RateMeter): Promise<MovesSnapshot> {
+export async function showMoves(option: ReadingOptions, meter?: RateMeter): Promise<MovesSnapshot> {
   const { moves, shown, obstacle } = await readFromCluster(option, pollMoves);
   if (moves.length === 0) {
-    await writeOutput('No partition is moving.\n');
-    return { count: 0 };
+    await printStep(option, 'No partition is moving.');
+    return { count: 0, shown };
   }
-  await writeOutput(renderTable([...COLUMNS, ...rateColumns(meter)], shown));
+  await printStep(option, renderTable([...COLUMNS, ...rateColumns(meter)], shown));
   if (shown.length < moves.length) {
-    await writeOutput(`And ${countOf(moves.length - shown.length, 'more partition')}.\n`);
+    await printStep(option, `And ${countOf(moves.length - shown.length, 'more partition')}.`);
   }
-  return { count: moves.length, ...(obstacle === undefined ? {} : { obstacle }) };
+  return { count: moves.length, shown, ...(obstacle === undefined ? {} : { obstacle }) };
 }
 
 async function pollMoves(broker: BrokerApi): Promise<{
@@ -109,7 +114,7 @@ export async function watchMoves({
         if (!(error instanceof Error) || !mayReadAgain(error)) throw error;
         if (reportedError !== error.message) printNotice(error.message);
         reportedError = error.message;
-        return { count: 1, obstacle: `the cluster is not responding: ${error.message}` };
+        return { count: 1, shown: [], obstacle: `the cluster is not responding: ${error.message}` };
       },
     );
     if (count === 0) return;

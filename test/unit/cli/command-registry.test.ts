@@ -11,11 +11,13 @@ test('--help lists the commands under headings such as "Cluster commands"', asyn
   expect(help.match(/^\w[\w ]*:$/gm)).toEqual([
     'Options:',
     'Commands:',
-    'Inspection commands:',
+    'Topic and group commands:',
     'Cluster commands:',
     'Security commands:',
+    'Backup commands:',
     'Debugging commands:',
   ]);
+  expect(help).toMatch(/^Backup commands:\n +archive .*\n +restore /m);
 });
 
 test('"flotilla consume" accepts --from-beginning, but rejects it in combination with the offset option -o', async () => {

@@ -32,7 +32,7 @@ test.each([
   ['flotilla produce --acks ', ['all', '1', '0']],
   ['flotilla produce --trace or', ['orders']],
   ['flotilla produce --broker ws://127.0.0.1:1 or', ['orders']],
-  ['flotilla consume orders --form', ['--format']],
+  ['flotilla consume orders --js', ['--json']],
   ['flotilla consume orders --format=j', ['--format=json']],
   ['flotilla consume orders --format = j', ['json']],
   ['flotilla consume orders --format =', ['text', 'json']],
@@ -48,11 +48,11 @@ test.each([
   expect(await offered(line)).toEqual(expected);
 });
 
-test('tab completion offers every command except the hidden `complete` command', async () => {
+test('tab completion offers every command except the hidden ones', async () => {
   const program = await buildProgram();
   const names = program.commands.map((command) => command.name());
   const all = await offered('flotilla ');
-  expect(all).toEqual([...names.filter((name) => name !== 'complete'), 'help']);
+  expect(all).toEqual([...names.filter((name) => !['complete', 'parked'].includes(name)), 'help']);
 });
 
 test('tab completion uses the connection options that appear earlier on the command line', async () => {

@@ -421,3 +421,20 @@ test.each([
     );
   },
 );
+
+test('a line without the key separator is rejected, and the other lines are written', async () => {
+  const broker = new MemoryBroker();
+  const { exitCode, said } = await produce(broker, 'a:1\nb\n:2\nc:\n', { keySeparator: ':' });
+  expect(broker.values()).toEqual(['1', '2', '']);
+  expect(said).toMatch(/line 2\b.*it has no key separator/i);
+  expect(exitCode).toBe(1);
+});
+
+test('a line that is too large only with its headers is rejected alone', async () => {
+  const broker = new MemoryBroker();
+  const header = [{ key: 'trace', value: new Uint8Array(1200) }];
+  const { exitCode, said } = await produce(broker, `a\n${'x'.repeat(1200)}\nb\n`, { header });
+  expect(broker.values()).toEqual(['a', 'b']);
+  expect(said).toMatch(/line 2\b/i);
+  expect(exitCode).toBe(1);
+});

@@ -1,23 +1,32 @@
-/**
- * Shared code for the commands that retry or delete dead letters, under both `flotilla parked` and
- * `flotilla group dead-letters`. Each command selects records by id or with `--all`, shows a
- * preview, and asks for confirmation.
- */
+/** How `retry` and `delete` select dead letters, by id or with `--all`, and confirm the choice. */
 import type { Command } from 'commander';
-import { CliError } from './cli-error.ts';
-import { confirm, type ConfirmOptions } from './confirm.ts';
-import { renderTable, type Column } from './output/table.ts';
+import { CliError } from '../cli-error.ts';
+import { confirm, type ConfirmOptions } from '../confirm.ts';
+import { renderTable, type Column } from '../output/table.ts';
+import type { Letter } from './dead-letter-topic.ts';
 
 export interface Action {
-  readonly name: string;
+  readonly name: 'retry' | 'delete';
+  /** The verb that starts the confirmation prompt. */
+  readonly verb: string;
   /** The past-tense verb that starts the summary line, such as "Retried". */
   readonly done: string;
   /** The message that is shown if the user declines the confirmation prompt. */
   readonly refused: string;
 }
 
-export const RETRY: Action = { name: 'retry', done: 'Retried', refused: 'Nothing was retried.' };
-export const DELETE: Action = { name: 'delete', done: 'Deleted', refused: 'Nothing was deleted.' };
+export const RETRY: Action = {
+  name: 'retry',
+  verb: 'Retry',
+  done: 'Retried',
+  refused: 'Nothing was retried.',
+};
+export const DELETE: Action = {
+  name: 'delete',
+  verb: 'Permanently delete',
+  done: 'Deleted',
+  refused: 'Nothing was deleted.',
+};
 
 export interface SelectionOptions extends ConfirmOptions {
   readonly all?: boolean;
@@ -48,6 +57,20 @@ export function selectedIds(
     all ? 'Specify either record ids or --all.' : 'No records were specified.',
     `list them with: ${listCommand}`,
   );
+}
+
+/** Returns the dead letters with these ids, or all for undefined. Throws if an id is missing. */
+export function select<Found extends Letter>(
+  letters: readonly Found[],
+  ids: readonly string[] | undefined,
+  notFound: (missing: readonly string[]) => CliError,
+): readonly Found[] {
+  if (ids === undefined) return letters;
+  const missing = new Set(ids);
+  const selected = letters.filter(({ id }) => missing.has(id));
+  for (const { id } of selected) missing.delete(id);
+  if (missing.size > 0) throw notFound([...missing]);
+  return selected;
 }
 
 /**

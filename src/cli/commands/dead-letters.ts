@@ -1,0 +1,175 @@
+/** `group dead-letters`: the records that a consumer group or a share group gave up on. */
+import type { Command } from 'commander';
+import type { BrokerApi } from '../../api/broker-api.ts';
+import { showPartitions } from '../../api/views/group-diagnostic-finding.ts';
+import { countOf } from '../../base/format-units.ts';
+import { shellOperand, shellWord } from '../../base/shell-quoting.ts';
+import { jsonLineOf } from '../../record/format-record-as-json-line.ts';
+import type { RecordView } from '../../record/iterate-records.ts';
+import { CliError } from '../cli-error.ts';
+import { addYesOption } from '../confirm.ts';
+import { base64Of } from '../consume/output-formats.ts';
+import type { ChangeOptions, Letter } from '../dead-letters/dead-letter-topic.ts';
+import { findDeadLetterTopic } from '../dead-letters/find-topic.ts';
+import {
+  type Action,
+  addSelection,
+  confirmAction,
+  DELETE,
+  RETRY,
+  select,
+  selectedIds,
+  type SelectionOptions,
+} from '../dead-letters/selection.ts';
+import {
+  addReadingOptions,
+  printResult,
+  printRows,
+  readFromCluster,
+  type ReadingOptions,
+} from '../output-format-and-request-retries.ts';
+import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import { oneLine, renderJson, type Column } from '../output/table.ts';
+
+interface Options extends ReadingOptions {
+  readonly topic?: string;
+}
+
+const COLUMNS: readonly Column<Letter>[] = [
+  { head: 'RECORD', cell: (letter) => letter.id },
+  { head: 'GIVEN-UP', cell: (letter) => timeOf(letter) },
+  { head: 'ATTEMPTS', cell: (letter) => letter.attempts },
+  { head: 'KEY', cell: (letter) => letter.key },
+  { head: 'REASON', cell: (letter) => letter.reason },
+];
+
+export function registerDeadLetters(group: Command): void {
+  const parent = group
+    .command('dead-letters')
+    .description('list, inspect and retry the records that a consumer group or queue gave up on');
+  const list = subcommand(parent, 'list', 'list the dead letters of a group, with their reasons');
+  addReadingOptions(list).action(async (groupId: string, options: Options) => {
+    const { letters } = await readFromCluster(options, (broker) => find(broker, groupId, options));
+    await printRows(options.format, COLUMNS, letters);
+  });
+  registerShow(parent);
+  const retry = subcommand(
+    parent,
+    'retry',
+    "deliver dead letters again; those of a queue also reach the topic's other groups",
+  ).option(
+    '--trust-copies',
+    'for a queue, also retry dead letters whose original record is gone, so that their copy cannot be verified',
+  );
+  addChange(retry, RETRY);
+  addChange(
+    subcommand(parent, 'delete', 'remove dead letters from the list without retrying them'),
+    DELETE,
+  );
+}
+
+function subcommand(parent: Command, name: string, description: string): Command {
+  return parent
+    .command(name)
+    .description(description)
+    .argument('<group>')
+    .option(
+      '--topic <name>',
+      "the dead-letter topic (default: a queue's current one, or GROUP.parked)",
+    );
+}
+
+async function find(broker: BrokerApi, groupId: string, options: Options, ids?: readonly string[]) {
+  const topic = await findDeadLetterTopic(broker, groupId, options.topic);
+  const letters = select(
+    await topic.list(broker),
+    ids,
+    (missing) =>
+      new CliError(
+        `Group "${groupId}" has no dead letter ${showPartitions(missing)}; it may have been retried already.`,
+        `list them with: ${listCommand(groupId, options)}`,
+      ),
+  );
+  return { topic, letters };
+}
+
+export function listCommand(groupId: string, { topic }: Pick<Options, 'topic'>): string {
+  const where = topic === undefined ? '' : `--topic ${shellWord(topic)}`;
+  return `npx flotilla group dead-letters list ${shellOperand(groupId, where)}`;
+}
+
+function registerShow(parent: Command): void {
+  const command = subcommand(parent, 'show', 'show a dead letter with its record');
+  addReadingOptions(
+    command.argument('<record>', 'the id from the list, such as orders/0/17'),
+  ).action(async (groupId: string, id: string, options: Options) => {
+    const { letter, record } = await readFromCluster(options, async (broker) => {
+      const { topic, letters } = await find(broker, groupId, options, [id]);
+      const last = letters.at(-1)!;
+      return { letter: last, record: await topic.recordOf(broker, last) };
+    });
+    await writeOutput((options.format === 'json' ? jsonOf : renderLetter)(letter, record));
+  });
+}
+
+/**
+ * Renders a dead letter as JSON. The `record` field has the format that `consume --json`
+ * prints and `produce --json` reads.
+ */
+function jsonOf(letter: Letter, record: RecordView | undefined): string {
+  const { source } = letter;
+  const line = record && jsonLineOf(source, { ...record, offset: source.offset }, base64Of);
+  return renderJson({ ...letter, record: line === undefined ? null : JSON.parse(line) });
+}
+
+function renderLetter(letter: Letter, record: RecordView | undefined): string {
+  const { id, attempts, reason, place, hasRecord } = letter;
+  const text = (bytes: Uint8Array | null) => (bytes === null ? '-' : Buffer.from(bytes).toString());
+  const copy = record === undefined ? 'is gone' : 'was read from its topic';
+  const copyNote = hasRecord ? '' : `, without a copy; the record ${copy}`;
+  const lines = [
+    ...[`Record:    ${id}`, `Failed:    ${timeOf(letter)}, after ${countOf(attempts, 'attempt')}`],
+    `Reason:    ${reason}`,
+    `Stored at: ${place.topic}/${place.partition}/${place.offset}${copyNote}`,
+    ...(record === undefined ? [] : [`Key:       ${text(record.key)}`]),
+    ...(record?.headers ?? []).map(({ key, value }) => `Header:    ${key}=${text(value)}`),
+    ...(record === undefined ? [] : `Value:     ${text(record.value)}`.split('\n')),
+  ];
+  return lines.map((line) => `${oneLine(line)}\n`).join('');
+}
+
+function timeOf({ atMs }: Letter): string {
+  return new Date(atMs).toJSON() ?? '-';
+}
+
+function addChange(command: Command, action: Action): void {
+  addSelection(command, 'all dead letters of the group').option(
+    '--dry-run',
+    'only show which records would be affected',
+  );
+  type All = Options & SelectionOptions & ChangeOptions & { readonly dryRun?: boolean };
+  addReadingOptions(addYesOption(command)).action(
+    async (groupId: string, ids: string[], options: All) => {
+      const selected = selectedIds(ids, options, listCommand(groupId, options));
+      const { topic, letters, warning } = await readFromCluster(options, async (broker) => {
+        const found = await find(broker, groupId, options, selected);
+        const isRetry = action === RETRY && found.letters.length > 0;
+        const checked = isRetry ? await found.topic.checkRetry(broker, found.letters) : undefined;
+        return { ...found, warning: checked };
+      });
+      if (options.dryRun === true) await printRows(options.format, COLUMNS, letters);
+      if (warning !== undefined) printNotice(oneLine(warning));
+      if (options.dryRun === true)
+        return printNotice(`${action.refused.slice(0, -1)}: this is a dry run.`);
+      const question = `${action.verb} ${countOf(letters.length, 'dead letter')}?`;
+      await confirmAction(action, { columns: COLUMNS, rows: letters, question }, options);
+      const done = { count: 0 };
+      try {
+        await topic.change(action.name, letters, options, done);
+      } finally {
+        const text = `${action.done} ${countOf(done.count, 'dead letter')} of ${oneLine(groupId)}.`;
+        await printResult(options, { groupId, ...done }, text);
+      }
+    },
+  );
+}
