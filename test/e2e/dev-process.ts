@@ -27,11 +27,13 @@ export class DevProcess {
     this.banner.catch(() => undefined);
   }
 
-  static async start(directory: string): Promise<DevProcess> {
+  static async start(directory: string, options: readonly string[] = []): Promise<DevProcess> {
     const command = await builtCommand();
     const httpPort = await freeDevPort();
     const args = [command, 'dev', '--data', directory, '--http-port', String(httpPort)];
-    const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+    const child = spawn(process.execPath, [...args, ...options], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+    });
     return new DevProcess(child, httpPort);
   }
 

@@ -51,7 +51,7 @@ export function stepsOf(wine: Wine): Record<string, () => Promise<void>> {
     },
 
     "a failover with the banner's commands": async () => {
-      await wine.run(hint('taskkill'));
+      await wine.run(hint('dev kill'));
       await dev.waitFor('Restart it with');
       assert.match(await wine.run(hint('produce demo')), /100,000 records/);
       assert.match(await wine.run(hint('-o start')), /^\d \d+ \d+$/m);

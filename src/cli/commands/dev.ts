@@ -8,7 +8,12 @@ import {
 } from '../dev/broker-list-file.ts';
 import type { DevOptions } from '../dev/run-local-cluster.ts';
 import { interruption } from '../shutdown-signals.ts';
-import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import type { ControlRequest } from '../dev/control-socket.ts';
+import {
+  addFormatOption,
+  printResult,
+  type FormatOption,
+} from '../output-format-and-request-retries.ts';
 
 const HTTP_PORT_DEFAULT = 8081;
 
@@ -23,6 +28,10 @@ export function registerDev(program: Command): void {
       parseInteger(1, BROKERS_MAX),
     )
     .option('--data <directory>', 'data directory, kept across restarts', DATA_DIRECTORY_DEFAULT)
+    .option(
+      '--config <file>',
+      'settings for all brokers, as in broker.yaml; FLOTILLA_CONFIG_ variables override them',
+    )
     .option(
       '--http-port <n>',
       'HTTP port of broker 1; broker i uses n + i - 1',
@@ -44,17 +53,24 @@ export function registerDev(program: Command): void {
       const { runDev } = await import('../dev/run-local-cluster.ts');
       await runDev(options, interruption());
     });
-  dev
-    .command('restart')
-    .description('restart a broker of the running "flotilla dev"')
+  registerControl(dev, 'kill', 'kill a broker of the running "flotilla dev", as in a crash');
+  registerControl(dev, 'restart', 'restart a broker of the running "flotilla dev"');
+}
+
+function registerControl(dev: Command, name: ControlRequest['command'], help: string): void {
+  const command = dev
+    .command(name)
+    .description(help)
     .addArgument(new Argument('<broker>', 'node id').argParser(parseCount))
     .option(
       '--data <directory>',
       'data directory of the running "flotilla dev"',
       DATA_DIRECTORY_DEFAULT,
-    )
-    .action(async (nodeId: number, options: { data: string }) => {
-      const { restartBroker } = await import('../dev/run-local-cluster.ts');
-      await writeOutput(`${await restartBroker(options.data, nodeId)}\n`);
-    });
+    );
+  type Options = FormatOption & { readonly data: string };
+  addFormatOption(command).action(async (nodeId: number, options: Options) => {
+    const { controlBroker } = await import('../dev/run-local-cluster.ts');
+    const message = await controlBroker(options.data, { command: name, nodeId });
+    await printResult(options, { nodeId, isRunning: name === 'restart' }, message);
+  });
 }

@@ -13,13 +13,8 @@ import { ClusterClient, isBrokerError, NoBrokerReachable } from '../connect/clus
 import { formatBroker } from '../broker/format-data-directory.ts';
 import { ProgressTimeout } from './timeout-that-resets-on-progress.ts';
 import { writeCluster, type DevCluster } from './broker-list-file.ts';
-import {
-  DEV_HOST,
-  nodeOf,
-  writeBrokerConfig,
-  type DevNode,
-  type DevLayout,
-} from './directories-and-ports.ts';
+import { DEV_HOST, nodeOf, type DevLayout, type DevNode } from './directories-and-ports.ts';
+import { readUserSettings, writeBrokerConfig } from './broker-settings.ts';
 
 export const DEMO_TOPIC = 'demo';
 const DEMO_PARTITIONS = 3;
@@ -47,6 +42,8 @@ export interface DevBrokersOptions {
   readonly layout: DevLayout;
   readonly cluster: DevCluster;
   readonly isVerbose: boolean;
+  /** The file of `--config`. */
+  readonly configFile?: string | undefined;
   readonly printNotice: (line: string) => void;
   /**
    * The `--data` option, with a leading space, to append to the suggested `dev restart` command.
@@ -85,8 +82,7 @@ export class DevBrokers {
 
   async start(): Promise<void> {
     await this.format();
-    for (const node of this.nodes)
-      writeBrokerConfig(node, this.nodes.length, this.options.dataOption);
+    this.configure(this.nodes);
     this.starting = this.processes.map((one, i) => {
       const node = this.nodes[i]!;
       if (!isWiped(node)) return one.start();
@@ -130,18 +126,13 @@ export class DevBrokers {
   }
 
   /**
-   * Restarts broker `nodeId`, stopping it gracefully if it is running. Returns the message to
-   * print.
+   * Restarts broker `nodeId`, stopping it gracefully if it is running. The broker gets the current
+   * contents of the `--config` file. Returns the message to print.
    */
   async restart(nodeId: number): Promise<string> {
-    const one = this.processOf(nodeId);
-    const node = this.nodes.find((candidate) => candidate.nodeId === nodeId);
-    if (one === undefined || node === undefined) {
-      throw new CliError(
-        `There is no broker ${nodeId} in this cluster.`,
-        `choose one from 1 to ${this.nodes.length}.`,
-      );
-    }
+    const { one, node } = this.find(nodeId);
+    // An invalid file must not cost a running broker, so it is read before the stop.
+    if (!isWiped(node)) this.configure([node]);
     await one.stop();
     if (isWiped(node)) {
       throw new CliError(
@@ -159,12 +150,38 @@ export class DevBrokers {
     return sentence;
   }
 
+  /** Kills broker `nodeId` with SIGKILL. Returns the message to print. */
+  async kill(nodeId: number): Promise<string> {
+    const { one } = this.find(nodeId);
+    const { pid } = one;
+    const restart = `npx flotilla dev restart ${nodeId}${this.options.dataOption}`;
+    if (pid === undefined)
+      throw new CliError(`Broker ${nodeId} is not running.`, `start it with: ${restart}`);
+    one.kill();
+    await one.stop();
+    const sentence = `Killed broker ${nodeId} (pid ${pid}). Restart it with: ${restart}`;
+    this.options.printNotice(sentence);
+    return sentence;
+  }
+
   async stop(): Promise<void> {
     await Promise.all([this.client.close(), ...this.processes.map((one) => one.stop())]);
   }
 
-  killAll(): void {
-    for (const one of this.processes) one.kill();
+  private find(nodeId: number): { one: BrokerProcess; node: DevNode } {
+    const one = this.processOf(nodeId);
+    const node = this.nodes.find((candidate) => candidate.nodeId === nodeId);
+    if (one !== undefined && node !== undefined) return { one, node };
+    throw new CliError(
+      `There is no broker ${nodeId} in this cluster.`,
+      `choose one from 1 to ${this.nodes.length}.`,
+    );
+  }
+
+  private configure(nodes: readonly DevNode[]): void {
+    const { configFile, dataOption } = this.options;
+    const settings = readUserSettings(configFile);
+    for (const node of nodes) writeBrokerConfig(node, this.nodes.length, dataOption, settings);
   }
 
   private processOf(nodeId: number): BrokerProcess | undefined {

@@ -1,6 +1,6 @@
 /**
- * The control channel from `flotilla dev restart N` to the running `flotilla dev`. Each side sends
- * one line of JSON. It is a Unix socket, so that other users and web pages cannot reach it.
+ * The control channel from `dev restart` and `dev kill` to the running `flotilla dev`. Each side
+ * sends one line of JSON. It is a Unix socket, so that other users and web pages cannot reach it.
  */
 import { removeSync } from 'fs-extra/esm';
 import { createConnection, createServer, type Socket } from 'node:net';
@@ -11,9 +11,12 @@ import { messageOf } from '../../base/error-message.ts';
 import { CliError } from '../cli-error.ts';
 
 export interface ControlRequest {
-  readonly command: 'restart';
+  readonly command: 'restart' | 'kill';
   readonly nodeId: number;
 }
+
+/** Carries out a request, and returns the message to print. */
+type Handler = (nodeId: number, command: ControlRequest['command']) => Promise<string>;
 
 type ControlReply =
   | { readonly ok: true; readonly message: string }
@@ -37,15 +40,12 @@ export function controlPath(directory: string): string {
   return join(tmpdir(), `flotilla-dev-${process.pid}.sock`);
 }
 
-export async function serveControl(
-  path: string,
-  restart: (nodeId: number) => Promise<string>,
-): Promise<ControlServer> {
+export async function serveControl(path: string, handle: Handler): Promise<ControlServer> {
   // This process holds the directory lock, so an existing socket is stale.
   removeSocket(path);
   const server = createServer((socket) => {
     socket.on('error', () => socket.destroy());
-    void respond(socket, restart);
+    void respond(socket, handle);
   });
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);
@@ -65,15 +65,13 @@ function removeSocket(path: string): void {
   if (process.platform !== 'win32') removeSync(path);
 }
 
-async function respond(
-  socket: Socket,
-  restart: (nodeId: number) => Promise<string>,
-): Promise<void> {
+async function respond(socket: Socket, handle: Handler): Promise<void> {
   const reply = await readLine(socket)
     .then(async (line): Promise<ControlReply> => {
-      const request = JSON.parse(line) as ControlRequest;
-      if (request.command !== 'restart') return { ok: false, message: 'Unknown request.' };
-      return { ok: true, message: await restart(request.nodeId) };
+      const { command, nodeId } = JSON.parse(line) as ControlRequest;
+      if (command !== 'restart' && command !== 'kill')
+        return { ok: false, message: 'Unknown request.' };
+      return { ok: true, message: await handle(nodeId, command) };
     })
     .catch((error: unknown): ControlReply => {
       const next = error instanceof CliError ? error.next : undefined;

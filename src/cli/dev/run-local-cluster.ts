@@ -15,7 +15,12 @@ import {
   writeCluster,
   type DevCluster,
 } from './broker-list-file.ts';
-import { sendControlRequest, controlPath, serveControl } from './control-socket.ts';
+import {
+  controlPath,
+  sendControlRequest,
+  serveControl,
+  type ControlRequest,
+} from './control-socket.ts';
 import { DevBrokers } from './broker-process-supervisor.ts';
 import { assertPortsFree } from '../assert-ports-free.ts';
 import {
@@ -30,10 +35,12 @@ import {
   removeRunningDev,
   writeRunningDev,
 } from './running-cluster-discovery-file.ts';
+import { readUserSettings } from './broker-settings.ts';
 
 export interface DevOptions {
   readonly brokers?: number;
   readonly data: string;
+  readonly config?: string;
   readonly httpPort: number;
   readonly peerPort?: number;
   readonly kafkaPort?: number;
@@ -49,6 +56,7 @@ export async function runDev(options: DevOptions, interrupted: AbortSignal): Pro
   const layout: DevLayout = { directory, httpPort, kafkaPort };
   const dataOption =
     directory === resolve(DATA_DIRECTORY_DEFAULT) ? '' : ` --data ${shellOf().path(directory)}`;
+  readUserSettings(options.config);
   makeDataDirectory(directory);
   const lock = await lockDirectory(directory);
   try {
@@ -68,6 +76,7 @@ export async function runDev(options: DevOptions, interrupted: AbortSignal): Pro
       layout,
       cluster,
       isVerbose: options.verbose === true,
+      configFile: options.config,
       printNotice: (line) => void writeOutput(withCommandName(`${line}\n`)).catch(() => undefined),
       dataOption,
     });
@@ -101,7 +110,7 @@ async function serve(brokers: DevBrokers, setting: Setting): Promise<void> {
   await brokers.start();
   const topics = await brokers.untilReady(interrupted);
   if (interrupted.aborted) return;
-  const control = await serveControl(path, (nodeId) => brokers.restart(nodeId));
+  const control = await serveControl(path, (nodeId, command) => brokers[command](nodeId));
   try {
     const banner = renderBanner({
       brokers: brokers.nodes.map((node) => ({
@@ -229,10 +238,8 @@ async function untilAborted(signal: AbortSignal): Promise<void> {
   clearInterval(hold);
 }
 
-/**
- * Implements `flotilla dev restart N`: asks the running `flotilla dev` process to restart broker N.
- */
-export async function restartBroker(data: string, nodeId: number): Promise<string> {
+/** Asks the `flotilla dev` that runs on `data` to restart or kill a broker. */
+export async function controlBroker(data: string, request: ControlRequest): Promise<string> {
   const directory = resolve(data);
   const running = readRunningDev(directory);
   if (running === undefined) {
@@ -241,5 +248,5 @@ export async function restartBroker(data: string, nodeId: number): Promise<strin
       'start one with: npx flotilla dev',
     );
   }
-  return await sendControlRequest(running.controlPath, { command: 'restart', nodeId });
+  return await sendControlRequest(running.controlPath, request);
 }

@@ -28,8 +28,8 @@ export interface BannerInput {
    */
   readonly brokerOption: string;
   /**
-   * Suffix for the example `dev restart` command: ` --data ...` if the command needs it, and
-   * otherwise empty.
+   * Suffix for the example `dev kill` and `dev restart` commands: ` --data ...` if they need it,
+   * and otherwise empty.
    */
   readonly dataOption: string;
 }
@@ -52,7 +52,7 @@ export function renderBanner(input: BannerInput, shell = shellOf()): string {
     renderTable(BROKER_COLUMNS, input.brokers),
     renderTable(LEADER_COLUMNS, allLeaderRows(input.topics)),
     tryIt(input, shell),
-    breakIt(input, shell),
+    failover(input),
     'Ctrl-C stops all brokers.\n',
   ];
   return `${sections.join('\n')}\n`;
@@ -61,7 +61,11 @@ export function renderBanner(input: BannerInput, shell = shellOf()): string {
 /** Every broker serves the console, so link to the first running one. */
 function consoleLine({ brokers }: BannerInput): string[] {
   const running = brokers.find((broker) => broker.pid !== undefined);
-  return running === undefined ? [] : [`Console: ${running.url.replace(/^ws/, 'http')}/\n`];
+  return running === undefined ? [] : [`Console: ${consoleUrl(running)}\n`];
+}
+
+function consoleUrl({ url }: BannerBroker): string {
+  return `${url.replace(/^ws/, 'http')}/`;
 }
 
 function tryIt({ brokerOption }: BannerInput, shell: Shell): string {
@@ -77,18 +81,21 @@ function tryIt({ brokerOption }: BannerInput, shell: Shell): string {
   ]);
 }
 
-function breakIt({ brokers, topics, brokerOption, dataOption }: BannerInput, shell: Shell): string {
-  const first = topics.find((topic) => topic.name === 'demo')?.partitions[0];
-  const leader = brokers.find((broker) => broker.nodeId === first?.leader);
-  const running = brokers.filter((broker) => broker.pid !== undefined).length;
-  if (leader?.pid === undefined || running < 3)
+/** The link names another broker than the one that is killed, so that the page stays connected. */
+function failover({ brokers, topics, brokerOption, dataOption }: BannerInput): string {
+  const running = brokers.filter((broker) => broker.pid !== undefined);
+  const partitions = topics.find((topic) => topic.name === 'demo')?.partitions ?? [];
+  const { partition, leader } =
+    partitions.findLast((one) => one.leader !== running[0]?.nodeId) ?? partitions[0] ?? {};
+  const watcher = running.find((broker) => broker.nodeId !== leader);
+  if (leader === undefined || watcher === undefined || running.length < 3)
     return 'To test a failover, you need three running brokers.\n';
   return lines([
-    `To test a failover, kill the leader of demo/0 (broker ${leader.nodeId}), see which broker takes over, and restart it:`,
-    shell.kill(leader.pid),
-    `npx flotilla leaders${brokerOption}`,
+    `To watch a failover, open ${consoleUrl(watcher)}#/topics/demo/${partition}, kill that partition's leader, and restart it:`,
+    `npx flotilla dev kill ${leader}${dataOption}`,
+    `npx flotilla leaders demo${brokerOption}`,
     `npx flotilla cluster health${brokerOption}`,
-    `npx flotilla dev restart ${leader.nodeId}${dataOption}`,
+    `npx flotilla dev restart ${leader}${dataOption}`,
   ]);
 }
 

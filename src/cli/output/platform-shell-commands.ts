@@ -9,7 +9,6 @@ export interface Shell {
   path(path: string): string;
   /** Prints the numbers from 1 to `last`, one per line. */
   count(last: number): string;
-  kill(pid: number): string;
   findListener(port: number): string;
   /**
    * Returns a command that sets each environment variable to the given file path. On Windows, the
@@ -21,7 +20,6 @@ export interface Shell {
 const POSIX: Shell = {
   path: shellWord,
   count: (last) => `seq 1 ${last}`,
-  kill: (pid) => `kill -9 ${pid}`,
   findListener: (port) => `lsof -i :${port}`,
   setPaths: (variables) =>
     `export ${Object.entries(variables)
@@ -45,8 +43,6 @@ const WINDOWS: Shell = {
     return NEEDS_SINGLE_QUOTES.test(slashed) ? powerShellString(slashed) : `"${slashed}"`;
   },
   count: (last) => `node -e "for (let i = 1; i <= ${last}; i++) console.log(i)"`,
-  // Use `-f` rather than `/F`, which Git Bash would treat as a path.
-  kill: (pid) => `taskkill -f -pid ${pid}`,
   findListener: (port) => `netstat -ano | findstr :${port}`,
   setPaths: (variables) =>
     Object.entries(variables)

@@ -1,7 +1,14 @@
 // Goal: the files of `flotilla dev` persist across runs, and every startup problem gives a clear
 // error. Method: real files, ports and sockets in a temporary directory.
 import { ensureDirSync, removeSync } from 'fs-extra/esm';
-import { chownSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  chownSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -24,7 +31,6 @@ import {
   makeDataDirectory,
   nodeOf,
   shortPath,
-  writeBrokerConfig,
 } from '../../../src/cli/dev/directories-and-ports.ts';
 import { ProgressTimeout } from '../../../src/cli/dev/timeout-that-resets-on-progress.ts';
 import { assertPortsFree } from '../../../src/cli/assert-ports-free.ts';
@@ -36,6 +42,7 @@ import {
 } from '../../../src/cli/dev/running-cluster-discovery-file.ts';
 import { parseBrokerConfig } from '../../../src/config/broker-config.ts';
 import { mayConnect } from '../../../src/gateway/allowed-origins.ts';
+import { writeBrokerConfig } from '../../../src/cli/dev/broker-settings.ts';
 
 let directory: string;
 
@@ -222,4 +229,17 @@ test('FLOTILLA_BROKERS is validated like --broker', () => {
   vi.stubEnv('FLOTILLA_BROKERS', '::::');
   expect(() => resolveBrokerUrls({})).toThrow('FLOTILLA_BROKERS is "::::", which does not look');
   vi.unstubAllEnvs();
+});
+
+test.each([
+  ['num.partitions: 2\nnum.partition: 3\n', /num\.partition \(.*dev\.yaml:2\)/],
+  ['num.partitions: many\n', /num\.partitions \(.*dev\.yaml:1\)/],
+  ['http.host: localhost\nnode.id: 7\n', /dev\.yaml sets node\.id, http\.host, but/],
+])('an invalid --config file (%j) is rejected before anything is created', async (text, error) => {
+  const [config, data] = [join(directory, 'dev.yaml'), join(directory, 'data')];
+  writeFileSync(config, text);
+  // With this port, no broker could start even if the file were accepted.
+  const options = { data, config, httpPort: 65_535 };
+  await expect(runDev(options, new AbortController().signal)).rejects.toThrow(error);
+  expect(existsSync(data)).toBe(false);
 });

@@ -108,7 +108,7 @@ demo/0 is missing its replica on broker 3.
 `);
 });
 
-test('the startup banner of "flotilla dev" shows how to kill the leader of the demo partition and how to restart that broker', () => {
+test('the startup banner of "flotilla dev" kills the leader of a demo partition, but not the broker that serves the console', () => {
   const input: BannerInput = {
     brokers: [1, 2, 3].map((node) => ({
       nodeId: node,
@@ -124,11 +124,11 @@ test('the startup banner of "flotilla dev" shows how to kill the leader of the d
     brokerOption: '',
     dataOption: '',
   };
-  expect(renderBanner(input, shellOf('win32'))).toContain('taskkill -f -pid 102\n');
   const banner = renderBanner(input, shellOf('linux'));
   expect(banner).toContain('Flotilla is ready: 3 of 3 brokers, after 1.4 s.');
-  expect(banner).toContain('kill -9 102\n');
-  expect(banner).toContain('npx flotilla dev restart 2\n');
+  expect(banner).toContain('open http://127.0.0.1:8081/#/topics/demo/1,');
+  expect(banner).toContain('npx flotilla dev kill 3\n');
+  expect(banner).toContain('npx flotilla dev restart 3\n');
   expect(banner).toContain('demo   0          2       1      1,2,3     1,2,3\n');
   expect(banner).toContain(' 127.0.0.1:9092 ');
 });
