@@ -1,5 +1,5 @@
 /**
- * Parses a record from a line in the format of `consume --format json`. Only the value is required.
+ * Parses a record from a line in the format of `consume --json`. Only the value is required.
  * Unknown or invalid fields are errors.
  */
 import { isUtf8 } from 'node:buffer';
@@ -73,7 +73,7 @@ export function parseJsonRecord(line: Uint8Array, nowMs: number): JsonRecord {
   if (value === undefined) {
     throw new NoRecord(
       'it has no "value" or "valueBase64"',
-      ' (without --format json the whole line is the value)',
+      ' (without --json the whole line is the value)',
     );
   }
   const partition = fields['partition'] ?? undefined;

@@ -1,4 +1,4 @@
-/** A record as a line of JSON: what `flotilla consume --format json` writes and `produce --format json` reads. */
+/** A record as a line of JSON: what `flotilla consume --json` writes and `produce --json` reads. */
 import type { TopicPartition } from '../model/topic-partition.ts';
 import type { RecordView } from './iterate-records.ts';
 

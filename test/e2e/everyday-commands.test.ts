@@ -7,7 +7,10 @@ import { flotilla } from '../support/run-command.ts';
 let cluster: TestCluster;
 
 beforeAll(async () => {
-  cluster = await startCluster({ brokers: 1, topics: { orders: 3, sized: 2, headers: 1 } });
+  cluster = await startCluster({
+    brokers: 1,
+    topics: { orders: 3, sized: 2, headers: 1, aged: 1 },
+  });
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
 
@@ -28,6 +31,18 @@ it('consume prints only the records with a key or a key prefix', async () => {
     const { code, stderr } = await run(`consume orders -k ann ${group} billing`);
     expect([code, stderr]).toEqual([1, expect.stringContaining('would skip the other records')]);
   }
+});
+
+it('consume starts at a time relative to now', async () => {
+  const lines = [5, 3, 1].map((hours) =>
+    JSON.stringify({
+      key: 'ann',
+      value: `${hours} h`,
+      timestampMs: Date.now() - hours * 3_600_000,
+    }),
+  );
+  await run('produce aged --json', lines.join('\n'));
+  expect((await run('consume aged -e -o 4h -k ann')).out).toBe('3 h\n1 h\n');
 });
 
 it('produce adds the headers to text and to JSON lines, in order', async () => {

@@ -88,7 +88,7 @@ test('shell tab completion suggests commands, options and topic names', async ()
   chmodSync(at('flotilla'), 0o755);
   writeFileSync(at('script'), (await flotilla(['completion', 'bash'])).stdout);
   expect(await offered('pro')).toEqual(['produce']);
-  expect(await offered('consume', 'orders', '--form')).toEqual(['--format']);
+  expect(await offered('consume', 'orders', '--js')).toEqual(['--json']);
   // Completing a topic name queries the cluster, and the default timeout for that is short. So call
   // `complete` directly, with a longer timeout.
   const words = ['topic', 'describe', '--broker', cluster.place(1).url, 'o'];

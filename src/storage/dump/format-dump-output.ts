@@ -1,6 +1,6 @@
 /**
  * The output lines of `flotilla log dump`. Each has human-readable text, and the same facts as
- * plain data for `--format json`.
+ * plain data for `--json`.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { messageOf } from '../../base/error-message.ts';

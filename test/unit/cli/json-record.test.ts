@@ -1,4 +1,4 @@
-// `consume --format json` works as a backup, from which `produce --format json` restores the same
+// `consume --json` works as a backup, from which `produce --json` restores the same
 // records. Method: round-trips random records, then checks valid and invalid handwritten lines.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -96,7 +96,7 @@ describe('a handwritten JSON input line', () => {
     ['plain text', 'it is not JSON'],
     ['[]', 'not a JSON object'],
     ['{"total": 12}', '"total" is not a field of a record'],
-    ['{"key": "k"}', 'no "value" or "valueBase64" (without --format json'],
+    ['{"key": "k"}', 'no "value" or "valueBase64" (without --json'],
     ['{"value": "v", "key": {"a": 1}}', 'its "key" must be a string'],
     ['{"value": {}, "valueBase64": "dg=="}', 'both "value" and "valueBase64"'],
     ['{"value": 5}', 'its "value" must be a string, such as "5"'],
