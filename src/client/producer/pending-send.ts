@@ -1,7 +1,6 @@
 /** Tracks one `send` to one topic until every batch with its records has an outcome. */
 import type { RecordMetadata } from '../types/producer.ts';
 import type { Outcome, BatchSlice, SliceOwner } from './batch-result-callback-types.ts';
-import { failureWithCallers } from './send-errors.ts';
 
 export interface DeliveryOptions {
   readonly topic: string;
@@ -20,7 +19,8 @@ export class Delivery implements SliceOwner {
   readonly promise: Promise<RecordMetadata[]>;
   private readonly owner: { ended(delivery: Delivery): void };
   private readonly metadata: RecordMetadata[] = [];
-  private resolve!: (metadata: RecordMetadata[] | Promise<never>) => void;
+  private resolve!: (metadata: RecordMetadata[]) => void;
+  private reject!: (error: Error) => void;
   private watchers: (() => void)[] | undefined;
   private openParts = 0;
   private error: Error | undefined;
@@ -28,8 +28,9 @@ export class Delivery implements SliceOwner {
   constructor(options: DeliveryOptions, owner: { ended(delivery: Delivery): void }) {
     this.options = options;
     this.owner = owner;
-    this.promise = new Promise((resolve) => {
+    this.promise = new Promise((resolve, reject) => {
       this.resolve = resolve;
+      this.reject = reject;
     });
   }
 
@@ -66,8 +67,8 @@ export class Delivery implements SliceOwner {
     this.openParts -= 1;
     if (this.openParts > 0) return;
     this.owner.ended(this);
-    // A `catch` on the promise would find the callers too, but every send would pay for it.
-    this.resolve(this.error === undefined ? this.metadata : failureWithCallers(this.error));
+    if (this.error === undefined) this.resolve(this.metadata);
+    else this.reject(this.error);
     for (const watcher of this.watchers ?? []) watcher();
   }
 

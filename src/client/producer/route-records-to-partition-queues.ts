@@ -137,8 +137,11 @@ export class RecordSender {
     try {
       throwIfAborted(signal);
       const delivery = this.sendAtOnce(sending);
-      if (delivery !== undefined && signal === undefined) return delivery.promise;
-      return this.sendAbortable(delivery ?? this.queue(topic).add(sending, signal), signal);
+      const sent =
+        delivery !== undefined && signal === undefined
+          ? delivery.promise
+          : this.sendAbortable(delivery ?? this.queue(topic).add(sending, signal), signal);
+      return sent.catch(throwWithCallers);
     } catch (error) {
       return Promise.reject(error);
     }
@@ -149,7 +152,7 @@ export class RecordSender {
     signal?: AbortSignal,
   ): Promise<RecordMetadata[]> {
     const sent = Promise.resolve(delivery).then(({ promise }) => promise);
-    return unlessAborted(sent, signal).catch(throwWithCallers);
+    return unlessAborted(sent, signal);
   }
 
   /**

@@ -29,10 +29,3 @@ export function throwWithCallers(error: unknown): never {
     return [error.stack, ...callers].join('\n');
   });
 }
-
-/** Returns a promise that fails with the callers of whichever promise is resolved with it. */
-export async function failureWithCallers(error: unknown): Promise<never> {
-  // The other promise attaches itself to this one a microtask later.
-  await Promise.resolve().then();
-  return throwWithCallers(error);
-}

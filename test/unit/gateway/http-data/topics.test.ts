@@ -214,7 +214,7 @@ it.each([
   ['missing', 'until=now', '404 UNKNOWN_TOPIC_OR_PARTITION'],
   ['empty', 'partition=1', '404 UNKNOWN_TOPIC_OR_PARTITION'],
   ['empty', 'since=0:5', '400 OFFSET_OUT_OF_RANGE'],
-  ['empty', 'since=14:30', '404 UNKNOWN_TOPIC_OR_PARTITION'],
+  ['empty', 'since=14:30&until=now', '404 UNKNOWN_TOPIC_OR_PARTITION'],
   ['empty', 'since=yesterday', '400 INVALID_REQUEST'],
   ['empty', 'until=later', '400 INVALID_REQUEST'],
   ['empty', 'kye=ann', '400 INVALID_REQUEST'],
