@@ -190,7 +190,7 @@ describe('after a failed send', () => {
     ['a record that the broker rejects', to(OUT, large)],
     ['a send with acks=1', { ...to(OUT, 'x'), acks: 1 }],
     ['a partition that does not exist', to({ ...OUT, partition: 9 }, 'x')],
-    ['a missing compression codec', { ...to(OUT, 'x'), compression: CompressionTypes.LZ4 }],
+    ['a missing compression codec', { ...to(OUT, 'x'), compression: CompressionTypes.ZSTD }],
   ])('the transaction can only be aborted, whatever caused the failure (here: %s)', (_, record) =>
     withTopics(async (world) => {
       await anyBroker(world).alterTopicConfig('out', { 'max.message.bytes': '1100' });
