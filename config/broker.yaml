@@ -318,8 +318,8 @@
 # threads: 1
 
 # The maximum number of concurrent file syncs. Each sync occupies a libuv thread. flotilla broker
-# starts 32 threads unless UV_THREADPOOL_SIZE is set, and changes this default to the number of
-# threads minus four (28), but at least 4. A broker embedded in another application defaults to 4.
+# starts 32 threads unless UV_THREADPOOL_SIZE is set, and then defaults to the number of threads
+# minus four, but at least 4.
 # flush.concurrency: 4
 
 ## Backup and tiered storage
@@ -516,6 +516,8 @@
 # been idle for longer must reconnect.
 # transactional.id.expiration.ms: 604800000
 
+## Scheduled records
+
 # The maximum number of pending scheduled records in the cluster. Topics with few records share a
 # reserve of another tenth. Each of the six partitions of __flotilla_scheduled takes a sixth, and
 # its leader needs about 50 bytes of memory per record.
@@ -523,6 +525,8 @@
 
 # The maximum size of one topic's pending scheduled records. -1 means no limit.
 # scheduled.topic.bytes.max: -1
+
+## Durable streams
 
 # The topic that stores durable streams. It is created with the first stream. Use the same name on
 # all brokers.

@@ -1,5 +1,5 @@
-// Turns the output of tsc into the files that the package ships. This is the last step of both `npm
-// run build` and the build that the tests run.
+// Adds the files that the package ships to the output of tsc. This is the last step of both
+// `npm run build` and the build that the tests run.
 import { copySync, removeSync } from 'fs-extra/esm';
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,7 +21,8 @@ export async function bundleAll(directory) {
   }
   copyProtocol(dist);
   copyTypes(dist);
-  await bundleCommand(dist, await bundleLibrary(dist));
+  await bundleLibrary(dist);
+  await bundleCommand(dist);
   await bundleBrowser(dist);
   // This comes last, because test/support/built-command.ts takes it as the sign of a complete build.
   await bundleConsole(dist);

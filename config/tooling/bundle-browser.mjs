@@ -1,8 +1,10 @@
 // Bundles the client for browsers: ES modules for bundlers and import maps, and one script for a <script> tag.
-// The `browser` field of package.json replaces the generated protobuf code with compact tables.
+// The `browser` field of src/protocol/package.json replaces the generated protobuf code with compact tables.
 import { build } from 'esbuild';
 import { removeSync } from 'fs-extra/esm';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { bundledPackages, licensesOf } from './licenses.mjs';
 
 /** The name of each entry point, and its module without the file extension. */
 export const BROWSER_ENTRIES = {
@@ -17,7 +19,7 @@ const OPTIONS = { bundle: true, platform: 'browser', target: 'es2022', logLevel:
 export async function bundleBrowser(dist) {
   const outdir = join(dist, 'browser');
   removeSync(outdir);
-  await build({
+  const { metafile } = await build({
     ...OPTIONS,
     entryPoints: Object.entries(BROWSER_ENTRIES).map(([out, path]) => ({
       in: `src/${path}.ts`,
@@ -28,7 +30,10 @@ export async function bundleBrowser(dist) {
     splitting: true,
     minifyWhitespace: true,
     lineLimit: 160,
+    metafile: true,
   });
+  const packages = bundledPackages(Object.keys(metafile.inputs));
+  writeFileSync(join(outdir, 'LICENSES'), licensesOf(packages));
   await build({
     ...OPTIONS,
     entryPoints: [`src/${BROWSER_ENTRIES.client}.ts`],

@@ -5,7 +5,7 @@ import { outputJsonSync, removeSync } from 'fs-extra/esm';
 import { build } from 'esbuild';
 import { readdirSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { licensesOf } from './licenses.mjs';
+import { bundledPackages, licensesOf } from './licenses.mjs';
 
 export async function bundleConsole(dist) {
   const target = join(dist, `console.${process.pid}`);
@@ -38,7 +38,8 @@ export async function bundleConsole(dist) {
   for (const name of readdirSync(target)) {
     if (name.endsWith('.css') && name !== start.style) removeSync(join(target, name));
   }
-  writeFileSync(join(target, 'LICENSES'), licensesOf(Object.keys(metafile.inputs)));
+  const packages = bundledPackages(Object.keys(metafile.inputs));
+  writeFileSync(join(target, 'LICENSES'), licensesOf(packages));
   // Replace the whole directory, so that it never holds a mix of old and new files.
   removeSync(join(dist, 'console'));
   renameSync(target, join(dist, 'console'));

@@ -2,12 +2,11 @@
 // The ES module entry points only re-export it, so a process has one copy of each class however it loads them.
 // This uses rolldown because esbuild cannot share chunks between CommonJS entry points.
 import { transform } from 'esbuild';
-import { removeSync } from 'fs-extra/esm';
-import { readdirSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { outputFileSync, removeSync } from 'fs-extra/esm';
+import { basename, join, resolve } from 'node:path';
 import { rolldown } from 'rolldown';
-import { licensesOf } from './licenses.mjs';
-import { AWS_CREDENTIALS, CODECS, INSTALLED, isIn } from './manifest.mjs';
+import { bundledPackages, licensesOf } from './licenses.mjs';
+import { AWS_CREDENTIALS, CODECS, DEPENDENCIES, isIn } from './manifest.mjs';
 
 /** The name of each entry point, and its module without the file extension. */
 export const NODE_ENTRIES = {
@@ -18,31 +17,49 @@ export const NODE_ENTRIES = {
   'resumable-stream': 'resumable-stream/index',
   testing: 'testing/index',
 };
-/** `jose` is only published as an ES module, so CommonJS needs a bundled copy. */
-const EXTERNAL = [...INSTALLED, AWS_CREDENTIALS].filter((name) => name !== 'jose');
-/** The chunk with the client's own code. It stays readable, because applications step through it. */
-const CLIENT_CHUNK = 'shared-client';
-const SHARED_PACKAGES = ['prom-client', 're2js', 'yaml', 'zod'];
+/** `jose` is only published as an ES module, so the test cluster needs a bundled copy. */
+const EXTERNAL = [...DEPENDENCIES, AWS_CREDENTIALS].filter((name) => name !== 'jose');
 const OPTIONAL = '\0optional:';
+/** The prefix of the chunks with generated code or libraries, which are minified and have no source map. */
+const MINIFIED = 'min-';
 
-/** Returns the modules that the command should load from here, as `{ source, fileName, exports }`. */
-export async function bundleLibrary(dist) {
+/**
+ * When esbuild writes an ES module, CommonJS code in it, such as ours and that of `ws`, can load
+ * Node's built-in modules only through a global `require`.
+ */
+const GLOBAL_REQUIRE = `// Lets CommonJS code load Node's built-in modules from an application's ES module bundle.
+const isMissing = !('require' in globalThis);
+if (isMissing) {
+  globalThis.require = (name) => {
+    const builtIn = process.getBuiltinModule(name);
+    if (builtIn === undefined) throw new Error(\`The bundle does not contain \${name}.\`);
+    return builtIn;
+  };
+}
+
+export function removeGlobalRequire() {
+  if (isMissing) delete globalThis.require;
+}
+`;
+
+/** Bundles every package that is not in `external`, and returns those packages. */
+export async function bundleLibrary(dist, names = Object.keys(NODE_ENTRIES), external = EXTERNAL) {
   const target = join(dist, 'library');
-  const entries = Object.fromEntries(
-    Object.entries(NODE_ENTRIES).map(([name, path]) => [name, join(dist, `${path}.js`)]),
+  const input = Object.fromEntries(
+    names.map((name) => [name, resolve(`src/${NODE_ENTRIES[name]}.ts`)]),
   );
-  const shared = sharedModules(dist);
   const bundle = await rolldown({
-    input: { ...entries, ...shared },
+    input,
     // The client's lazy imports are meant for browsers. Here they are in the same chunk on purpose.
     checks: { ineffectiveDynamicImport: false, pluginTimings: false },
     platform: 'node',
-    external: (specifier) => isIn(EXTERNAL, specifier),
-    plugins: [optionalCodecs, englishOnly, minify],
+    transform: { target: 'node20.19' },
+    external: (specifier) => isIn(external, specifier),
+    plugins: [optionalCodecs],
   });
-  removeSync(target);
-  const { output } = await bundle.write({
-    dir: target,
+  const { output } = await bundle.generate({
+    // The paths in the source maps are relative to this directory.
+    dir: 'dist/library',
     format: 'cjs',
     strict: true,
     exports: 'named',
@@ -50,54 +67,66 @@ export async function bundleLibrary(dist) {
     chunkFileNames: '[name]-[hash].cjs',
     dynamicImportInCjs: false,
     comments: false,
-    // By default, rolldown would reformat the output of the `minify` plugin.
     minify: false,
-    codeSplitting: { groups: chunkGroups(dist, Object.values(entries)) },
+    sourcemap: 'hidden',
+    sourcemapExcludeSources: true,
+    codeSplitting: { groups: chunkGroups(Object.values(input)) },
   });
   await bundle.close();
-  for (const { name, exports } of output.filter((one) => one.isEntry && one.name in entries)) {
-    const wrapper = `import library from './${name}.cjs';\n\nexport const { ${exports.join(', ')} } = library;\n`;
-    writeFileSync(join(target, `${name}.mjs`), wrapper);
-  }
-  writeFileSync(join(target, 'LICENSES'), licensesOf(output.flatMap(({ moduleIds }) => moduleIds)));
-  return output
-    .filter(({ isEntry, name }) => isEntry && name in shared)
-    .map(({ name, fileName, exports }) => ({ source: shared[name], fileName, exports }));
+  removeSync(target);
+  const chunks = output.filter(({ type }) => type === 'chunk');
+  for (const chunk of chunks) await writeChunk(target, chunk);
+  for (const chunk of chunks.filter(({ isEntry }) => isEntry)) writeWrapper(target, chunk);
+  const packages = bundledPackages(chunks.flatMap(({ moduleIds }) => moduleIds));
+  outputFileSync(join(target, 'LICENSES'), licensesOf(packages));
+  return packages;
 }
 
-/** Large modules that both the library and the command need. Shipping them once saves over 2 MB. */
-function sharedModules(dist) {
-  const shared = { 'min-protobuf': join(dist, 'protocol/protobuf-runtime.js') };
-  for (const name of SHARED_PACKAGES) shared[`min-${name}`] = name;
-  for (const name of readdirSync('src/protocol').filter((file) => file.endsWith('.proto'))) {
-    const proto = basename(name, '.proto');
-    shared[`min-${proto}`] = join(dist, `protocol/generated/${proto}.js`);
+async function writeChunk(target, { name, fileName, code, map }) {
+  const path = join(target, fileName);
+  if (name.startsWith(MINIFIED)) {
+    // Lines stay short because Node prints the line of an uncaught error.
+    const options = { minify: true, format: 'cjs', lineLimit: 160 };
+    outputFileSync(path, (await transform(code, options)).code);
+  } else if (map) {
+    outputFileSync(path, `${code}\n//# sourceMappingURL=${fileName}.map\n`);
+    outputFileSync(`${path}.map`, map.toString());
+  } else {
+    outputFileSync(path, code);
   }
-  return shared;
+}
+
+/** Each entry point has its own copy of `GLOBAL_REQUIRE`, because a module runs only once. */
+function writeWrapper(target, { name, exports }) {
+  outputFileSync(join(target, `${name}-require.mjs`), GLOBAL_REQUIRE);
+  outputFileSync(
+    join(target, `${name}.mjs`),
+    `import { removeGlobalRequire } from './${name}-require.mjs';
+import library from './${name}.cjs';
+
+removeGlobalRequire();
+export const { ${exports.join(', ')} } = library;
+`,
+  );
 }
 
 /**
  * Defines which modules go into which chunk. rolldown also adds the modules that a group's members
  * import to that group, so all of the client's hot paths end up in one chunk.
  */
-function chunkGroups(dist, entries) {
-  const client = join(dist, 'client');
+function chunkGroups(entries) {
+  const client = resolve('src/client');
   return [
-    ...SHARED_PACKAGES.map((name) => ({
-      name: `min-${name}`,
-      test: new RegExp(`node_modules[\\\\/]${name}[\\\\/]`),
-      priority: 2,
-    })),
-    { name: 'min-protobuf', test: /protobuf-runtime\.js$/, priority: 2 },
+    { name: `${MINIFIED}protobuf`, test: /protobuf-runtime\.js$/, priority: 2 },
     {
-      name: (id) => `min-${basename(id, '.js')}`,
+      name: (id) => `${MINIFIED}${basename(id, '.js')}`,
       test: /[\\/]protocol[\\/]generated[\\/]\w+\.js$/,
       priority: 1,
     },
     // `resumable-stream` shares only these modules with the client, and must not load the rest of it.
-    { name: 'async', test: /(?:sleep-timeout-backoff|abort-signal-listeners)\.js$/, priority: 1 },
-    { name: 'options', test: /(?:model[\\/](?:options|duration)|nearest-name)\.js$/, priority: 1 },
-    { name: CLIENT_CHUNK, test: (id) => id.startsWith(client) && !entries.includes(id) },
+    { name: 'async', test: /(?:sleep-timeout-backoff|abort-signal-listeners)\.ts$/, priority: 1 },
+    { name: 'options', test: /(?:model[\\/](?:options|duration)|nearest-name)\.ts$/, priority: 1 },
+    { name: 'shared-client', test: (id) => id.startsWith(client) && !entries.includes(id) },
   ];
 }
 
@@ -115,24 +144,5 @@ const optionalCodecs = {
       const name = id.slice(OPTIONAL.length, -'.cjs'.length);
       return `try { module.exports = require('${name}'); } catch (error) { throw error; }`;
     },
-  },
-};
-
-/** Half of zod is translations of its error messages, which we never select. */
-const englishOnly = {
-  name: 'english-only',
-  load: {
-    filter: { id: /zod[\\/]v4[\\/]locales[\\/]index\.js$/ },
-    handler: () => "export { default as en } from './en.js';",
-  },
-};
-
-/** Names are kept for stack traces, except in the `min-` chunks, which contain libraries and generated code. */
-const minify = {
-  name: 'minify',
-  async renderChunk(code, { name }) {
-    if (name === CLIENT_CHUNK || (name in NODE_ENTRIES && name !== 'testing')) return null;
-    const options = name.startsWith('min-') ? { minify: true } : { minifyWhitespace: true };
-    return (await transform(code, { ...options, format: 'cjs', lineLimit: 160 })).code;
   },
 };

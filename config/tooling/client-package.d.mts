@@ -1,1 +1,1 @@
-export function writeClientPackage(dist: string, directory: string): void;
+export function writeClientPackage(dist: string, directory: string): Promise<void>;

@@ -1,7 +1,9 @@
-// The package `flotilla-client` is the subset of the full package's files that the client's entry points reach.
+// The package `flotilla-client` has the client's entry points and their declarations. To stay small, it
+// bundles the parts of protobufjs and fzstd that it uses.
 import { copySync, outputFileSync, outputJsonSync } from 'fs-extra/esm';
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { bundleLibrary, NODE_ENTRIES } from './bundle-library.mjs';
 import { declarationsFrom } from './copy-types.mjs';
 import { AWS_CREDENTIALS, manifest } from './manifest.mjs';
 
@@ -19,26 +21,37 @@ await producer.disconnect();
 \`\`\`
 
 The package \`flotilla\` contains the broker, the test cluster and the manual.
+
+## Bundled libraries
+
+This package contains parts of these libraries, which \`npm ls\` does not show. Their licenses are in \`dist/library/LICENSES\`.
+
 `;
 
-export function writeClientPackage(dist, directory) {
+export async function writeClientPackage(dist, directory) {
   const clientManifest = manifestOfClient();
   const targets = targetsOf(clientManifest.exports).map((path) =>
     join(dist, relative('dist', path)),
   );
   const files = [
-    ...modulesFrom(targets.filter((path) => /\.[cm]?js$/.test(path))),
+    ...modulesFrom(targets.filter((path) => path.endsWith('.js'))),
     ...declarationsFrom(targets.filter((path) => /\.d\.m?ts$/.test(path))).keys(),
-    ...['types/package.json', 'library/LICENSES', 'proto'].map((path) => join(dist, path)),
+    ...['types/package.json', 'browser/LICENSES', 'proto'].map((path) => join(dist, path)),
   ];
   for (const file of files) copySync(file, join(directory, 'dist', relative(dist, file)));
+  const bundled = await bundleLibrary(
+    join(directory, 'dist'),
+    Object.keys(NODE_ENTRIES).filter((name) => name !== 'testing'),
+    Object.keys({ ...clientManifest.dependencies, ...clientManifest.optionalDependencies }),
+  );
+  const list = bundled.map(({ id }) => `- \`${id}\`\n`).join('');
   copySync('LICENSE', join(directory, 'LICENSE'));
-  outputFileSync(join(directory, 'README.md'), README);
+  outputFileSync(join(directory, 'README.md'), README + list);
   outputJsonSync(join(directory, 'package.json'), clientManifest, { spaces: 2 });
 }
 
 function manifestOfClient() {
-  const { version, keywords, license, type, engines, exports, dependencies } = manifest;
+  const { version, keywords, license, type, sideEffects, engines, exports, dependencies } = manifest;
   return {
     name: 'flotilla-client',
     version,
@@ -46,6 +59,7 @@ function manifestOfClient() {
     keywords,
     license,
     type,
+    sideEffects,
     engines,
     main: manifest.main,
     types: manifest.types,
@@ -75,11 +89,11 @@ function targetsOf(exports) {
   return typeof exports === 'string' ? [exports] : Object.values(exports).flatMap(targetsOf);
 }
 
-/** Returns `roots` and every bundled file that they load. */
+/** Returns `roots` and every browser module that they load. */
 function modulesFrom(roots) {
   const files = new Set(roots);
   for (const file of files) {
-    const loads = /\b(?:from|import|require)\s*\(?\s*['"](\.\/[^'"]+\.[cm]?js)['"]/g;
+    const loads = /\b(?:from|import)\s*\(?\s*['"](\.\/[^'"]+\.js)['"]/g;
     // esbuild may break a long line inside a string.
     const text = readFileSync(file, 'utf8').replaceAll('\\\n', '');
     for (const [, path] of text.matchAll(loads)) files.add(join(dirname(file), path));

@@ -9,8 +9,6 @@ import { NODE_ENTRIES } from './bundle-library.mjs';
 
 /** The public types use `Symbol.asyncDispose`, which an application's `lib` setting may not include. */
 const LIB = '/// <reference lib="esnext.disposable" />\n';
-/** zod is bundled, so its types are not installed. The public types use only the names of the settings, not their schemas. */
-const ZOD_IMPORT = /^import .* from 'zod';$/m;
 
 export function copyTypes(dist) {
   const target = join(dist, 'types');
@@ -18,14 +16,17 @@ export function copyTypes(dist) {
   const entries = Object.values(NODE_ENTRIES).concat(Object.values(BROWSER_ENTRIES));
   const roots = entries.map((path) => join(dist, `${path}.d.ts`));
   for (const [file, text] of declarationsFrom(roots)) {
-    const shipped =
-      (roots.includes(file) ? LIB : '') + text.replace(ZOD_IMPORT, '// @ts-ignore\n$&');
+    const shipped = (roots.includes(file) ? LIB : '') + text;
     outputFileSync(join(target, relative(dist, file)), shipped);
   }
   // Write a .d.mts file for each entry point. Without it, TypeScript would allow a default import,
   // although the ES modules have no default export.
   for (const [name, path] of Object.entries(NODE_ENTRIES)) {
     outputFileSync(join(target, `${name}.d.mts`), `export * from './${path}.js';\n`);
+  }
+  for (const [name, path] of Object.entries(BROWSER_ENTRIES)) {
+    if (path === NODE_ENTRIES[name]) continue;
+    outputFileSync(join(target, `browser-${name}.d.mts`), `export * from './${path}.js';\n`);
   }
   outputFileSync(join(target, 'package.json'), '{ "type": "commonjs" }\n');
 }

@@ -4,13 +4,8 @@ export const manifest = JSON.parse(
   readFileSync(new URL('../../package.json', import.meta.url), 'utf8'),
 );
 
-/** Packages that stay outside the bundles, because npm or the application installs them. */
-export const INSTALLED = Object.keys({
-  ...manifest.dependencies,
-  ...manifest.optionalDependencies,
-  // `ws` uses it if it is present.
-  'utf-8-validate': true,
-});
+/** The packages that npm installs. They stay outside the bundles, so that users can audit and patch them. */
+export const DEPENDENCIES = Object.keys(manifest.dependencies);
 
 /** Native compression libraries, which the application installs if it wants them. */
 export const CODECS = ['snappy', 'lz4-napi', '@toondepauw/node-zstd'];

@@ -10,7 +10,7 @@ import { writeClientPackage } from './client-package.mjs';
 
 const directory = mkdtempSync(join(tmpdir(), 'flotilla-client-'));
 try {
-  writeClientPackage('dist', directory);
+  await writeClientPackage('dist', directory);
   // npm is a batch file on Windows, so it needs a shell. Passing the path in the environment avoids quoting.
   const env = { ...process.env, npm_config_pack_destination: resolve(process.argv[2] ?? '.') };
   execSync('npm pack --loglevel=error', { cwd: directory, env, stdio: 'inherit' });

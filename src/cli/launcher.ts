@@ -12,6 +12,9 @@ const UNSETTLED = 13;
 const poolSize = process.argv[2] === 'broker' ? poolSizeToSet(process) : undefined;
 if (poolSize !== undefined) process.env['UV_THREADPOOL_SIZE'] = String(poolSize);
 
+// Source maps are off by default, because they cost a broker 10 MB and slow its start.
+if (process.env['FLOTILLA_DEBUG'] === '1') process.setSourceMapsEnabled(true);
+
 // Every command ends by calling process.exit. If the event loop runs empty instead, the command is
 // stuck on a promise that will never settle.
 process.once('beforeExit', () => (process.exitCode = UNSETTLED));

@@ -105,12 +105,14 @@ function groupTitle(name: string): string[] {
 }
 
 function describe(name: string, setting: Setting & { readonly fallback?: string }): string {
-  const { fallback, unit } = setting;
+  const { unit } = setting;
   const range = rangeOf(setting.schema) + (unit === undefined ? '' : ` (${unit})`);
-  return `### \`${name}\`\n\n${setting.doc}\n\n- ${defaultOf(setting.default, fallback)}\n- Value: ${range}\n`;
+  return `### \`${name}\`\n\n${setting.doc}\n\n- ${defaultOf(setting)}\n- Value: ${range}\n`;
 }
 
-function defaultOf(value: unknown, fallback: string | undefined): string {
+function defaultOf(setting: Setting & { readonly fallback?: string }): string {
+  const { default: value, defaultDoc, fallback } = setting;
+  if (defaultDoc !== undefined) return `Default: ${defaultDoc}`;
   if (fallback !== undefined) return `Default: the broker's \`${fallback}\``;
   if (Array.isArray(value) && value.length === 0) return 'Default: an empty list';
   return value === undefined ? 'Default: none' : `Default: \`${showValue(value)}\``;

@@ -112,6 +112,7 @@ export const LOG_SETTINGS = {
   'flush.concurrency': {
     schema: z.int().min(1).max(128),
     default: 4,
-    doc: 'The maximum number of concurrent file syncs. Each sync occupies a libuv thread. `flotilla broker` starts 32 threads unless UV_THREADPOOL_SIZE is set, and changes this default to the number of threads minus four (28), but at least 4. A broker embedded in another application defaults to 4.',
+    defaultDoc: '`28`, or `4` in a broker that is embedded in another application',
+    doc: 'The maximum number of concurrent file syncs. Each sync occupies a libuv thread. `flotilla broker` starts 32 threads unless UV_THREADPOOL_SIZE is set, and then defaults to the number of threads minus four, but at least 4.',
   },
 } as const satisfies Record<string, Setting>;

@@ -6,6 +6,8 @@ export interface Setting {
   readonly schema: z.ZodType;
   /** The default value. Undefined if the setting is optional. */
   readonly default: unknown;
+  /** What the reference shows as the default, if the CLI replaces `default`. */
+  readonly defaultDoc?: string;
   /** The unit of a number: ms, bytes, ... */
   readonly unit?: string;
   /** The documentation shown to users. */

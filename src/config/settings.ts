@@ -573,6 +573,8 @@ export const SETTING_GROUPS: readonly { readonly title: string; readonly first: 
   { title: 'The new consumer protocol', first: 'group.consumer.session.timeout.ms' },
   { title: 'Share groups', first: 'group.share.session.timeout.ms' },
   { title: 'Transactions', first: 'transaction.max.timeout.ms' },
+  { title: 'Scheduled records', first: 'scheduled.records.max' },
+  { title: 'Durable streams', first: 'streams.topic' },
   { title: 'Raft', first: 'raft.tick.ms' },
   { title: 'Limits', first: 'connections.max' },
   { title: 'Logging', first: 'log.level' },

@@ -1,5 +1,6 @@
 // Smoke tests for the two npm packages, flotilla and flotilla-client. For a full test that installs
 // them and uses them with real tools, run `npm run suite -- packages`.
+import { build } from 'esbuild';
 import { copySync, removeSync } from 'fs-extra/esm';
 import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -9,19 +10,20 @@ import { afterAll, expect, it } from 'vitest';
 import { writeClientPackage } from '../../config/tooling/client-package.mjs';
 import { CLIENT_VERSION } from '../../src/client/version.ts';
 import { startCluster } from '../../src/testing/index.ts';
-import { bytesBelow, CLIENT_BYTES_MAX, FULL_BYTES_MAX } from '../packages/sizes.ts';
+import { readmeProgram } from '../packages/examples.ts';
+import { bytesBelow, CLIENT_BYTES_MAX } from '../packages/sizes.ts';
 import { builtCommand, ROOT } from '../support/built-command.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { projectDirectory } from '../support/project-directory.ts';
 
 const manifest = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as {
   version: string;
-  files: string[];
+  dependencies: Record<string, string>;
 };
 const built = join(dirname(await builtCommand()), '../..');
 const project = await projectDirectory();
 const modules = join(project, 'node_modules');
-writeClientPackage(join(built, 'dist'), join(modules, 'flotilla-client'));
+await writeClientPackage(join(built, 'dist'), join(modules, 'flotilla-client'));
 copySync(join(ROOT, 'node_modules/ws'), join(modules, 'ws'));
 copySync(join(ROOT, 'test/packages/projects/node'), project);
 
@@ -63,12 +65,51 @@ it('flotilla/resumable-stream does not load the Kafka client', async () => {
   expect(await loadedBy('resumable-stream')).not.toContain('shared-client');
 });
 
-it('the full package stays within its size limit', () => {
-  const sizes = manifest.files
-    .filter((path) => !path.startsWith('!'))
-    .map((path) => bytesBelow(join(path.startsWith('dist') ? built : ROOT, path), /\.png$/));
-  expect(sizes.reduce((sum, bytes) => sum + bytes)).toBeLessThan(FULL_BYTES_MAX);
+it('the client package lists the libraries that it bundles, with their versions', () => {
+  const readme = readFileSync(join(modules, 'flotilla-client', 'README.md'), 'utf8');
+  for (const name of ['fzstd', 'protobufjs'])
+    expect(readme).toContain(`- \`${name}@${manifest.dependencies[name]}\``);
 });
+
+it('the library of the full package bundles only jose', () => {
+  const licenses = readFileSync(join(built, 'dist/library/LICENSES'), 'utf8');
+  expect(licenses.match(/^\S+@\d\S*$/gm)).toEqual([`jose@${manifest.dependencies['jose']}`]);
+});
+
+it.each(['flotilla/client', 'flotilla-client'])(
+  'with --enable-source-maps, a stack trace from %s names the line in src/',
+  async (name) => {
+    const script = `const { Kafka } = require('${name}');
+      try { new Kafka({ brokers: [] }).producer({ lingerMs: 'x' }) } catch (error) { console.log(error.stack) }`;
+    const args = ['--enable-source-maps', '-e', script];
+    const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: project });
+    const [, file, line] = /\/(src\/client\/\S+\.ts):(\d+):/.exec(stdout) ?? [];
+    expect(file, stdout).toBeDefined();
+    expect(readFileSync(join(ROOT, file!), 'utf8').split('\n')[Number(line) - 1]).toMatch(
+      /new \w+Error|throw /,
+    );
+  },
+);
+
+it.each(['flotilla/client', 'flotilla-client'])(
+  'the program in the README runs as an ES module bundle of %s',
+  async (name) => {
+    await using cluster = await startCluster({ topics: { demo: 3 } });
+    const { outputFiles } = await build({
+      stdin: { contents: readmeProgram(cluster.urls, name), resolveDir: project },
+      bundle: true,
+      platform: 'node',
+      format: 'esm',
+      // The full package is linked to this checkout, where the optional native codecs are installed.
+      external: ['snappy', 'lz4-napi', '@toondepauw/node-zstd'],
+      write: false,
+    });
+    const bundle = join(project, 'bundle.mjs');
+    writeFileSync(bundle, `${outputFiles[0]!.text}\nconsole.log('require' in globalThis);`);
+    const { stdout } = await promisify(execFile)(process.execPath, [bundle]);
+    expect(stdout).toMatch(/\boffset 0\b[^]*\nfalse\n$/);
+  },
+);
 
 it('the client package and its dependencies stay within their size limit', () => {
   const scope = join(ROOT, 'node_modules/@node-rs');

@@ -1,4 +1,4 @@
-// Goal: the CLI ships as a few bundled files, with the licenses of the bundled packages. Method:
+// Goal: the CLI ships as a few bundled files, which load their libraries from node_modules. Method:
 // inspects the build that all tests use.
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
@@ -11,8 +11,7 @@ const command = await builtCommand();
 const directory = dirname(command);
 const sources = readdirSync(directory)
   .filter((name) => /\.m?js$/.test(name))
-  // Remove the line continuations that esbuild inserts into long string literals.
-  .map((name) => readFileSync(join(directory, name), 'utf8').replaceAll('\\\n', ''));
+  .map((name) => readFileSync(join(directory, name), 'utf8'));
 
 it('the bundled CLI is executable, and has its helper scripts next to it', () => {
   expect(statSync(command).mode & 0o111).toBe(0o111);
@@ -21,13 +20,13 @@ it('the bundled CLI is executable, and has its helper scripts next to it', () =>
   );
 });
 
-it('the bundled CLI ships with the licenses of the packages that it contains', () => {
-  const titles = ['LICENSES', '../library/LICENSES'].flatMap((name) =>
-    readFileSync(join(directory, name), 'utf8').split('\n'),
-  );
-  expect(titles).toEqual(
-    expect.arrayContaining(['commander', 'graceful-fs', 'prom-client', 'ws', 'yaml', 'zod']),
-  );
+it('the bundled CLI contains no code from other packages', () => {
+  const inputs = readdirSync(directory)
+    .filter((name) => name.endsWith('.map'))
+    .map((name) => JSON.parse(readFileSync(join(directory, name), 'utf8')) as { sources: string[] })
+    .flatMap((map) => map.sources);
+  expect(inputs).toContainEqual(expect.stringMatching(/\/src\/server\.ts$/));
+  expect(inputs.filter((path) => !/^[./]*src\//.test(path))).toEqual([]);
 });
 
 it('the bundled CLI imports only packages that are installed with it', () => {
@@ -37,7 +36,9 @@ it('the bundled CLI imports only packages that are installed with it', () => {
     .flatMap((text) => [...text.matchAll(/(?:^|;)import\b[^"';()]*"([^."][^"]*)"(?=;)/gm)])
     .map(([, name]) => name!)
     .filter((name) => !isBuiltin(name));
-  expect(asked).toContain('pino');
+  expect(asked).toEqual(
+    expect.arrayContaining(['ws', 'protobufjs', 'fs-extra/esm', 'prom-client', 'pino']),
+  );
   for (const name of asked) {
     expect(
       installed.some((one) => name === one || name.startsWith(`${one}/`)),

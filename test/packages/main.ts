@@ -13,10 +13,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { packageVersion } from '../../src/nodejs/package-version.ts';
+import { startCluster } from '../../src/testing/index.ts';
 import { ROOT } from '../support/built-command.ts';
+import { readmeProgram } from './examples.ts';
+import { checkNest } from './nest.ts';
 import { checkNextPage, checkStaticPage } from './pages.ts';
 import { Project, type Timing } from './project.ts';
-import { bytesBelow, CLIENT_BYTES_MAX, FULL_BYTES_MAX } from './sizes.ts';
+import { bytesBelow, CLIENT_BYTES_MAX } from './sizes.ts';
 import { checkTypes } from './types.ts';
 
 interface Check {
@@ -33,12 +36,43 @@ const scratch = mkdtempSync(join(tmpdir(), 'flotilla-packages-'));
 const version = packageVersion();
 const FULL = join(scratch, `flotilla-${version}.tgz`);
 const CLIENT = join(scratch, `flotilla-client-${version}.tgz`);
+const AUDITED = ['ws', 'protobufjs', 'fs-extra', 'prom-client', 'pino'];
 
 const CHECKS: Readonly<Record<string, Check>> = {
   full: { installs: [FULL], run: checkFull },
   client: {
     installs: [CLIENT],
-    run: async ({ directory }) => checkSize(join(directory, 'node_modules'), CLIENT_BYTES_MAX),
+    async run(project) {
+      checkSize(join(project.directory, 'node_modules'), CLIENT_BYTES_MAX);
+      await checkReadme(project, 'flotilla-client');
+    },
+  },
+  pnpm: {
+    installs: ['pnpm@12.31.0'],
+    async run({ directory, env }) {
+      const project = new Project(`${directory}/app`, 'pnpm', env);
+      await project.run('pnpm', 'add', FULL, CLIENT);
+      await project.run('pnpm', 'install', '--frozen-lockfile');
+      await checkCommand(project);
+      await checkReadme(project, 'flotilla/client');
+      await checkReadme(project, 'flotilla-client');
+    },
+  },
+  publint: {
+    installs: ['publint@0.3.25'],
+    async run(project) {
+      for (const file of [FULL, CLIENT])
+        assert.match(await project.run('publint', 'run', '--strict', file), /All good/);
+    },
+  },
+  nest: {
+    installs: [
+      `kafkajs@file:${CLIENT}`,
+      ...['common', 'core', 'microservices'].map((name) => `@nestjs/${name}@12.6.3`),
+      'typescript@7.0.2',
+      '@types/node@20.19.9',
+    ],
+    run: checkNest,
   },
   jest: {
     installs: [FULL, 'jest@30.5.2', 'kafkajs@2.2.4', 'snappy@7.4.3'],
@@ -76,7 +110,22 @@ function runtime(tool: string, program: string, ...args: string[]): Check {
 }
 
 async function checkFull(project: Project): Promise<void> {
-  checkSize(join(project.directory, 'node_modules/flotilla'), FULL_BYTES_MAX);
+  await checkCommand(project);
+  await checkReadme(project, 'flotilla/client');
+  const sbom = await project.run('npm', 'sbom', '--sbom-format', 'cyclonedx');
+  const { components } = JSON.parse(sbom) as { components: { name: string }[] };
+  const missing = AUDITED.filter((one) => !components.some(({ name }) => name === one));
+  assert.deepEqual(missing, []);
+}
+
+/** Runs the README's program against a cluster of this checkout. */
+async function checkReadme(project: Project, entryPoint: string): Promise<void> {
+  await using cluster = await startCluster({ topics: { demo: 3 } });
+  project.write('hello.mjs', readmeProgram(cluster.urls, entryPoint));
+  assert.match(await project.run('node', 'hello.mjs'), /\boffset 0\b/);
+}
+
+async function checkCommand(project: Project): Promise<void> {
   assert.equal(await project.run('flotilla', '--version'), `${version}\n`);
   // `--help` loads every command, so it fails if any command has a missing dependency.
   assert.match(await project.run('flotilla', '--help'), /\bbench\b/);

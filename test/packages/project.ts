@@ -23,21 +23,21 @@ export class Project {
    * Creates the project. If the folder `projects/<template>` exists, its files are copied into the
    * project.
    */
-  constructor(directory: string, template: string) {
+  constructor(directory: string, template: string, env = process.env) {
     this.directory = directory;
     // Drop the environment variables that npm set for the parent project, which runs this suite.
     // They do not apply to the temporary project.
-    const inherited = Object.entries(process.env).filter(
+    const inherited = Object.entries(env).filter(
       ([name]) => !/^npm_(?:package_|lifecycle_|command$|config_local_prefix$)/.test(name),
     );
     this.env = {
       ...Object.fromEntries(inherited),
-      PATH: `${join(directory, 'node_modules/.bin')}${delimiter}${process.env['PATH']}`,
+      PATH: `${join(directory, 'node_modules/.bin')}${delimiter}${env['PATH']}`,
       NEXT_TELEMETRY_DISABLED: '1',
       DENO_NO_UPDATE_CHECK: '1',
       DO_NOT_TRACK: '1',
     };
-    this.write('package.json', '{ "private": true }\n');
+    this.write('package.json', '{ "name": "app", "version": "1.0.0", "private": true }\n');
     const files = join(import.meta.dirname, 'projects', template);
     if (existsSync(files)) copySync(files, directory);
   }

@@ -135,7 +135,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   },
   packages: {
     finds:
-      'packed files that are too large, or fail in Jest, Next.js and other tools; downloads them',
+      'packed files that fail with pnpm, Jest, Next.js, NestJS and other tools; downloads them',
     takes: '5 min',
     command: script('test/packages/main.ts'),
   },

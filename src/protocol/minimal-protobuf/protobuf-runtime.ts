@@ -1,6 +1,6 @@
 /**
  * A minimal implementation of the protobuf wire format, which replaces protobuf-runtime.js in
- * browsers (package.json, `browser`). 64-bit numbers are handled as two 32-bit halves. Throws
+ * browsers (../package.json, `browser`). 64-bit numbers are handled as two 32-bit halves. Throws
  * RangeError for malformed input.
  */
 const HALF = 0x1_0000_0000;

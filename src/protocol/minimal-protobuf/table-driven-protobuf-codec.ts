@@ -1,6 +1,6 @@
 /**
  * Encodes and decodes protobuf messages by interpreting a table of their fields. Browsers get this
- * codec instead of the code that protobufjs generates (see `browser` in package.json), because it
+ * codec instead of the code that protobufjs generates (`browser` in ../package.json), because it
  * is a tenth of the size, although it is much slower. Both behave the same: for example, absent
  * fields get their defaults from the message's prototype.
  *

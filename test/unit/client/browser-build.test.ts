@@ -1,7 +1,7 @@
 // Goal: the client's browser bundles stay within their size budgets, and contain no Node code.
-// Method: esbuild builds each bundle. The `browser` field of package.json swaps the generated
-// protobuf code for a smaller, table-driven version. Sizes are measured after minification and
-// gzip.
+// Method: esbuild builds each bundle. The `browser` field of src/protocol/package.json swaps the
+// generated protobuf code for a smaller, table-driven version. Sizes are measured after
+// minification and gzip.
 import { describe, expect, it } from 'vitest';
 import { type BrowserEntry, modulesForBrowser } from '../../support/browser-bundle.ts';
 
