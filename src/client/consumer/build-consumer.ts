@@ -41,6 +41,9 @@ export function assembleConsumer(
     describeGroup: () => consumer.describeGroup(),
     on: (type, listener) => context.emitter.on(type, listener),
     events: CONSUMER_EVENTS,
+    get closed() {
+      return consumer.closed.promise;
+    },
     logger: () => context.logger,
     status: () => context.cluster.status(),
     [Symbol.asyncDispose]: () => consumer.disconnect(),

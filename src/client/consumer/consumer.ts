@@ -1,6 +1,7 @@
 /** The application's consumer: the kafkajs API plus Flotilla's extensions. */
 import type { Timer } from '../../platform/clock.ts';
 import { describeGroups } from '../admin/groups.ts';
+import { Closed } from '../closed.ts';
 import { protocolError } from '../map-broker-errors-to-kafkajs.ts';
 import { KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from '../errors.ts';
 import type { Abortable } from '../types/config.ts';
@@ -35,6 +36,7 @@ type TopicAndPartitions = { topic: string; partitions?: number[] };
 const RESTART_MS = 300;
 
 export class FlotillaConsumer {
+  readonly closed = new Closed();
   private readonly context: ConsumerContext;
   private readonly config: ConsumerConfig;
   private readonly createOwnership: CreateOwnership;
@@ -53,6 +55,8 @@ export class FlotillaConsumer {
   private restartTimer: Timer | undefined;
   /** True if the consumer has crashed and will restart automatically. */
   private isRestarting = false;
+  /** True while a crash is handled. Its error then takes precedence over a `disconnect`. */
+  private isCrashing = false;
   /**
    * Counts the calls of `stop`, so that crash recovery does not restart a consumer that was stopped
    * in the meantime.
@@ -71,6 +75,7 @@ export class FlotillaConsumer {
     const { cluster, emitter } = this.context;
     this.context.client.checker.check(CONNECT, options);
     const isNew = !cluster.isOpen();
+    this.closed.reopen();
     await cluster.connect(options);
     if (isNew) emitter.emit('consumer.connect', null);
   }
@@ -80,6 +85,7 @@ export class FlotillaConsumer {
     await this.stop();
     const wasOpen = cluster.isOpen();
     await cluster.disconnect();
+    if (!this.isCrashing && !cluster.isOpen()) this.closed.settle();
     if (wasOpen) emitter.emit('consumer.disconnect', null);
   }
 
@@ -278,10 +284,11 @@ export class FlotillaConsumer {
 
   private async crash(error: Error, run: ConsumerRun, config: RunConfig): Promise<void> {
     if (this.current !== run || this.stopping) return;
-    const { logger, emitter, platform, retry } = this.context;
+    const { cluster, logger, emitter, platform, retry } = this.context;
     const { groupId = '' } = this.config;
     const { stops } = this;
     this.isRestarting = true;
+    this.isCrashing = true;
     logger.error(`Crash: ${error.name}: ${error.message}`, { groupId, stack: error.stack });
     await this.halt();
     const restart = await this.shouldRestart(error);
@@ -290,6 +297,9 @@ export class FlotillaConsumer {
       this.streaming?.end(error);
       await this.disconnect();
     }
+    this.isCrashing = false;
+    if (!restart) this.closed.settle(error);
+    else if (this.stops !== stops && !cluster.isOpen()) this.closed.settle();
     emitter.emit('consumer.crash', { error, groupId, restart });
     if (!restart || this.stops !== stops) return;
     const { retryTime = 0 } = error as { retryTime?: number };

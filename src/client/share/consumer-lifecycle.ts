@@ -3,6 +3,7 @@ import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 import { uuidToText } from '../../base/kafka-uuid-base64url.ts';
 import type { Duration } from '../../model/duration.ts';
 import { checkNames } from '../admin/validate-arguments.ts';
+import type { Closed } from '../closed.ts';
 import { type Deferred, deferred } from '../deferred.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { optionalDuration } from '../parse-numbers.ts';
@@ -29,18 +30,22 @@ interface Running {
   stopped?: Promise<void>;
   /** True if the application has exited its `for await` loop, possibly by throwing an exception. */
   hasLeftLoop?: boolean;
+  /** Why the worker could not start. */
+  failure?: Error;
 }
 
 export class ShareWorker {
   private readonly context: ShareContext;
+  private readonly closed: Closed;
   private readonly topics = new Set<string>();
   private fromBeginning: boolean | undefined;
   private running: Running | undefined;
   /** The number of times that the application has called `stop`. */
   private stops = 0;
 
-  constructor(context: ShareContext) {
+  constructor(context: ShareContext, closed: Closed) {
     this.context = context;
+    this.closed = closed;
   }
 
   async subscribe(to: Parameters<ShareConsumer['subscribe']>[0]): Promise<void> {
@@ -105,7 +110,9 @@ export class ShareWorker {
   async stop(options: { graceMs?: Duration }): Promise<void> {
     const graceMs = optionalDuration(options, 'graceMs', undefined);
     this.stops += 1;
-    await (this.running ? this.halt(this.running, graceMs) : this.context.cluster.disconnect());
+    if (this.running) return this.halt(this.running, graceMs);
+    await this.context.cluster.disconnect();
+    if (!this.running) this.closed.settle();
   }
 
   private async start(receiver: Receiver, signal?: AbortSignal): Promise<Running> {
@@ -129,12 +136,14 @@ export class ShareWorker {
     const run = new ShareRun(member, receiver);
     const running: Running = { run, unlisten: listenForAbort(signal, abort) };
     this.running = running;
+    this.closed.reopen();
     if (signal?.aborted) abort();
     try {
       if (!running.stopped) await context.cluster.connect();
       if (!running.stopped) await running.run.start();
     } catch (error) {
       if (running.stopped) return running;
+      running.failure = error as Error;
       await this.halt(running, 0);
       throw error;
     }
@@ -152,6 +161,7 @@ export class ShareWorker {
       await running.run.finish(running.hasLeftLoop ?? false);
       await this.context.cluster.disconnect();
       this.running = undefined;
+      this.closed.settle(running.failure);
     });
     void running.run.drain(graceMs).then(drained.resolve);
     return running.stopped;

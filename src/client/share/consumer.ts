@@ -6,6 +6,7 @@ import { durationMsOf } from '../../model/duration.ts';
 import type { RateLimit } from '../../api/share/sliding-window-rate-limit.ts';
 import { checkName } from '../admin/validate-arguments.ts';
 import { type ClientContext, createParts } from '../client-context.ts';
+import { Closed } from '../closed.ts';
 import { EventEmitter } from '../instrumentation-events.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { optionalDuration, wholeNumber } from '../parse-numbers.ts';
@@ -42,14 +43,16 @@ export function createShareConsumer(
     checker,
     isPaused: () => isPaused,
   };
+  const closed = new Closed();
   let loading: Promise<ShareWorker> | undefined;
   // The implementation is imported on first use. Every method awaits the same import promise, so
   // the methods run in the order in which they were called.
   const worker = () =>
-    (loading ??= import('./index.ts').then((all) => new all.ShareWorker(context)));
+    (loading ??= import('./index.ts').then((all) => new all.ShareWorker(context, closed)));
   const stop: ShareConsumer['stop'] = async (options) => {
     checker.check(STOP, options);
-    await (await loading)?.stop(options ?? {});
+    if (loading) await (await loading).stop(options ?? {});
+    else closed.settle();
   };
   const setPaused = (wanted: boolean): void => {
     isPaused = wanted;
@@ -62,7 +65,10 @@ export function createShareConsumer(
       checker.checkMisplaced(SHARE_CONSUMER, config, SHARE_SUBSCRIBE, to ?? {});
       await (await worker()).subscribe(to);
     },
-    run: async (handler) => (await worker()).run(handler),
+    run: async (handler) => {
+      closed.reopen();
+      await (await worker()).run(handler);
+    },
     messages: (options) => {
       checker.check(MESSAGES, options);
       checker.checkMisplaced(SHARE_CONSUMER, config, MESSAGES, options ?? {});
@@ -80,6 +86,9 @@ export function createShareConsumer(
     on: (type, listener) => emitter.on(type, listener),
     stop,
     disconnect: () => stop(),
+    get closed() {
+      return closed.promise;
+    },
     logger: () => logger,
     status: () => cluster.status(),
     [Symbol.asyncDispose]: () => stop(),

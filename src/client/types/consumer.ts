@@ -435,6 +435,11 @@ export interface Consumer {
    * exits with `break` or an error, the current batch counts as processed only if it was committed.
    */
   stream(options?: StreamOptions): AsyncIterableIterator<StreamBatch>;
+  /**
+   * Flotilla extension: resolves when the consumer is disconnected, and rejects if it crashes and
+   * does not restart. Await it, so that a crash ends the program with an error.
+   */
+  readonly closed: Promise<void>;
   status(): AsyncIterableIterator<ClientStatus>;
   [Symbol.asyncDispose](): Promise<void>;
 }

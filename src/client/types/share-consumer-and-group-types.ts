@@ -129,6 +129,11 @@ export interface ShareConsumer {
   /** An alias of `stop()`, for consistency with consumers. */
   disconnect(): Promise<void>;
   /**
+   * Resolves when the worker has stopped, and rejects if it could not start. A running worker does
+   * not crash: it retries until it is stopped.
+   */
+  readonly closed: Promise<void>;
+  /**
    * Stops passing records to the handler until `resume` is called. Running handlers continue, and
    * the other fetched records go back to the queue.
    */
