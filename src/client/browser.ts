@@ -24,6 +24,8 @@ export { PartitionAssigners } from './consumer/index.ts';
 export const Partitioners = createPartitioners(browserPlatform.random);
 export const AssignerProtocol = createAssignerProtocol(browserPlatform.toBytes);
 export * from './node-and-browser-exports.ts';
+export { FlotillaInvalidRecord } from './topic/errors.ts';
+export type * from './topic/types.ts';
 
 const askShare: AskShare = async (connection, request) =>
   (await import('./share/index.ts')).askShare(connection, request);

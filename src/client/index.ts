@@ -8,6 +8,8 @@ export { PartitionAssigners } from './consumer/index.ts';
 export const Partitioners = createPartitioners(nodePlatform.random);
 export const AssignerProtocol = createAssignerProtocol(nodePlatform.toBytes);
 export * from './node-and-browser-exports.ts';
+export { FlotillaInvalidRecord } from './topic/errors.ts';
+export type * from './topic/types.ts';
 
 export { connect, connectAny } from './connection/connect-from-nodejs.ts';
 export type {

@@ -3,11 +3,30 @@ import { createAdmin } from './admin/admin.ts';
 import { createConsumer } from './consumer/index.ts';
 import { KafkaCore } from './kafka-base-class.ts';
 import { createShareConsumer } from './share/consumer.ts';
+import { TypedTopic } from './topic/typed-topic.ts';
+import type { Topic, TopicOptions } from './topic/types.ts';
 import type { Admin, AdminConfig } from './types/admin.ts';
 import type { Consumer, ConsumerConfig } from './types/consumer.ts';
 import type { ShareConsumer, ShareConsumerConfig } from './types/share-consumer-and-group-types.ts';
 
 export class Kafka extends KafkaCore {
+  /** A typed topic with tombstones, whose value is `null`. */
+  topic<Input = unknown, Value = Input>(
+    name: string,
+    options: TopicOptions<Input, Value> & { tombstones: true },
+  ): Topic<Value | null, Input | null>;
+  /**
+   * A topic with typed values, which are JSON on the wire. `topic('orders', { schema: Order })`
+   * validates them, and `topic<Order>('orders')` only declares their type.
+   */
+  topic<Input = unknown, Value = Input>(
+    name: string,
+    options?: TopicOptions<Input, Value> & { tombstones?: false },
+  ): Topic<Value, Input>;
+  topic(name: string, options: TopicOptions = {}): Topic<unknown> {
+    return new TypedTopic(this, this.context, name, options);
+  }
+
   /**
    * With a `groupId`, the consumer joins that group. Without one, it reads all partitions of its
    * topics.

@@ -17,7 +17,7 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
   let page: Page;
 
   beforeAll(async () => {
-    cluster = await startCluster({ brokers: 3, topics: { demo: 2, paid: 1, jobs: 1 } });
+    cluster = await startCluster({ brokers: 3, topics: { demo: 2, paid: 1, jobs: 1, typed: 1 } });
     browser = await chromium.launch({ executablePath: chromiumPath!, args: ['--no-sandbox'] });
     page = await browser.newPage({ bypassCSP: true });
     // Open a page on the broker's origin, so that the client runs with the same origin as the
@@ -119,6 +119,22 @@ describe.skipIf(chromiumPath === undefined)('in Chromium', () => {
       return undefined;
     }, cluster.urls as string[]);
     expect(seen).toEqual({ attempts: ['good 1', 'bad 1', 'bad 2'], letter: 'bad' });
+  });
+
+  it('a typed topic sends, consumes and builds a table', async () => {
+    const seen = await page.evaluate(async (brokers) => {
+      const { Kafka } = (globalThis as unknown as { flotilla: typeof Full }).flotilla;
+      const orders = new Kafka({ brokers }).topic<{ item: string }>('typed');
+      await orders.send({ key: 'änn', value: { item: 'thé' } });
+      const table = orders.table();
+      await table.ready;
+      for await (const { key, value } of orders.consume({ groupId: 'ty', fromBeginning: true })) {
+        await orders.close();
+        return { key, value, latest: table.get('änn') };
+      }
+      return undefined;
+    }, cluster.urls as string[]);
+    expect(seen).toEqual({ key: 'änn', value: { item: 'thé' }, latest: { item: 'thé' } });
   });
 
   it('the minimal (core) client bundle produces and reads over one connection', async () => {

@@ -8,6 +8,10 @@ import { toBatch } from 'flotilla-client/core';
 import { createResumableStreamContext } from 'flotilla-client/resumable-stream';
 export const resumed: Promise<ReadableStream<string> | null | undefined> = createResumableStreamContext({ waitUntil: null }).resumeExistingStream('a');
 export const producer: Producer = new Kafka({ brokers: [] }).producer();
+const orders = new Kafka({ brokers: [] }).topic<{ item: string }>('orders');
+export const item: string | undefined = orders.table().get('ann')?.item;
+// @ts-expect-error
+void orders.send({ value: { item: 1 } });
 export const others = [new Light({ brokers: [] }), toBatch([{ value: 'a' }])];
 // @ts-expect-error
 void producer.send({ topic: 1, messages: [] });

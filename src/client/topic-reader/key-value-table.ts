@@ -17,18 +17,26 @@ import { isWanted, type WantedKeys, wantedRecords } from './read-options.ts';
 import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 import { TABLE } from '../options/reader.ts';
 
-export class TopicTable implements Table {
+/** Converts the value of a record that is not a tombstone. */
+type Decode<Value> = (partition: number, message: KafkaMessage) => Promise<Value>;
+
+export class TopicTable<Value = Bytes> implements Table<Value> {
   readonly topic: string;
   private readonly context: ClientContext;
-  private readonly found = new LatestByKey<Bytes>();
-  private readonly readers = new Set<Changes>();
+  private readonly found = new LatestByKey<Value>();
+  private readonly readers = new Set<Changes<Value>>();
   private readonly lifetime = new AbortController();
   private readonly loaded: Deferred<void> = deferred();
   private readonly following: Promise<void>;
   private readonly wantedKeys: WantedKeys | undefined;
   private failure: Error | undefined;
 
-  constructor(context: ClientContext, topic: string, options: TableOptions = {}) {
+  constructor(
+    context: ClientContext,
+    topic: string,
+    options: TableOptions = {},
+    decode?: Decode<Value>,
+  ) {
     checkName('topic', topic);
     this.context = context;
     this.topic = topic;
@@ -38,7 +46,7 @@ export class TopicTable implements Table {
     const reader = new TopicReader(context, topic, { ...wanted, marksNow: true });
     const unlisten = listenForAbort(options.signal, () => this.lifetime.abort());
     if (options.signal?.aborted) this.lifetime.abort();
-    this.following = this.follow(reader)
+    this.following = this.follow(reader, decode)
       .catch((error: unknown) => this.end(error))
       .finally(unlisten);
   }
@@ -51,7 +59,7 @@ export class TopicTable implements Table {
     return this.found.size;
   }
 
-  get(key: BytesLike): Bytes | undefined {
+  get(key: BytesLike): Value | undefined {
     return this.found.get(keyText(encodeText(key)));
   }
 
@@ -63,20 +71,20 @@ export class TopicTable implements Table {
     return this.found.keys();
   }
 
-  *values(): Generator<Bytes, undefined, undefined> {
-    for (const [, value] of this.found.entries()) yield value;
+  *values(): Generator<Value, undefined, undefined> {
+    for (const [, value] of this.entries()) yield value;
   }
 
-  entries(): IterableIterator<[string, Bytes]> {
+  entries(): IterableIterator<[string, Value]> {
     return this.found.entries();
   }
 
-  [Symbol.iterator](): IterableIterator<[string, Bytes]> {
+  [Symbol.iterator](): IterableIterator<[string, Value]> {
     return this.entries();
   }
 
-  changes(): AsyncIterableIterator<TableChange> {
-    const reader = new Changes(
+  changes(): AsyncIterableIterator<TableChange<Value>> {
+    const reader: Changes<Value> = new Changes(
       (key) => this.found.get(key),
       () => this.readers.delete(reader),
     );
@@ -94,23 +102,27 @@ export class TopicTable implements Table {
     return this.close();
   }
 
-  private async follow(reader: TopicReader): Promise<void> {
+  private async follow(reader: TopicReader, decode: Decode<Value> | undefined): Promise<void> {
     for await (const batch of reader.batches(this.lifetime.signal)) {
       if (batch === 'current') {
         this.found.loaded();
         this.loaded.resolve();
-      } else {
-        for (const message of batch.iterate()) this.apply(batch.partition, message);
+        continue;
+      }
+      const { partition } = batch;
+      for (const message of batch.iterate()) {
+        const { key, value } = message;
+        if (key === null || (this.wantedKeys && !isWanted(this.wantedKeys, key))) continue;
+        // Copy the value, because the message is a view that would keep its whole batch alive.
+        const copy = value && this.context.platform.toBytes(new Uint8Array(value));
+        const stored = copy && decode ? await decode(partition, { ...message, value: copy }) : copy;
+        this.apply(keyText(key), partition, message, (stored ?? undefined) as Value | undefined);
       }
     }
   }
 
-  private apply(partition: number, { key: keyBytes, value, timestamp }: KafkaMessage): void {
-    if (keyBytes === null || (this.wantedKeys && !isWanted(this.wantedKeys, keyBytes))) return;
-    const key = keyText(keyBytes);
-    // Copy the value, because the message is a view that would keep its whole batch alive.
-    const copy = value === null ? undefined : this.context.platform.toBytes(new Uint8Array(value));
-    if (!this.found.take(key, { partition, timestampMs: Number(timestamp) }, copy)) return;
+  private apply(key: string, partition: number, { timestamp }: KafkaMessage, value?: Value): void {
+    if (!this.found.take(key, { partition, timestampMs: Number(timestamp) }, value)) return;
     for (const reader of this.readers) reader.changed(key);
   }
 
@@ -135,8 +147,8 @@ const DONE = { done: true, value: undefined } as const;
  * Iterates over the keys that changed and have not been delivered yet. The backlog holds each key
  * at most once.
  */
-class Changes implements AsyncIterableIterator<TableChange> {
-  private readonly valueOf: (key: string) => Bytes | undefined;
+class Changes<Value> implements AsyncIterableIterator<TableChange<Value>> {
+  private readonly valueOf: (key: string) => Value | undefined;
   private readonly left: () => void;
   private readonly keys = new Set<string>();
   /**
@@ -149,7 +161,7 @@ class Changes implements AsyncIterableIterator<TableChange> {
   private isOver = false;
   private failure: Error | undefined;
 
-  constructor(valueOf: (key: string) => Bytes | undefined, left: () => void) {
+  constructor(valueOf: (key: string) => Value | undefined, left: () => void) {
     this.valueOf = valueOf;
     this.left = left;
   }
@@ -167,7 +179,7 @@ class Changes implements AsyncIterableIterator<TableChange> {
     this.nextChange.resolve();
   }
 
-  async next(): Promise<IteratorResult<TableChange, undefined>> {
+  async next(): Promise<IteratorResult<TableChange<Value>, undefined>> {
     for (;;) {
       const key = this.nextKey();
       if (key !== undefined) {
@@ -193,7 +205,7 @@ class Changes implements AsyncIterableIterator<TableChange> {
     return this.cursor.next().value;
   }
 
-  async return(): Promise<IteratorResult<TableChange, undefined>> {
+  async return(): Promise<IteratorResult<TableChange<Value>, undefined>> {
     this.left();
     this.keys.clear();
     this.end(undefined);

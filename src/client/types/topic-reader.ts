@@ -56,7 +56,8 @@ export interface TableOptions {
  * key and value in memory. If a key occurs in several partitions, the newest timestamp wins.
  * Records without a key are ignored.
  */
-export interface Table extends Iterable<[key: string, value: Bytes]>, AsyncDisposable {
+export interface Table<Value = Bytes>
+  extends Iterable<[key: string, value: Value]>, AsyncDisposable {
   readonly topic: string;
   /**
    * Resolves when all records that existed at the start are loaded. Rejects if the table fails or
@@ -64,23 +65,23 @@ export interface Table extends Iterable<[key: string, value: Bytes]>, AsyncDispo
    */
   readonly ready: Promise<void>;
   readonly size: number;
-  get(key: BytesLike): Bytes | undefined;
+  get(key: BytesLike): Value | undefined;
   has(key: BytesLike): boolean;
   keys(): IterableIterator<string>;
-  values(): IterableIterator<Bytes>;
-  entries(): IterableIterator<[key: string, value: Bytes]>;
+  values(): IterableIterator<Value>;
+  entries(): IterableIterator<[key: string, value: Value]>;
   /**
    * Yields every change from now on. A slow reader gets only the newest value of a key, not the
    * intermediate ones. The iteration ends when the table is closed. If the table fails, the
    * iteration throws that error.
    */
-  changes(): AsyncIterableIterator<TableChange>;
+  changes(): AsyncIterableIterator<TableChange<Value>>;
   /** Closes the connection. The loaded data stays readable. */
   close(): Promise<void>;
 }
 
-export interface TableChange {
+export interface TableChange<Value = Bytes> {
   readonly key: string;
   /** The key's new value, or undefined if the key was deleted. */
-  readonly value: Bytes | undefined;
+  readonly value: Value | undefined;
 }

@@ -1,0 +1,89 @@
+/** A share consumer that subscribes to one topic and decodes its jobs. */
+import { Closed } from '../closed.ts';
+import { KafkaJSNonRetriableError } from '../errors.ts';
+import type { ShareConsumer, SharedMessage } from '../types/share-consumer-and-group-types.ts';
+import { deadLetterError } from './errors.ts';
+import type { Resources } from './resources.ts';
+import type { TopicJob, TopicWorker } from './types.ts';
+import type { ValueFormat } from './value-format.ts';
+
+export function typedWorker<Value>(
+  consumer: ShareConsumer,
+  format: ValueFormat<Value>,
+  fromBeginning: boolean,
+  resources: Resources,
+): TopicWorker<Value> {
+  // The consumer's own `closed` does not cover a failure to subscribe.
+  const closed = new Closed();
+  /** Identifies the call of `run` that has not been stopped. */
+  let running: object | undefined;
+  let stopping: Promise<void> | undefined;
+
+  const stop: ShareConsumer['stop'] = async (options) => {
+    running = undefined;
+    await (stopping = consumer.stop(options));
+    if (running) return;
+    resources.delete(worker);
+    closed.settle();
+  };
+
+  const run: TopicWorker<Value>['run'] = async (handler) => {
+    if (typeof handler !== 'function') {
+      throw new KafkaJSNonRetriableError('run expects a function: run(async (job) => { ... }).');
+    }
+    if (running) throw new KafkaJSNonRetriableError('The worker is already running.');
+    resources.add(worker);
+    closed.reopen();
+    const call = (running = {});
+    try {
+      await stopping;
+      if (running === call) await consumer.subscribe({ topics: [format.topic], fromBeginning });
+      if (running === call) await consumer.run(async (job) => handler(await decode(format, job)));
+    } catch (error) {
+      if (running !== call) return;
+      closed.settle(error as Error);
+      await stop();
+      throw error;
+    }
+  };
+
+  const worker: TopicWorker<Value> = {
+    run,
+    stop,
+    get closed() {
+      return closed.promise;
+    },
+    disconnect: () => stop(),
+    pause: () => consumer.pause(),
+    resume: () => consumer.resume(),
+    on: (type, listener) => consumer.on(type, listener),
+    logger: () => consumer.logger(),
+    status: () => consumer.status(),
+    [Symbol.asyncDispose]: () => stop(),
+  };
+  return worker;
+}
+
+async function decode<Value>(
+  format: ValueFormat<Value>,
+  job: SharedMessage,
+): Promise<TopicJob<Value>> {
+  const { partition, attempt, ack, retry, postpone, extend, reject } = job;
+  try {
+    return {
+      ...(await format.decode(partition, job)),
+      attempt,
+      // The job creates its signal on first use, because that is expensive.
+      get signal() {
+        return job.signal;
+      },
+      ack,
+      retry,
+      postpone,
+      extend,
+      reject,
+    };
+  } catch (error) {
+    throw deadLetterError(error as Error);
+  }
+}

@@ -1,0 +1,395 @@
+// Goal: a typed topic writes only what its readers can decode, reports every invalid record, and
+// releases everything when it is closed. Method: the real client against a simulated broker.
+import * as v from 'valibot';
+import { describe, expect, it } from 'vitest';
+import { z } from 'zod';
+import type { ClientContext } from '../../../../src/client/client-context.ts';
+import { FlotillaInvalidRecord, type Topic } from '../../../../src/client/index.ts';
+import type { Kafka } from '../../../../src/client/kafka.ts';
+import type { BytesLike } from '../../../../src/client/types.ts';
+import { simulate } from '../../../../src/testing/index.ts';
+import type { SimulatedCluster } from '../../../../src/testing/simulated-cluster.ts';
+
+const Order = z.object({ item: z.string() });
+const ALL = { until: 'now' } as const;
+
+function withKafka(test: (kafka: Kafka, cluster: SimulatedCluster) => Promise<void>) {
+  return simulate({ brokers: 1, seed: 1, topics: { orders: 1 } }, (cluster) =>
+    test(cluster.kafka(), cluster),
+  );
+}
+
+async function sendRaw(kafka: Kafka, ...records: [key: string, value: BytesLike | null][]) {
+  await using producer = kafka.producer();
+  await producer.connect();
+  await producer.send({
+    topic: 'orders',
+    messages: records.map(([key, value]) => ({ key, value })),
+  });
+}
+
+async function valuesOf<Value>(records: AsyncIterable<{ value: Value }>): Promise<Value[]> {
+  const values = [];
+  for await (const { value } of records) values.push(value);
+  return values;
+}
+
+async function stored(kafka: Kafka, topic = 'orders'): Promise<(string | null)[]> {
+  return (await valuesOf(kafka.read(topic, ALL))).map((value) => value && String(value));
+}
+
+/** A client that counts its sockets. */
+function counted(cluster: SimulatedCluster) {
+  const { platform } = (cluster.kafka() as unknown as { context: ClientContext }).context;
+  const sockets = { opened: 0, open: new Set<object>() };
+  const kafka = cluster.kafka({
+    createSocket: async (url, signal) => {
+      const socket = await platform.createSocket(url, signal);
+      const close = socket.close.bind(socket);
+      sockets.opened += 1;
+      sockets.open.add(socket);
+      socket.close = (reason) => (sockets.open.delete(socket), close(reason));
+      return socket;
+    },
+  });
+  return { kafka, sockets };
+}
+
+describe('values', () => {
+  it('are plain JSON on the wire, and come back with their key and position', () =>
+    withKafka(async (kafka) => {
+      await using orders = kafka.topic('orders', { schema: Order });
+      await orders.send([{ value: { item: 'tea' } }]);
+      const message = { key: 'änn', value: { item: '\ufffd' }, headers: { a: 'b' }, timestamp: 7 };
+      expect(await orders.send(message)).toEqual({ partition: 0, offset: '1' });
+      expect(await stored(kafka)).toEqual(['{"item":"tea"}', '{"item":"\ufffd"}']);
+      const { value: record } = await orders.read({ since: { 0: 1 } }).next();
+      const where = { topic: 'orders', partition: 0, offset: '1' };
+      const headers = { a: Buffer.from('b') };
+      expect(record).toEqual({ ...message, ...where, headers, timestamp: '7' });
+    }));
+
+  it.each([
+    ['zod', z.object({ items: z.array(z.object({ price: z.number() })) })],
+    ['valibot', v.object({ items: v.array(v.object({ price: v.number() })) })],
+    ['async valibot', v.objectAsync({ items: v.array(v.object({ price: v.number() })) })],
+  ])('that fail a %s schema are rejected with their field, before connecting', (_, schema) =>
+    withKafka(async (_kafka, cluster) => {
+      const { kafka, sockets } = counted(cluster);
+      await using orders = kafka.topic('orders', { schema });
+      const sending = orders.send([
+        { value: { items: [] } },
+        { value: { items: [{ price: '' }] } },
+      ]);
+      await expect(sending).rejects.toBeInstanceOf(FlotillaInvalidRecord);
+      await expect(sending).rejects.toMatchObject({ topic: 'orders', field: 'items.0.price' });
+      expect(sockets.opened).toBe(0);
+
+      await sendRaw(kafka, ['a', '{"items":[]}'], ['b', '{"items":[{}]}']);
+      await expect(valuesOf(orders.read(ALL))).rejects.toMatchObject({
+        message: expect.stringContaining('offset 1 of orders/0, field items.0.price'),
+        partition: 0,
+        offset: '1',
+        field: 'items.0.price',
+      });
+    }),
+  );
+
+  it('are transformed once, by the reader', () =>
+    withKafka(async (kafka) => {
+      const schema = z.object({ tags: z.string().transform((text) => text.split(',')) });
+      await using orders = kafka.topic('orders', { schema });
+      await orders.send({ value: { tags: 'a,b' } });
+      expect(await valuesOf(orders.read(ALL))).toEqual([{ tags: ['a', 'b'] }]);
+    }));
+
+  it('are rejected if they pass the schema only before they are encoded', () =>
+    withKafka(async (kafka) => {
+      const value = { at: new Date(5) };
+      await using strict = kafka.topic('orders', { schema: z.object({ at: z.date() }) });
+      await expect(strict.send({ value })).rejects.toMatchObject({ field: 'at' });
+      await using coerced = kafka.topic('orders', { schema: z.object({ at: z.coerce.date() }) });
+      await coerced.send({ value });
+      expect(await valuesOf(coerced.read(ALL))).toEqual([value]);
+    }));
+
+  it('are rejected if JSON cannot represent them', () =>
+    withKafka(async (kafka) => {
+      await using orders = kafka.topic('orders');
+      const circular = { a: {} };
+      circular.a = circular;
+      const cases: [unknown, string | undefined][] = [
+        [undefined, undefined],
+        [Promise.resolve({}), undefined],
+        [Buffer.from('a'), undefined],
+        [{ a: { b: 1n } }, 'a.b'],
+        [{ a: [1, undefined] }, 'a.1'],
+        [{ a: Number.NaN }, 'a'],
+        [{ a: new Set([1]) }, 'a'],
+        [{ a: () => 1 }, 'a'],
+        [{ a: Symbol('a') }, 'a'],
+        [circular, 'a'],
+      ];
+      for (const [value, field] of cases) {
+        const name = 'FlotillaInvalidRecord';
+        await expect(orders.send({ value })).rejects.toMatchObject({ name, field });
+      }
+      const shared = { c: null };
+      const values = [{ a: undefined, b: [shared, shared] }, 0, false, ''];
+      await orders.send(values.map((value) => ({ value })));
+      expect(await valuesOf(orders.read(ALL))).toEqual(values);
+    }));
+
+  it.each([
+    ['text that is not JSON', 'soup'],
+    ['an empty value', ''],
+    ['invalid UTF-8', Uint8Array.of(0x22, 0xff, 0x22)],
+    ['the JSON text null', 'null'],
+    ['a tombstone', null],
+  ])('cannot be read from %s', (_, bytes) =>
+    withKafka(async (kafka) => {
+      await sendRaw(kafka, ['a', bytes]);
+      const error = { name: 'FlotillaInvalidRecord', offset: '0' };
+      await expect(valuesOf(kafka.topic('orders').read(ALL))).rejects.toMatchObject(error);
+    }),
+  );
+
+  it('are null only in tombstones, which need the option and a key', () =>
+    withKafka(async (kafka) => {
+      const tombstone = { key: 'a', value: null };
+      await expect(kafka.topic('orders').send(tombstone)).rejects.toThrow('tombstones: true');
+      await using orders = kafka.topic('orders', { schema: Order, tombstones: true });
+      await expect(orders.send({ value: null })).rejects.toThrow('needs a key');
+      await orders.send(tombstone);
+      expect(await stored(kafka)).toEqual([null]);
+      expect(await valuesOf(orders.read(ALL))).toEqual([null]);
+      await sendRaw(kafka, ['a', 'null']);
+      await expect(valuesOf(orders.read(ALL))).rejects.toMatchObject({ offset: '1' });
+    }));
+
+  it('pass through an asynchronous codec, whose error becomes the cause', () =>
+    withKafka(async (kafka) => {
+      const codec = {
+        encode: async (value: bigint) => String(value),
+        decode: async (bytes: Uint8Array) => BigInt(String(bytes)),
+      };
+      await using orders = kafka.topic('orders', { codec, schema: z.bigint() });
+      await orders.send({ value: 2n ** 70n });
+      expect(await valuesOf(orders.read(ALL))).toEqual([2n ** 70n]);
+      await sendRaw(kafka, ['a', 'soup']);
+      const error = { offset: '1', cause: expect.any(SyntaxError) };
+      await expect(valuesOf(orders.read(ALL))).rejects.toMatchObject(error);
+    }));
+});
+
+describe('send', () => {
+  it('opens one connection for concurrent first calls, and keeps them in order', () =>
+    withKafka(async (_, cluster) => {
+      const { kafka, sockets } = counted(cluster);
+      await using orders = kafka.topic('orders');
+      const message = { value: { n: 0 } };
+      const sends = [1, 2, 3].map((n) => orders.send(Object.assign(message, { value: { n } })));
+      expect((await Promise.all(sends)).map(({ offset }) => offset)).toEqual(['0', '1', '2']);
+      expect(sockets.opened).toBe(1);
+      expect(await valuesOf(orders.read(ALL))).toEqual([{ n: 1 }, { n: 2 }, { n: 3 }]);
+    }));
+
+  it('keeps the order if validators finish out of order or fail', () =>
+    withKafka(async (kafka, cluster) => {
+      const isValid = (ms: number) => cluster.sleep(Math.abs(ms)).then(() => ms > 0);
+      const validate = (ms: unknown) =>
+        ms === 0
+          ? { value: ms }
+          : isValid(ms as number).then((is) => (is ? { value: ms } : { issues: [] }));
+      const schema = { '~standard': { version: 1 as const, validate } };
+      await using orders = kafka.topic('orders', { schema });
+      await orders.send({ value: 0 });
+      const sends = [900, -1, 0, 50].map((value) => orders.send({ value }).catch(() => undefined));
+      await cluster.sleep(100);
+      await Promise.all([...sends, orders.send({ value: 0 })]);
+      expect(await stored(kafka)).toEqual(['0', '900', '0', '50', '0']);
+    }));
+
+  it('connects again after a failed attempt', () =>
+    withKafka(async (kafka, cluster) => {
+      await using orders = kafka.topic('orders');
+      await cluster.kill(1);
+      const failed = await Promise.allSettled([1, 2].map((value) => orders.send({ value })));
+      expect(failed.map(({ status }) => status)).toEqual(['rejected', 'rejected']);
+      await cluster.restart(1);
+      await orders.send({ value: 3 });
+      expect(await stored(kafka)).toEqual(['3']);
+    }));
+
+  it('writes nothing if it is aborted while it connects', () =>
+    withKafka(async (_, cluster) => {
+      const kafka = cluster.kafka({ retry: { retries: 50 } });
+      await using orders = kafka.topic('orders');
+      await cluster.kill(1);
+      const stop = new AbortController();
+      const aborted = orders.send({ value: 1 }, { signal: stop.signal });
+      const other = orders.send({ value: 2 });
+      await cluster.sleep(100);
+      stop.abort(new Error('Enough.'));
+      await expect(aborted).rejects.toThrow('Enough.');
+      await cluster.restart(1);
+      await other;
+      expect(await stored(kafka)).toEqual(['2']);
+    }));
+});
+
+it('schedule validates and encodes its messages, and cancelScheduled removes them', () =>
+  withKafka(async (kafka, cluster) => {
+    await using orders = kafka.topic('orders', { schema: Order });
+    const later = { delay: '5s' } as const;
+    await expect(orders.schedule({ value: {} as never }, later)).rejects.toThrow('field item');
+    const { ids } = await orders.schedule([{ id: 'a', value: { item: 'cake' } }], later);
+    await orders.schedule({ value: { item: 'tea' } }, later);
+    expect(await orders.cancelScheduled(ids)).toEqual({ cancelled: ['a'] });
+    expect(await stored(kafka)).toEqual([]);
+    await cluster.sleep('10s');
+    expect(await stored(kafka)).toEqual(['{"item":"tea"}']);
+  }));
+
+it('a table applies tombstones, and throws for a key only while its latest value is invalid', () =>
+  withKafka(async (kafka) => {
+    const tea = '{"item":"tea"}';
+    await sendRaw(kafka, ['a', 'soup'], ['a', tea], ['b', tea], ['b', null], ['c', '{}']);
+    await using orders = kafka.topic('orders', { schema: Order });
+    const table = orders.table();
+    await table.ready;
+    expect([table.get('a'), table.has('b'), table.has('c')]).toEqual([
+      { item: 'tea' },
+      false,
+      true,
+    ]);
+    expect(() => table.get('c')).toThrow('offset 4 of orders/0, field item');
+    expect(() => [...table.values()]).toThrow(FlotillaInvalidRecord);
+
+    const changes = table.changes();
+    await orders.send({ key: 'c', value: { item: 'cake' } });
+    expect((await changes.next()).value).toEqual({ key: 'c', value: { item: 'cake' } });
+    expect(Object.fromEntries(table)).toEqual({ a: { item: 'tea' }, c: { item: 'cake' } });
+    await sendRaw(kafka, ['a', '1']);
+    await expect(changes.next()).rejects.toMatchObject({ offset: '6' });
+  }));
+
+describe('a worker', () => {
+  it('gets decoded jobs, retries failed ones, and rejects invalid ones', () =>
+    withKafka(async (kafka, cluster) => {
+      await sendRaw(kafka, ['a', '{"item":1}'], ['b', '{"item":"tea"}']);
+      await using orders = kafka.topic('orders', { schema: Order });
+      const worker = orders.worker({ groupId: 'cooks' });
+      const seen: string[] = [];
+      await worker.run(({ key, value, attempt, signal }) => {
+        seen.push(`${key} ${value.item} ${attempt} ${signal.aborted}`);
+        if (attempt === 1) throw new Error('Not yet.');
+      });
+      await cluster.sleep('10s');
+      expect(seen).toEqual(['b tea 1 false', 'b tea 2 false']);
+      await using letters = kafka.read('dlq.cooks');
+      const { value: letter } = await letters.next();
+      expect(String(letter.value)).toBe('{"item":1}');
+      expect(String(letter.headers['__dlq.errors.message'])).toContain('field item');
+    }));
+
+  it('rejects run and closed if it cannot subscribe', () =>
+    withKafka(async (kafka) => {
+      const worker = kafka.topic('gone').worker({ groupId: 'g', allowAutoTopicCreation: false });
+      const error = { type: 'UNKNOWN_TOPIC_OR_PARTITION' };
+      await expect(worker.run(() => undefined)).rejects.toMatchObject(error);
+      await expect(worker.closed).rejects.toMatchObject(error);
+    }));
+});
+
+describe('close', () => {
+  /** Starts one of everything, and returns promises that resolve when they have ended. */
+  function startAll(orders: Topic<unknown>): Promise<unknown>[] {
+    const worker = orders.worker({ groupId: 'cooks' });
+    return [
+      valuesOf(orders.consume({ groupId: 'billing' })),
+      valuesOf(orders.read()),
+      valuesOf(orders.table().changes()),
+      worker.run(() => undefined),
+      worker.closed,
+    ];
+  }
+
+  it.each([0, 1, 2, 3, 5, 8, 20, 10_000])('releases everything %i ms after it was started', (ms) =>
+    withKafka(async (_, cluster) => {
+      const { kafka, sockets } = counted(cluster);
+      const orders = kafka.topic('orders');
+      const ended = Promise.all(startAll(orders));
+      if (ms > 0) await cluster.sleep(ms);
+      const sent = orders.send({ value: 1 });
+      await orders.close();
+      await Promise.all([ended, sent]);
+      await cluster.sleep('10s');
+      expect(sockets.open.size).toBe(0);
+
+      await expect(orders.send({ value: 2 })).rejects.toThrow('is closed');
+      await expect(orders.consume({ groupId: 'g' }).next()).rejects.toThrow('is closed');
+      await expect(orders.read().next()).rejects.toThrow('is closed');
+      await expect(orders.worker({ groupId: 'g' }).run(String)).rejects.toThrow('is closed');
+      expect(() => orders.table()).toThrow('is closed');
+      expect(await stored(kafka)).toEqual(['1']);
+    }),
+  );
+
+  it('lets a running job send', () =>
+    withKafka(async (kafka, cluster) => {
+      const orders = kafka.topic('orders');
+      await orders.send({ value: 1 });
+      let closing: Promise<void> | undefined;
+      await orders.worker({ groupId: 'cooks' }).run(async () => {
+        closing = orders.close();
+        await cluster.sleep('1s');
+        await orders.send({ value: 2 });
+      });
+      await cluster.until(() => closing !== undefined);
+      await closing;
+      expect(await stored(kafka)).toEqual(['1', '2']);
+    }));
+
+  it('fails a send that cannot connect within the request timeout', () =>
+    withKafka(async (_, cluster) => {
+      const orders = cluster.kafka({ retry: { retries: 1000 } }).topic('orders');
+      await cluster.kill(1);
+      const failed = expect(orders.send({ value: 1 })).rejects.toThrow('was closed');
+      await Promise.all([orders.close(), failed]);
+    }));
+});
+
+it('every call rejects unknown and malformed options', () =>
+  withKafka(async (kafka) => {
+    const orders = kafka.topic('orders');
+    const value = 1;
+    const calls: [string, () => unknown][] = [
+      ['no option shema', () => kafka.topic('a', { shema: Order } as never)],
+      ['{ schema }', () => kafka.topic('a', Order as never)],
+      ['Standard Schema', () => kafka.topic('a', { schema: { type: 'object' } as never })],
+      ['encode and decode', () => kafka.topic('a', { codec: JSON as never })],
+      ['no option linger', () => kafka.topic('a', { producer: { linger: 5 } as never })],
+      ['no option item', () => orders.send({ item: 'tea' } as never)],
+      ['needs an object', () => orders.send('tea' as never)],
+      ['no option delay', () => orders.send({ value }, { delay: '1h' } as never)],
+      ['no option delay', () => orders.send({ value, delay: '1h' } as never)],
+      ['no option after', () => orders.schedule({ value }, { after: '1h' } as never)],
+      ['no option groupID', () => orders.consume({ groupID: 'g' } as never)],
+      ['needs a groupId', () => orders.consume({} as never)],
+      ['true or false', () => orders.consume({ groupId: 'g', fromBeginning: 'false' as never })],
+      [
+        'AbortSignal',
+        () => orders.consume({ groupId: 'g', signal: new AbortController() as never }),
+      ],
+      ['no option groupId', () => orders.read({ groupId: 'g' } as never)],
+      ['no option since', () => orders.table({ since: '1h' } as never)],
+      ['no option retries', () => orders.worker({ groupId: 'g', retries: 1 } as never)],
+    ];
+    for (const [text, call] of calls) {
+      await expect((async () => call())()).rejects.toMatchObject({
+        name: 'KafkaJSNonRetriableError',
+        message: expect.stringContaining(text),
+      });
+    }
+  }));
