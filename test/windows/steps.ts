@@ -45,7 +45,7 @@ export function stepsOf(wine: Wine): Record<string, () => Promise<void>> {
 
     "the README's steps": async () => {
       const output = await runReadme(wine);
-      assert.match(output, /Wrote to partition \d at offset 1000/);
+      assert.match(output, /Offset 0: ann ordered tea/);
       assert.match(output, /second run: offset 3, value 4/);
       assert.match(output, /records\/s.*^demo +2 +\d/ms);
     },
