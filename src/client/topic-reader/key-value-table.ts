@@ -27,7 +27,7 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
   private readonly readers = new Set<Changes<Value>>();
   private readonly lifetime = new AbortController();
   private readonly loaded: Deferred<void> = deferred();
-  private readonly following: Promise<void>;
+  protected readonly following: Promise<void>;
   private readonly wantedKeys: WantedKeys | undefined;
   private failure: Error | undefined;
 

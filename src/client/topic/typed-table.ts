@@ -12,8 +12,6 @@ import type { Resources } from './resources.ts';
 import type { ValueFormat } from './value-format.ts';
 
 export class TypedTable<Value> extends TopicTable<Value> {
-  private readonly resources: Resources;
-
   constructor(
     context: ClientContext,
     format: ValueFormat<unknown>,
@@ -28,8 +26,8 @@ export class TypedTable<Value> extends TopicTable<Value> {
         return error as Value;
       }
     });
-    this.resources = resources;
     resources.add(this);
+    void this.following.then(() => resources.delete(this));
   }
 
   override get(key: BytesLike): Value | undefined {
@@ -57,11 +55,6 @@ export class TypedTable<Value> extends TopicTable<Value> {
       [Symbol.asyncIterator]: () => checked,
     };
     return checked;
-  }
-
-  override async close(): Promise<void> {
-    await super.close();
-    this.resources.delete(this);
   }
 }
 

@@ -1,7 +1,21 @@
 /** Implements `kafka.topic()`: one codec and schema for the producer and all kinds of consumers. */
+import type { KnownOptions } from '../../model/options.ts';
 import { checkName } from '../admin/validate-arguments.ts';
 import type { ClientContext } from '../client-context.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
+import { READ } from '../options/reader.ts';
+import {
+  checkBoolean,
+  checkOptions,
+  TOPIC,
+  TOPIC_CONSUME,
+  TOPIC_MESSAGE,
+  TOPIC_SCHEDULE,
+  TOPIC_SCHEDULED_MESSAGE,
+  TOPIC_SEND,
+  TOPIC_TABLE,
+  TOPIC_WORKER,
+} from '../options/topic.ts';
 import type { Consumer, ConsumerConfig } from '../types/consumer.ts';
 import type { Message, Producer, ProducerConfig, RecordMetadata } from '../types/producer.ts';
 import type {
@@ -10,7 +24,6 @@ import type {
 } from '../types/share-consumer-and-group-types.ts';
 import type { ReadOptions, RecordLoop, Table, TableOptions } from '../types/topic-reader.ts';
 import { ConsumeLoop } from './consume-loop.ts';
-import { checkBoolean, checkOptions } from './options.ts';
 import { closedError, Resources } from './resources.ts';
 import { TopicSender } from './topic-sender.ts';
 import { TypedTable } from './typed-table.ts';
@@ -57,27 +70,26 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
     if ((options as { '~standard'?: unknown } | null)?.['~standard']) {
       throw new KafkaJSNonRetriableError('Pass the schema as an option: topic(name, { schema }).');
     }
-    checkOptions('topic()', options);
-    const producer = options.producer ?? {};
-    checkOptions('producer', producer);
+    checkOptions(context.checker, TOPIC, options);
     this.name = name;
     this.clients = clients;
     this.context = context;
     this.format = new ValueFormat(name, options, context.platform);
-    this.sender = new TopicSender(clients.producer(producer));
+    this.sender = new TopicSender(clients.producer(options.producer ?? {}));
     this.resources = new Resources(name);
   }
 
   send(all: readonly TopicMessage<Input>[], options?: TopicSendOptions): Promise<RecordMetadata[]>;
   send(message: TopicMessage<Input>, options?: TopicSendOptions): Promise<Receipt>;
+  send(given: OneOrMany<TopicMessage<Input>>, options?: TopicSendOptions): Promise<Receipt | RecordMetadata[]>;
   async send(
     given: OneOrMany<TopicMessage<Input>>,
     options: TopicSendOptions = {},
   ): Promise<Receipt | RecordMetadata[]> {
-    checkOptions('send()', options);
+    this.check(TOPIC_SEND, options);
     const call = { ...options, topic: this.name };
     const receipts = await this.sender.submit(
-      this.encode('A message', given),
+      this.encode(TOPIC_MESSAGE, given),
       (producer, messages) => producer.send({ ...call, messages }),
       options.signal ?? undefined,
     );
@@ -90,9 +102,9 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
     given: OneOrMany<ScheduledTopicMessage<Input>>,
     options: TopicScheduleOptions,
   ): Promise<{ ids: string[] }> {
-    checkOptions('schedule()', options);
+    this.check(TOPIC_SCHEDULE, options);
     const call = { ...options, topic: this.name };
-    return this.sender.submit(this.encode('A scheduled message', given), (producer, messages) =>
+    return this.sender.submit(this.encode(TOPIC_SCHEDULED_MESSAGE, given), (producer, messages) =>
       producer.schedule({ ...call, messages }),
     );
   }
@@ -105,7 +117,7 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
   }
 
   consume(options: ConsumeOptions): TopicLoop<Value> {
-    checkOptions('consume()', options);
+    this.check(TOPIC_CONSUME, options);
     const { fromBeginning, deadLetters, signal, ...config } = options;
     if (!config.groupId) {
       throw new KafkaJSNonRetriableError('consume() needs a groupId; read() works without one.');
@@ -122,7 +134,7 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
   }
 
   read(options: ReadOptions = {}): TopicLoop<Value> {
-    checkOptions('read()', options);
+    this.check(READ, options);
     const { format, resources } = this;
     const source = this.clients.read(this.name, options);
     async function* decoded(): AsyncGenerator<TopicRecord<Value>, undefined, undefined> {
@@ -149,12 +161,12 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
   }
 
   table(options: TableOptions = {}): Table<NonNullable<Value>> {
-    checkOptions('table()', options);
+    this.check(TOPIC_TABLE, options);
     return new TypedTable(this.context, this.format, options, this.resources);
   }
 
   worker(options: TopicWorkerOptions): TopicWorker<Value> {
-    checkOptions('worker()', options);
+    this.check(TOPIC_WORKER, options);
     const { fromBeginning, ...config } = options;
     return typedWorker(
       this.clients.shareConsumer(config),
@@ -178,7 +190,7 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
 
   /** Nothing is sent unless all messages are valid. */
   private encode(
-    kind: 'A message' | 'A scheduled message',
+    known: KnownOptions,
     given: OneOrMany<TopicMessage<Input>>,
   ): MaybePromise<Message[]> {
     this.checkCanSend();
@@ -186,7 +198,7 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
     const encoded: MaybePromise<Message>[] = [];
     try {
       for (const message of messages) {
-        checkOptions(kind, message);
+        this.check(known, message);
         // The caller may change the message while it waits for the connection or the validator.
         const copy = snapshotOf(message);
         const value = this.format.encode(message.value, message.key != null);
@@ -199,6 +211,10 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
     }
     if (!encoded.some(isPromise)) return encoded as Message[];
     return Promise.all(encoded.map((message) => Promise.resolve(message)));
+  }
+
+  private check(known: KnownOptions, options: unknown): void {
+    checkOptions(this.context.checker, known, options);
   }
 
   private checkCanSend(): void {

@@ -81,10 +81,7 @@ export interface TopicRecord<Value> {
 
 export type TopicLoop<Value> = AsyncIterableIterator<TopicRecord<Value>> & AsyncDisposable;
 
-export interface ConsumeOptions
-  extends
-    Abortable,
-    Omit<ConsumerConfig, 'minBytes' | 'maxWaitTimeInMs' | 'maxInFlightRequests' | 'rackId'> {
+export interface ConsumeOptions extends Abortable, ConsumerConfig {
   /** The consumer group to join. */
   groupId: string;
   /**
@@ -128,6 +125,11 @@ export interface Topic<Value, Input = Value> extends AsyncDisposable {
   ): Promise<RecordMetadata[]>;
   /** Validates the message, connects if necessary, and resolves once the record is written. */
   send(message: TopicMessage<Input>, options?: TopicSendOptions): Promise<Receipt>;
+  // The compiler reports the last overload's error, which for this one names the wrong field.
+  send(
+    messages: TopicMessage<Input> | readonly TopicMessage<Input>[],
+    options?: TopicSendOptions,
+  ): Promise<Receipt | RecordMetadata[]>;
   /** Like `send`, but the brokers append the records later. */
   schedule(
     messages: ScheduledTopicMessage<Input> | readonly ScheduledTopicMessage<Input>[],

@@ -4,6 +4,7 @@
  */
 import { reasonOf } from '../consumer/handler-failure-policy.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
+import { checkBoolean } from '../options/topic.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
 import { encodeText } from '../producer/convert-message-to-record.ts';
 import { keyText } from '../topic-reader/record-key-to-string.ts';
@@ -11,7 +12,6 @@ import type { Bytes, BytesLike } from '../types/bytes.ts';
 import type { KafkaMessage } from '../types/consumer.ts';
 import { FlotillaInvalidRecord, InvalidValue } from './errors.ts';
 import { jsonCodec } from './json-codec.ts';
-import { checkBoolean } from './options.ts';
 import type {
   SchemaResult,
   StandardSchema,

@@ -79,7 +79,7 @@ describe('values', () => {
       await using orders = kafka.topic('orders', { schema });
       const sending = orders.send([
         { value: { items: [] } },
-        { value: { items: [{ price: '' }] } },
+        { value: { items: [{ price: '' as never }] } },
       ]);
       await expect(sending).rejects.toBeInstanceOf(FlotillaInvalidRecord);
       await expect(sending).rejects.toMatchObject({ topic: 'orders', field: 'items.0.price' });
@@ -208,6 +208,19 @@ describe('send', () => {
       await cluster.sleep(100);
       await Promise.all([...sends, orders.send({ value: 0 })]);
       expect(await stored(kafka)).toEqual(['0', '900', '0', '50', '0']);
+    }));
+
+  it('shows its caller in the stack trace of a failure', () =>
+    withKafka(async (kafka) => {
+      await using orders = kafka.topic('orders');
+      async function placeOrder(): Promise<void> {
+        await orders.send({ value: 'x'.repeat(2_000_000) });
+      }
+      // The first call waits for the connection.
+      for (let call = 0; call < 2; call += 1) {
+        const stack = await placeOrder().catch((error: Error) => error.stack);
+        expect(stack).toContain('placeOrder');
+      }
     }));
 
   it('connects again after a failed attempt', () =>
@@ -365,26 +378,27 @@ it('every call rejects unknown and malformed options', () =>
     const orders = kafka.topic('orders');
     const value = 1;
     const calls: [string, () => unknown][] = [
-      ['no option shema', () => kafka.topic('a', { shema: Order } as never)],
+      ['no option "shema"', () => kafka.topic('a', { shema: Order } as never)],
       ['{ schema }', () => kafka.topic('a', Order as never)],
       ['Standard Schema', () => kafka.topic('a', { schema: { type: 'object' } as never })],
       ['encode and decode', () => kafka.topic('a', { codec: JSON as never })],
-      ['no option linger', () => kafka.topic('a', { producer: { linger: 5 } as never })],
-      ['no option item', () => orders.send({ item: 'tea' } as never)],
+      ['no option "linger"', () => kafka.topic('a', { producer: { linger: 5 } as never })],
+      ['no option "item"', () => orders.send({ item: 'tea' } as never)],
       ['needs an object', () => orders.send('tea' as never)],
-      ['no option delay', () => orders.send({ value }, { delay: '1h' } as never)],
-      ['no option delay', () => orders.send({ value, delay: '1h' } as never)],
-      ['no option after', () => orders.schedule({ value }, { after: '1h' } as never)],
-      ['no option groupID', () => orders.consume({ groupID: 'g' } as never)],
+      ['no option "delay"', () => orders.send({ value }, { delay: '1h' } as never)],
+      ['no option "delay"', () => orders.send({ value, delay: '1h' } as never)],
+      ['no option "after"', () => orders.schedule({ value }, { after: '1h' } as never)],
+      ['no option "groupID"', () => orders.consume({ groupID: 'g' } as never)],
+      ['no option "retrys"', () => orders.consume({ groupId: 'g', retry: { retrys: 1 } as never })],
       ['needs a groupId', () => orders.consume({} as never)],
       ['true or false', () => orders.consume({ groupId: 'g', fromBeginning: 'false' as never })],
       [
         'AbortSignal',
         () => orders.consume({ groupId: 'g', signal: new AbortController() as never }),
       ],
-      ['no option groupId', () => orders.read({ groupId: 'g' } as never)],
-      ['no option since', () => orders.table({ since: '1h' } as never)],
-      ['no option retries', () => orders.worker({ groupId: 'g', retries: 1 } as never)],
+      ['no option "groupId"', () => orders.read({ groupId: 'g' } as never)],
+      ['no option "since"', () => orders.table({ since: '1h' } as never)],
+      ['no option "retries"', () => orders.worker({ groupId: 'g', retries: 1 } as never)],
     ];
     for (const [text, call] of calls) {
       await expect((async () => call())()).rejects.toMatchObject({
