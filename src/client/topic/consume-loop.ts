@@ -134,11 +134,12 @@ export class ConsumeLoop<Value> implements TopicLoop<Value> {
       record.then(undefined, () => undefined);
       return undefined;
     };
-    while (record) {
+    for (;;) {
       checkMs = clock.monotonic() + COMMIT_CHECK_MS;
       await this.offer(record, heartbeat, advance);
+      if (record === undefined) return;
       // A failed commit is repeated by the consumer, which crashes if the failure is permanent.
-      if (record) await commitOffsetsIfNecessary().catch(() => undefined);
+      await commitOffsetsIfNecessary().catch(() => undefined);
     }
   }
 

@@ -19,7 +19,7 @@ export const jsonCodec: TopicCodec = {
 function checkJson(value: unknown, path: PropertyKey[], parents: object[]): void {
   const type = typeof value;
   if (value === null || type === 'string' || type === 'boolean' || Number.isFinite(value)) return;
-  if (type === 'number' || type === 'undefined') throw notJson(String(value), path);
+  if (typeof value === 'number' || value === undefined) throw notJson(String(value), path);
   const object = value as Record<PropertyKey, unknown>;
   if (typeof object['toJSON'] === 'function' && !ArrayBuffer.isView(value)) return;
   const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);

@@ -81,7 +81,10 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
 
   send(all: readonly TopicMessage<Input>[], options?: TopicSendOptions): Promise<RecordMetadata[]>;
   send(message: TopicMessage<Input>, options?: TopicSendOptions): Promise<Receipt>;
-  send(given: OneOrMany<TopicMessage<Input>>, options?: TopicSendOptions): Promise<Receipt | RecordMetadata[]>;
+  send(
+    given: OneOrMany<TopicMessage<Input>>,
+    options?: TopicSendOptions,
+  ): Promise<Receipt | RecordMetadata[]>;
   async send(
     given: OneOrMany<TopicMessage<Input>>,
     options: TopicSendOptions = {},
