@@ -107,7 +107,7 @@ it.each(['flotilla/client', 'flotilla-client'])(
     const bundle = join(project, 'bundle.mjs');
     writeFileSync(bundle, `${outputFiles[0]!.text}\nconsole.log('require' in globalThis);`);
     const { stdout } = await promisify(execFile)(process.execPath, [bundle]);
-    expect(stdout).toMatch(/\boffset 0\b[^]*\nfalse\n$/);
+    expect(stdout).toBe('Offset 0: ann ordered tea\nfalse\n');
   },
 );
 
