@@ -106,7 +106,7 @@ import library from './${name}.cjs';
 
 removeGlobalRequire();
 export const { ${exports.join(', ')} } = library;
-`,
+${name === 'client' ? 'export default library;\n' : ''}`,
   );
 }
 

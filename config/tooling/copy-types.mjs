@@ -19,16 +19,23 @@ export function copyTypes(dist) {
     const shipped = (roots.includes(file) ? LIB : '') + text;
     outputFileSync(join(target, relative(dist, file)), shipped);
   }
-  // Write a .d.mts file for each entry point. Without it, TypeScript would allow a default import,
-  // although the ES modules have no default export.
+  // Write a .d.mts file for each entry point. Without it, TypeScript would allow a default import
+  // from all of them.
   for (const [name, path] of Object.entries(NODE_ENTRIES)) {
-    outputFileSync(join(target, `${name}.d.mts`), `export * from './${path}.js';\n`);
+    outputFileSync(join(target, `${name}.d.mts`), moduleOf(name, path));
   }
   for (const [name, path] of Object.entries(BROWSER_ENTRIES)) {
     if (path === NODE_ENTRIES[name]) continue;
-    outputFileSync(join(target, `browser-${name}.d.mts`), `export * from './${path}.js';\n`);
+    outputFileSync(join(target, `browser-${name}.d.mts`), moduleOf(name, path));
   }
   outputFileSync(join(target, 'package.json'), '{ "type": "commonjs" }\n');
+}
+
+/** The full client also has a default export, as kafkajs does. */
+function moduleOf(name, path) {
+  const all = `export * from './${path}.js';\n`;
+  if (name !== 'client') return all;
+  return `${all}import * as client from './${path}.js';\nexport default client;\n`;
 }
 
 /** The text of `roots` and of every declaration file that they import, by path. */

@@ -26,6 +26,9 @@ export const AssignerProtocol = createAssignerProtocol(browserPlatform.toBytes);
 export * from './node-and-browser-exports.ts';
 export { FlotillaInvalidRecord } from './topic/errors.ts';
 export type * from './topic/types.ts';
+// For `import kafka from 'flotilla/client'`. In Node, the build adds the default export.
+// oxlint-disable-next-line import/no-default-export, import/no-self-import -- as with kafkajs
+export * as default from './browser.ts';
 
 const askShare: AskShare = async (connection, request) =>
   (await import('./share/index.ts')).askShare(connection, request);

@@ -3,6 +3,7 @@ import type { Project } from './project.ts';
 
 const CLIENT = `
 import { Kafka, type Producer } from 'flotilla-client';
+import flotilla from 'flotilla-client';
 import { Kafka as Light } from 'flotilla-client/light';
 import { toBatch } from 'flotilla-client/core';
 import { createResumableStreamContext } from 'flotilla-client/resumable-stream';
@@ -12,6 +13,7 @@ const orders = new Kafka({ brokers: [] }).topic<{ item: string }>('orders');
 export const item: string | undefined = orders.table().get('ann')?.item;
 // @ts-expect-error
 void orders.send({ value: { item: 1 } });
+export const same: Kafka = new flotilla.Kafka({ brokers: [] });
 export const others = [new Light({ brokers: [] }), toBatch([{ value: 'a' }])];
 // @ts-expect-error
 void producer.send({ topic: 1, messages: [] });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { createRequire } from 'node:module';
 import * as slim from 'flotilla-client';
-import { Kafka, KafkaJSError } from 'flotilla/client';
+import flotilla, { Kafka, KafkaJSError } from 'flotilla/client';
 import { startCluster } from 'flotilla/testing';
 
 const require = createRequire(import.meta.url);
@@ -21,11 +21,13 @@ const entries = [
   ),
 ];
 for (const entry of entries) {
-  const imported = await import(entry);
+  const { default: _, ...imported } = await import(entry);
   const required = require(entry);
   assert.deepEqual(Object.keys(imported).sort(), Object.keys(required).sort(), entry);
   for (const name of Object.keys(imported)) assert.equal(imported[name], required[name], name);
 }
+assert.equal(flotilla.Kafka, Kafka);
+assert.equal(slim.default.Kafka, slim.Kafka);
 assert.equal((await import('flotilla/client/light')).KafkaJSError, KafkaJSError);
 
 const cluster = await startCluster({ brokers: 1, topics: { demo: 1 } });
