@@ -42,7 +42,7 @@ import type {
   TopicWorker,
   TopicWorkerOptions,
 } from './types.ts';
-import { andThen, isPromise, type MaybePromise, ValueFormat } from './value-format.ts';
+import { andThen, copyIfBytes, isPromise, type MaybePromise, ValueFormat } from './value-format.ts';
 
 /** The `Kafka` object. In Node, its methods add tracing. */
 interface Clients {
@@ -107,6 +107,7 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
   ): Promise<{ ids: string[] }> {
     this.check(TOPIC_SCHEDULE, options);
     const call = { ...options, topic: this.name };
+    if (call.at instanceof Date) call.at = new Date(call.at);
     return this.sender.submit(this.encode(TOPIC_SCHEDULED_MESSAGE, given), (producer, messages) =>
       producer.schedule({ ...call, messages }),
     );
@@ -114,9 +115,8 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
 
   async cancelScheduled(ids: string[]): Promise<{ cancelled: string[] }> {
     this.checkCanSend();
-    return this.sender.submit([], (producer) =>
-      producer.cancelScheduled({ topic: this.name, ids }),
-    );
+    const call = { topic: this.name, ids: Array.isArray(ids) ? [...ids] : ids };
+    return this.sender.submit([], (producer) => producer.cancelScheduled(call));
   }
 
   consume(options: ConsumeOptions): TopicLoop<Value> {
@@ -228,8 +228,14 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
 function snapshotOf(message: TopicMessage<unknown>): Omit<Message, 'value'> {
   const { key, headers } = message;
   const copy = { ...message };
-  if (key instanceof Uint8Array) copy.key = new Uint8Array(key);
+  if (key) copy.key = copyIfBytes(key);
   // Headers of another type, such as a Map, are left for the producer to reject.
-  if (headers?.constructor === Object) copy.headers = { ...headers };
+  if (!headers || typeof headers !== 'object' || Symbol.iterator in headers) return copy;
+  copy.headers = Object.fromEntries(
+    Object.entries(headers).map(([name, value]) => [
+      name,
+      Array.isArray(value) ? value.map(copyIfBytes) : copyIfBytes(value),
+    ]),
+  );
   return copy;
 }

@@ -20,8 +20,15 @@ export function typedWorker<Value>(
   let stopping: Promise<void> | undefined;
 
   const stop: ShareConsumer['stop'] = async (options) => {
+    const before = { running, stopping };
     running = undefined;
-    await (stopping = consumer.stop(options));
+    try {
+      await (stopping = consumer.stop(options));
+    } catch (error) {
+      // The options were invalid, so the consumer has not stopped.
+      ({ running, stopping } = before);
+      throw error;
+    }
     if (running) return;
     resources.delete(worker);
     closed.settle();
@@ -32,10 +39,10 @@ export function typedWorker<Value>(
       throw new KafkaJSNonRetriableError('run expects a function: run(async (job) => { ... }).');
     }
     if (running) throw new KafkaJSNonRetriableError('The worker is already running.');
-    resources.add(worker);
     closed.reopen();
     const call = (running = {});
     try {
+      resources.add(worker);
       await stopping;
       if (running === call) await consumer.subscribe({ topics: [format.topic], fromBeginning });
       if (running === call) await consumer.run(async (job) => handler(await decode(format, job)));

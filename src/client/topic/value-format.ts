@@ -34,6 +34,10 @@ export function andThen<T, Next>(
   return isPromise(value) ? value.then(next) : next(value);
 }
 
+export function copyIfBytes<T>(value: T): T | Uint8Array {
+  return ArrayBuffer.isView(value) ? new Uint8Array(encodeText(value as Uint8Array & T)) : value;
+}
+
 export class ValueFormat<Value> {
   readonly topic: string;
   private readonly schema: StandardSchema['~standard'] | undefined;
@@ -95,8 +99,10 @@ export class ValueFormat<Value> {
     if (typeof encoded !== 'string' && !ArrayBuffer.isView(encoded)) {
       throw new InvalidValue('The codec must encode it as a string or as bytes.');
     }
-    if (this.schema === undefined) return encoded;
-    const bytes = encodeText(encoded);
+    // The codec may reuse its buffer for the next value, before the producer has this one.
+    const copy = copyIfBytes(encoded);
+    if (this.schema === undefined) return copy;
+    const bytes = encodeText(copy);
     return andThen(this.parse(this.toBytes(bytes)), () => bytes);
   };
 

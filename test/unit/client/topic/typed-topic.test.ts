@@ -129,15 +129,22 @@ describe('values', () => {
         [{ a: () => 1 }, 'a'],
         [{ a: Symbol('a') }, 'a'],
         [circular, 'a'],
+        [new Date(Number.NaN), undefined],
+        [{ toJSON: () => null }, undefined],
+        [{ a: new Date(Number.NaN) }, 'a'],
+        [{ a: { toJSON: () => ({ b: Number.NaN }) } }, 'a.b'],
+        [{ a: [{ toJSON: () => undefined }] }, 'a.0'],
       ];
       for (const [value, field] of cases) {
         const name = 'FlotillaInvalidRecord';
         await expect(orders.send({ value })).rejects.toMatchObject({ name, field });
       }
+      expect(await stored(kafka)).toEqual([]);
       const shared = { c: null };
       const values = [{ a: undefined, b: [shared, shared] }, 0, false, ''];
-      await orders.send(values.map((value) => ({ value })));
-      expect(await valuesOf(orders.read(ALL))).toEqual(values);
+      const converted = { a: { toJSON: () => null }, b: { toJSON: () => undefined } };
+      await orders.send([...values, converted].map((value) => ({ value })));
+      expect(await valuesOf(orders.read(ALL))).toEqual([...values, { a: null }]);
     }));
 
   it.each([
@@ -192,6 +199,34 @@ describe('send', () => {
       expect((await Promise.all(sends)).map(({ offset }) => offset)).toEqual(['0', '1', '2']);
       expect(sockets.opened).toBe(1);
       expect(await valuesOf(orders.read(ALL))).toEqual([{ n: 1 }, { n: 2 }, { n: 3 }]);
+    }));
+
+  it.each([undefined, z.number()])('copies the bytes of a codec that reuses its buffer', (schema) =>
+    withKafka(async (kafka) => {
+      const buffer = new Uint8Array(1);
+      const codec = {
+        encode: (value: number) => buffer.fill(value),
+        decode: (bytes: Uint8Array) => bytes[0],
+      };
+      await using orders = kafka.topic('orders', { codec, schema });
+      await Promise.all([1, 2].map((value) => orders.send({ value })));
+      await orders.send([{ value: 3 }, { value: 4 }]);
+      expect(await valuesOf(orders.read(ALL))).toEqual([1, 2, 3, 4]);
+    }),
+  );
+
+  it('copies the key and the headers while it connects', () =>
+    withKafka(async (kafka) => {
+      await using orders = kafka.topic('orders');
+      const bytes = Buffer.from('a');
+      const headers = Object.assign(Object.create(null) as object, { one: bytes, list: [bytes] });
+      const sent = orders.send({ key: bytes, value: 1, headers });
+      bytes.write('b');
+      headers.list.pop();
+      await sent;
+      const { value: record } = await orders.read(ALL).next();
+      const seen = [record.key, record.headers.one, record.headers.list].map(String);
+      expect(seen).toEqual(['a', 'a', 'a']);
     }));
 
   it('keeps the order if validators finish out of order or fail', () =>
@@ -264,6 +299,20 @@ it('schedule validates and encodes its messages, and cancelScheduled removes the
     expect(await stored(kafka)).toEqual(['{"item":"tea"}']);
   }));
 
+it('schedule and cancelScheduled copy their arguments while they connect', () =>
+  withKafka(async (kafka) => {
+    await using first = kafka.topic('orders');
+    await using second = kafka.topic('orders');
+    const { platform } = (kafka as unknown as { context: ClientContext }).context;
+    const at = new Date(platform.clock.now() + 3_600_000);
+    const scheduled = first.schedule({ value: 1 }, { at });
+    at.setTime(Number.NaN);
+    const { ids } = await scheduled;
+    const cancelled = second.cancelScheduled(ids);
+    const id = ids.pop();
+    expect(await cancelled).toEqual({ cancelled: [id] });
+  }));
+
 it('a table applies tombstones, and throws for a key only while its latest value is invalid', () =>
   withKafka(async (kafka) => {
     const tea = '{"item":"tea"}';
@@ -304,6 +353,15 @@ describe('a worker', () => {
       const { value: letter } = await letters.next();
       expect(String(letter.value)).toBe('{"item":1}');
       expect(String(letter.headers['__dlq.errors.message'])).toContain('field item');
+    }));
+
+  it('keeps running if stop rejects its options', () =>
+    withKafka(async (kafka) => {
+      await using orders = kafka.topic('orders');
+      const worker = orders.worker({ groupId: 'cooks' });
+      await worker.run(String);
+      await expect(worker.stop({ graceMs: 'soon' as never })).rejects.toThrow('graceMs');
+      await expect(worker.run(String)).rejects.toThrow('already running');
     }));
 
   it('rejects run and closed if it cannot subscribe', () =>
@@ -348,6 +406,15 @@ describe('close', () => {
       expect(await stored(kafka)).toEqual(['1']);
     }),
   );
+
+  it('makes a later run fail, and with it the closed promise of the worker', () =>
+    withKafka(async (kafka) => {
+      const orders = kafka.topic('orders');
+      const worker = orders.worker({ groupId: 'cooks' });
+      await orders.close();
+      await expect(worker.run(String)).rejects.toThrow('is closed');
+      await expect(Promise.race([worker.closed, Promise.resolve()])).rejects.toThrow('is closed');
+    }));
 
   it('lets a running job send', () =>
     withKafka(async (kafka, cluster) => {
