@@ -11,7 +11,7 @@ export const EPOCH_SECONDS_END = 1e11;
 const EPOCH_MS_END = 1e14;
 
 const AGO =
-  /^(\d+(?:\.\d+)?) *(ms|s(?:ec(?:ond)?s?)?|m(?:in(?:ute)?s?)?|h(?:(?:ou)?rs?)?|d(?:ays?)?|w(?:eeks?)?)(?: +ago)?$/;
+  /^(\d+(?:\.\d+)?) *(ms|s(?:ec(?:ond)?s?)?|m(?:in(?:ute)?s?)?|h(?:(?:ou)?rs?)?|d(?:ays?)?|w(?:eeks?)?)(?: +ago)?$/i;
 const TIME_OF_DAY = /^(?:(today|yesterday) +)?([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/i;
 
 /**
@@ -33,6 +33,11 @@ export function parseTime(given: string, nowMs: number): number | undefined {
   return Number.isNaN(ms) ? undefined : Math.max(Math.floor(ms), 0);
 }
 
+/** Makes a plain date such as `2026-01-31` midnight in UTC. Other text stays as it is. */
+export function dateInUtc(text: string): string {
+  return text.replace(/^\d{4}-\d\d-\d\d$/, '$&T00:00Z');
+}
+
 /** Converts seconds or milliseconds since 1970 to whole milliseconds. */
 export function epochMsOf(number: number): number | undefined {
   if (!(number >= 0 && number < EPOCH_MS_END)) return undefined;
@@ -45,8 +50,9 @@ export function isEpochSeconds(number: number): boolean {
 
 function parseAgo(text: string, nowMs: number): number | undefined {
   const [, count, word] = AGO.exec(text) ?? [];
-  if (word === undefined) return undefined;
-  const unit = word === 'ms' ? word : word[0];
+  // `1M` could mean a month.
+  if (word === undefined || word === 'M') return undefined;
+  const unit = /^ms$/i.test(word) ? 'ms' : word[0]!.toLowerCase();
   const ms = durationMsOf(unit === 'w' ? `${Number(count) * 7}d` : `${count}${unit}`);
   return ms === undefined ? undefined : nowMs - ms;
 }

@@ -1,8 +1,9 @@
 /** `restore`: copies an archive, or one topic of it, into a running cluster. */
-import { Option, type Command } from 'commander';
+import { InvalidArgumentError, Option, type Command } from 'commander';
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
 import { countOf, showBytes } from '../../base/format-units.ts';
-import { collectSetting, parseTimeOption } from '../option-value-parsers.ts';
+import { dateInUtc, EPOCH_SECONDS_MIN, parseTime } from '../../model/time.ts';
+import { collectSetting } from '../option-value-parsers.ts';
 import { CliError } from '../cli-error.ts';
 import { withCluster } from '../connect/broker-urls.ts';
 import { mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
@@ -62,15 +63,15 @@ export function registerRestore(program: Command): void {
       .addOption(
         new Option(
           '--at <time>',
-          'restore the last archived state before this time, such as 2026-01-31T12:00Z',
+          'restore the last archived state before this time, such as 2026-01-31T12:00Z or 2026-01-31 (UTC)',
         )
-          .argParser(parseTimeOption)
+          .argParser(parseRestoreTime)
           .conflicts('catalog'),
       )
       .option(
         '--catalog <time>',
         'use the topics and offsets of this time, but the current records',
-        parseTimeOption,
+        parseRestoreTime,
       )
       .option(
         '--config <key=value>',
@@ -84,6 +85,14 @@ export function registerRestore(program: Command): void {
       )
       .option('--dry-run', 'show what would be restored, and change nothing'),
   ).action(run);
+}
+
+function parseRestoreTime(text: string): number {
+  // A small number is more likely an offset than a time in 1970.
+  const isOffset = Number(text) < EPOCH_SECONDS_MIN;
+  const timeMs = isOffset ? undefined : parseTime(dateInUtc(text), Date.now());
+  if (timeMs !== undefined) return timeMs;
+  throw new InvalidArgumentError('It must be a time such as 2026-01-31T12:00Z or 15m (ago).');
 }
 
 async function run(options: RestoreOptions): Promise<void> {

@@ -4,7 +4,8 @@ import type { BrokerApi, ListOffsetsRequest } from '../../api/broker-api.ts';
 import { countOf } from '../../base/format-units.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
 import { deleteRecords, listLoads } from '../../broker/admin-operation-registry.ts';
-import { parseTime } from '../../model/time.ts';
+import { parsePosition } from '../../model/position.ts';
+import { dateInUtc } from '../../model/time.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
@@ -53,7 +54,7 @@ export function registerTrim(topic: Command): void {
     .argument('<name>')
     .requiredOption(
       '--before <offset|time>',
-      'the first offset to keep, or a time such as 2026-01-31T12:00Z or 7d (ago)',
+      'the first offset to keep, or a time such as 2026-01-31T12:00Z, 2026-01-31 (UTC) or 7d (ago)',
       parseCutoff,
     )
     .option('--partition <n>', 'trim only this partition (default: all)', parsePartition);
@@ -61,9 +62,9 @@ export function registerTrim(topic: Command): void {
 }
 
 function parseCutoff(text: string): Cutoff {
-  if (/^\d{1,15}$/.test(text)) return { kind: 'offset', offset: Number(text) };
-  const timestampMs = /^\d+$/.test(text) ? undefined : parseTime(text, Date.now());
-  if (timestampMs !== undefined) return { kind: 'timestamp', timestampMs };
+  const position = parsePosition(dateInUtc(text), Date.now());
+  if (position?.kind === 'offset') return position;
+  if (position?.kind === 'time') return { kind: 'timestamp', timestampMs: position.timestampMs };
   throw new InvalidArgumentError(
     'It must be an offset, or a time such as 2026-01-31T12:00Z or 7d (ago).',
   );

@@ -1,6 +1,6 @@
 /** The validated options of `kafka.read()`. */
 import { parseSince, type Position } from '../../model/position.ts';
-import { epochMsOf, EPOCH_SECONDS_MIN, valueOf } from '../../model/time.ts';
+import { dateInUtc, epochMsOf, EPOCH_SECONDS_MIN, valueOf } from '../../model/time.ts';
 import { startOf } from '../consumer/validate-offset-arguments.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { wholeNumber } from '../parse-numbers.ts';
@@ -86,7 +86,7 @@ function positionOf(since: unknown, nowMs: number): Position | undefined {
     return Number.isNaN(timestampMs) ? undefined : { kind: 'time', timestampMs };
   }
   // In a program, a plain date is in UTC, as it is for `new Date()`.
-  return parseSince(String(value).replace(/^\d{4}-\d\d-\d\d$/, '$&T00:00Z'), nowMs);
+  return parseSince(dateInUtc(String(value)), nowMs);
 }
 
 function keysOf(options: ReadOptions): WantedKeys | undefined {
