@@ -127,12 +127,13 @@ export class DevBrokers {
 
   /**
    * Restarts broker `nodeId`, stopping it gracefully if it is running. The broker gets the current
-   * contents of the `--config` file. Returns the message to print.
+   * contents of the `--config` file; without one, edits to its own file apply. Returns the message
+   * to print.
    */
   async restart(nodeId: number): Promise<string> {
     const { one, node } = this.find(nodeId);
     // An invalid file must not cost a running broker, so it is read before the stop.
-    if (!isWiped(node)) this.configure([node]);
+    if (this.options.configFile !== undefined && !isWiped(node)) this.configure([node]);
     await one.stop();
     if (isWiped(node)) {
       throw new CliError(

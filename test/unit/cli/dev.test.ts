@@ -14,6 +14,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { resolveBrokerUrls } from '../../../src/cli/connect/broker-urls.ts';
+import { BrokerProcess } from '../../../src/cli/broker/spawn-child-broker.ts';
 import { CliError } from '../../../src/cli/cli-error.ts';
 import {
   makeCluster,
@@ -210,6 +211,24 @@ test('a dev broker whose data directory was deleted is not started again, becaus
   const { signal } = new AbortController();
   await expect(brokers.untilReady(signal)).rejects.toThrow('Too few brokers started: 0 of 3');
   await expect(brokers.restart(2)).rejects.toThrow('would forget what it has acknowledged');
+  await brokers.stop();
+});
+
+test('without --config, a restart keeps the edits to the settings of that broker', async () => {
+  using _ = vi.spyOn(BrokerProcess.prototype, 'start').mockResolvedValue(true);
+  const brokers = new DevBrokers({
+    layout: { directory, httpPort: 8081, kafkaPort: 9092 },
+    cluster: makeCluster(1, 9081),
+    isVerbose: false,
+    printNotice: () => undefined,
+    dataOption: '',
+  });
+  const { configPath, dataPath } = brokers.nodes[0]!;
+  ensureDirSync(dataPath);
+  writeFileSync(join(dataPath, 'meta.properties'), '');
+  writeFileSync(configPath, 'log.level: debug\n');
+  await brokers.restart(1);
+  expect(readFileSync(configPath, 'utf8')).toBe('log.level: debug\n');
   await brokers.stop();
 });
 
