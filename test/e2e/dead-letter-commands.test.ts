@@ -2,6 +2,7 @@
 // or delete only the ones that the user selects. queue-commands.test.ts covers share groups.
 // Method: runs the built CLI and a consumer against a test cluster.
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { DEAD_LETTER_HEADERS } from '../../src/api/share/requests.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { flotilla } from '../support/run-command.ts';
 import { eventually } from '../support/eventually.ts';
@@ -10,7 +11,7 @@ import { produceText } from '../support/text-records.ts';
 let cluster: TestCluster;
 
 beforeAll(async () => {
-  cluster = await startCluster({ topics: { orders: 1, bills: 1, shared: 1 } });
+  cluster = await startCluster({ topics: { orders: 1, bills: 1, shared: 1, dlq: 1, many: 1 } });
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
 
@@ -123,4 +124,27 @@ it('"group dead-letters" touches only the named group in a topic that parkIn cho
     'Retried 3 dead letters of left.',
   ]);
   await eventually(() => expect(handled.toSorted()).toEqual(['a', 'b', 'c']));
+});
+
+it('"parked" serves a consumer that reads the dead letters of a queue', async () => {
+  await using producer = cluster.kafka().producer();
+  await producer.connect();
+  const headers = { [DEAD_LETTER_HEADERS.group]: 'mailer' };
+  await producer.send({
+    topic: 'dlq',
+    messages: ['a', 'b', 'c'].map((value) => ({ value, headers })),
+  });
+  await failingGroup('auditor', 'dlq');
+  await run('parked delete auditor.parked --all');
+  expect(await run('parked list auditor.parked --json')).toEqual(['[]']);
+});
+
+it('"group explain" does not count the dead letters that are gone', async () => {
+  await produceText(await cluster.client(), 'many', ['a', 'b', 'c']);
+  await failingGroup('veteran', 'many');
+  await using producer = cluster.kafka().producer();
+  await producer.connect();
+  const messages = Array.from({ length: 600 }, (_, at) => ({ key: `old/0/${at}`, value: null }));
+  await producer.send({ topic: 'veteran.parked', messages });
+  expect((await run('group explain veteran')).join()).toContain('has 3 dead letters');
 });

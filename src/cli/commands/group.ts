@@ -276,8 +276,11 @@ async function deadLettersOf(broker: BrokerApi, groupId: string): Promise<DeadLe
   try {
     const { sizes } = await partitionSizes(broker, topic);
     const offsets = sizes.reduce((sum, one) => sum + one.endOffset - one.startOffset, 0);
+    const sizeBytes = sizes.reduce((sum, one) => sum + one.sizeBytes, 0);
     const source = { groupId, groupType: 'consumer', topic } as const;
-    return [await countDeadLetters(broker, source, { offsets, decompress: decompressed })];
+    return [
+      await countDeadLetters(broker, source, { offsets, sizeBytes, decompress: decompressed }),
+    ];
   } catch (error) {
     if (isBrokerError(error)) return [];
     throw error;

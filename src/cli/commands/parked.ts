@@ -7,6 +7,7 @@ import type { BrokerApi } from '../../api/broker-api.ts';
 import { DEAD_LETTER_HEADERS } from '../../api/share/requests.ts';
 import { countOf } from '../../base/format-units.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
+import { isRetryHeader } from '../../client/consumer/retries/retry-headers.ts';
 import { recordsOf } from '../../client/dead-letters/scan-partition-records.ts';
 import { decompressed } from '../batch-compression.ts';
 import { CliError } from '../cli-error.ts';
@@ -107,7 +108,8 @@ async function lettersIn(
     const records = recordsOf(broker, { topic, partition }, { decompress: decompressed });
     for await (const { headers } of records) {
       const name = headers.findLast(({ key }) => key === DEAD_LETTER_HEADERS.group)?.value;
-      if (!name) continue;
+      // A consumer that reads the dead letters of a queue copies their headers into its own.
+      if (!name || headers.some(({ key }) => isRetryHeader(key))) continue;
       const owner = oneLine(Buffer.from(name).toString());
       throw new CliError(
         `${topic} is the dead-letter topic of the queue "${owner}".`,

@@ -1,4 +1,5 @@
 import type { BrokerApi } from '../../api/broker-api.ts';
+import type { GroupDescription } from '../../api/group/requests.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
 import { groupConfigs } from '../../broker/admin-operations/group-configs.ts';
 import { rulesIn } from '../../broker/diagnostics/groups/describe-share-group.ts';
@@ -23,7 +24,7 @@ export async function findDeadLetterTopic(
   topic: string | undefined,
 ): Promise<DeadLetterTopic> {
   if (topic !== undefined) return await openNamed(broker, groupId, topic);
-  const group = await describeGroup(broker, groupId);
+  const { group, failure } = await tryDescribe(broker, groupId);
   if (group === undefined || group.type === 'share') {
     const { deadLetterTopic } = rulesIn(await broker.ask(groupConfigs, { groupId }));
     if (deadLetterTopic !== undefined) {
@@ -31,6 +32,7 @@ export async function findDeadLetterTopic(
       return new ShareGroupLetters(deadLetterTopic, groupId);
     }
   }
+  if (failure !== undefined) throw failure;
   if (group?.type === 'share') {
     throw new CliError(
       `Group "${groupId}" has no dead-letter topic, so it drops the records that it gives up on.`,
@@ -53,13 +55,23 @@ async function openNamed(
   topic: string,
 ): Promise<DeadLetterTopic> {
   await findTopic(broker, topic);
-  const group = await describeGroup(broker, groupId).catch((error: unknown) => {
-    if (isBrokerError(error) && error.errorName === 'GROUP_AUTHORIZATION_FAILED') return undefined;
-    throw error;
-  });
+  const { group } = await tryDescribe(broker, groupId);
   const share = new ShareGroupLetters(topic, groupId);
   const isShare = group ? group.type === 'share' : (await share.list(broker)).length > 0;
   return isShare ? share : new ConsumerGroupLetters(topic, groupId);
+}
+
+/** Dead letters stay readable if the user may not describe the group, or its coordinator is down. */
+async function tryDescribe(
+  broker: BrokerApi,
+  groupId: string,
+): Promise<{ group?: GroupDescription | undefined; failure?: Error }> {
+  try {
+    return { group: await describeGroup(broker, groupId) };
+  } catch (error) {
+    if (isBrokerError(error)) return { failure: error };
+    throw error;
+  }
 }
 
 async function exists(broker: BrokerApi, topic: string): Promise<boolean> {

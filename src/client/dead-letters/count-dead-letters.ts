@@ -6,17 +6,20 @@ import type { Reader } from './scan-partition-records.ts';
 
 /** The most records to read from each partition. */
 const RECORDS_MAX = 500;
+/** Compaction does not reduce the span of offsets, so a topic up to this size is read anyway. */
+const BYTES_MAX = 4 * 1024 * 1024;
 
 interface CountOptions {
   /** The number of offsets that the topic's partitions span together. */
   readonly offsets: number;
+  readonly sizeBytes?: number;
   readonly decompress: (batch: Uint8Array) => Promise<Uint8Array>;
 }
 
 export async function countDeadLetters(
   broker: Reader,
   source: DeadLetterSource,
-  { offsets, decompress }: CountOptions,
+  { offsets, sizeBytes = Infinity, decompress }: CountOptions,
 ): Promise<DeadLetterCount> {
   const { groupId, groupType, topic } = source;
   const isLarge = offsets > RECORDS_MAX;
@@ -24,7 +27,7 @@ export async function countDeadLetters(
     const letters = await listDeadLetters(broker, { groupId, topic, decompress }, RECORDS_MAX);
     return { ...source, count: letters.length, ...(isLarge && { bound: 'at least' }) };
   }
-  if (isLarge) return { ...source, count: offsets, bound: 'up to' };
+  if (isLarge && sizeBytes > BYTES_MAX) return { ...source, count: offsets, bound: 'up to' };
   let count = 0;
   for await (const _ of readParked(broker, topic, { decompress })) count += 1;
   return { ...source, count };
