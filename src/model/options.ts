@@ -21,7 +21,7 @@ interface Extras {
   readonly ignored?: readonly string[];
   /** Options that the call cannot honor. They are rejected unless their value is `usual` or false. */
   readonly unsupported?: readonly (readonly [names: RegExp, instead: string, usual?: RegExp])[];
-  /** Rejects every unknown key. */
+  /** Rejects every unknown key that has a value. */
   readonly isStrict?: boolean;
 }
 
@@ -79,13 +79,13 @@ export class OptionChecker {
   /** Runs for every message that is sent, so a plain option costs only one lookup. */
   check(known: KnownOptions, options: unknown): void {
     if (typeof options !== 'object' && !known.isStrict) return;
+    // The call rejects bytes in place of options. Here, each byte would be an unknown key.
+    if (options === undefined || options === null || ArrayBuffer.isView(options)) return;
     const given = options as Given;
-    for (const key in given) {
-      const rule = known.rules.get(key);
-      if (rule === PLAIN) continue;
-      if (rule === undefined) this.checkUnknown(known, given, key);
-      else this.checkValue(key, given[key], rule);
-    }
+    for (const key in given) this.checkKey(known, given, key);
+    const prototype = Object.getPrototypeOf(given) as object | null;
+    if (prototype === Object.prototype) return;
+    for (const key of gettersOf(prototype)) this.checkKey(known, given, key);
   }
 
   /** Rejects an option of `known` that was passed to another call instead, such as `run`. */
@@ -106,6 +106,12 @@ export class OptionChecker {
     this.warn(message());
   }
 
+  private checkKey(known: KnownOptions, given: Given, key: string): void {
+    const rule = known.rules.get(key);
+    if (rule === undefined) this.checkUnknown(known, given, key);
+    else if (rule !== PLAIN) this.checkValue(key, given[key], rule);
+  }
+
   private checkValue(key: string, value: unknown, { isFlag, fields }: Rule): void {
     // A string from an environment variable would count as true.
     if (isFlag && typeof value === 'string' && OFF.test(value)) {
@@ -118,26 +124,43 @@ export class OptionChecker {
 
   private checkUnknown(known: KnownOptions, given: Given, key: string): void {
     if (known.ignored?.includes(key) || this.warned.get(known)?.get(key)) return;
-    if (!Object.hasOwn(given, key)) return;
-    const value = given[key];
     const name = meantBy(known, key);
+    const [, instead, usual = /^false$/] =
+      known.unsupported?.find(([names]) => name === undefined && names.test(plain(key))) ?? [];
+    const isHarmless = (name ?? instead) === undefined;
+    // The other getters of a class are not meant as options, and may have side effects.
+    if (isHarmless && !Object.hasOwn(given, key)) return;
+    const value = given[key];
+    if (value === undefined || value === null) return;
     if (known.isStrict || (name !== undefined && isLost(known, given, name, value))) {
       throw this.noOption(known, key, adviceFor(known, key, name));
     }
-    if (value === undefined || value === null) return;
-    const [, instead, usual = /^false$/] =
-      known.unsupported?.find(([names]) => name === undefined && names.test(plain(key))) ?? [];
     if (instead !== undefined && !matches(usual, value)) {
       throw this.noOption(known, key, `${instead}.`);
     }
     const message = () =>
       `${known.call} ignores the unknown option "${key}"; ${adviceFor(known, key, name)}`;
-    this.warnOnce(known, key, message, (name ?? instead) === undefined);
+    this.warnOnce(known, key, message, isHarmless);
   }
 
   private noOption({ call }: KnownOptions, key: string, advice: string): Error {
     return new this.Invalid(`${call} has no option "${key}"; ${advice}`);
   }
+}
+
+const GETTERS = new WeakMap<object, readonly string[]>();
+
+/** The getters of a class and its base classes, which `for...in` does not list. */
+function gettersOf(prototype: object | null): readonly string[] {
+  const base = prototype && (Object.getPrototypeOf(prototype) as object | null);
+  if (prototype === null || base === null) return [];
+  let names = GETTERS.get(prototype);
+  if (names === undefined) {
+    const members = Object.entries(Object.getOwnPropertyDescriptors(prototype));
+    names = [...members.flatMap(([key, member]) => (member.get ? key : [])), ...gettersOf(base)];
+    GETTERS.set(prototype, names);
+  }
+  return names;
 }
 
 function plain(key: string): string {

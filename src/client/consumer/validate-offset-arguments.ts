@@ -10,12 +10,6 @@ export const LATEST = -1;
 export const EARLIEST = -2;
 
 export function startOf(given: unknown): 'latest' | 'earliest' | { readonly offset: number } {
-  // As a number, a date would be an offset far beyond the end of the log.
-  if (given instanceof Date) {
-    throw new KafkaJSNonRetriableError(
-      'An offset cannot be a date; look it up with admin.fetchTopicOffsetsByTimestamp().',
-    );
-  }
   const offset = wholeNumber('offset', given);
   if (offset === LATEST) return 'latest';
   if (offset === EARLIEST) return 'earliest';
@@ -46,6 +40,12 @@ export function partitionOf(given: {
 }
 
 function offsetOf(value: unknown): number {
+  // As a number, a date would be an offset far beyond the end of the log.
+  if (value instanceof Date) {
+    throw new KafkaJSNonRetriableError(
+      'An offset cannot be a date; look it up with admin.fetchTopicOffsetsByTimestamp().',
+    );
+  }
   const offset = wholeNumber('offset', value);
   if (offset < 0) throw new KafkaJSNonRetriableError('Offset must not be a negative number');
   return offset;

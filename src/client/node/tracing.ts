@@ -139,9 +139,10 @@ export function traceQueue(worker: ShareConsumer, spans: Spans, groupId: string)
     return handled;
   };
 
-  worker.run = (handler) => {
+  // The worker rejects options in `rest`.
+  worker.run = (handler, ...rest) => {
     if (typeof handler !== 'function') return run(handler);
-    return run((job) => (isTracing() ? handle(job, handler) : handler(job)));
+    return run((job) => (isTracing() ? handle(job, handler) : handler(job)), ...rest);
   };
   return worker;
 }

@@ -56,10 +56,19 @@ export const GROUPLESS_CONSUMER: KnownOptions = {
   isStrict: true,
 };
 
+const USE_ASSIGN = 'call assign() on a consumer without a group';
+
 export const SUBSCRIBE = knownOptions<ConsumerSubscribeTopic | ConsumerSubscribeTopics>(
   'subscribe()',
   { topic: PLAIN, topics: PLAIN, fromBeginning: flag(false, FROM_BEGINNING) },
-  { unsupported: [NO_POSITION, [/^partitions?$/, 'call assign() on a consumer without a group']] },
+  {
+    unsupported: [
+      NO_POSITION,
+      [/^partition$/, USE_ASSIGN],
+      // A number is the partition count, from an object that also describes the topic.
+      [/^partitions$/, USE_ASSIGN, /^(?:false|[1-9]\d*)$/],
+    ],
+  },
 );
 
 const RETRY_LATER = knownOptions<RetryLater>(

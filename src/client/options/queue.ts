@@ -44,6 +44,9 @@ export const MESSAGES = knownOptions<Argument<ShareConsumer['messages']>>('messa
   signal: decisive(/^abortsignal$/),
 });
 
+/** `run` has no options, but other queues take those of the worker after the handler. */
+export const SHARE_RUN = knownOptions<object>('run()', {});
+
 export const STOP = knownOptions<Argument<ShareConsumer['stop']>>('stop()', { graceMs: PLAIN });
 
 export const RETRY_RECORD = knownOptions<Argument<SharedMessage['retry']>>('retry()', {

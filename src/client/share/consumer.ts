@@ -18,7 +18,7 @@ import type {
 } from '../types/share-consumer-and-group-types.ts';
 import type { ShareSettings } from './consumer-settings-and-state.ts';
 import type { ShareWorker } from './consumer-lifecycle.ts';
-import { MESSAGES, SHARE_CONSUMER, SHARE_SUBSCRIBE, STOP } from '../options/queue.ts';
+import { MESSAGES, SHARE_CONSUMER, SHARE_RUN, SHARE_SUBSCRIBE, STOP } from '../options/queue.ts';
 
 export function createShareConsumer(
   client: ClientContext,
@@ -54,7 +54,12 @@ export function createShareConsumer(
     if (loading) await (await loading).stop(options ?? {});
     else closed.settle();
   };
-  const setPaused = (wanted: boolean): void => {
+  const setPaused = (wanted: boolean, topics: unknown): void => {
+    // A consumer takes a list of topics here.
+    if (Array.isArray(topics)) {
+      const message = () => 'pause() and resume() of a worker apply to all of its topics.';
+      checker.warnOnce(SHARE_RUN, 'topics', message);
+    }
     isPaused = wanted;
     void loading?.then((one) => one.wake());
   };
@@ -65,7 +70,8 @@ export function createShareConsumer(
       checker.checkMisplaced(SHARE_CONSUMER, config, SHARE_SUBSCRIBE, to ?? {});
       await (await worker()).subscribe(to);
     },
-    run: async (handler) => {
+    run: async (handler, options?: object) => {
+      checker.checkMisplaced(SHARE_CONSUMER, config, SHARE_RUN, options ?? {});
       closed.reopen();
       await (await worker()).run(handler);
     },
@@ -81,8 +87,8 @@ export function createShareConsumer(
       };
       return loop;
     },
-    pause: () => setPaused(true),
-    resume: () => setPaused(false),
+    pause: (topics?: unknown) => setPaused(true, topics),
+    resume: (topics?: unknown) => setPaused(false, topics),
     on: (type, listener) => emitter.on(type, listener),
     stop,
     disconnect: () => stop(),

@@ -16,6 +16,16 @@ const groupId = 'billing';
 const messages = [{ value: 'tea' }];
 const eachMessage = (): void => undefined;
 
+type Untyped = (...all: unknown[]) => unknown;
+
+class Reminder {
+  readonly topic = topic;
+  readonly messages = messages;
+  get delay(): string {
+    return '1h';
+  }
+}
+
 function logTo(warnings: string[]): Partial<KafkaConfig> {
   return {
     logLevel: logLevel.WARN,
@@ -57,6 +67,10 @@ describe('an option that would change which records are handled, or when', () =>
     table: (options: never) => kafka.table(topic, options),
     worker,
     'worker, then subscribe': (config: never) => worker(config).subscribe({ topics: [topic] }),
+    'run of a worker': (options: never) => (worker().run as Untyped)(eachMessage, options),
+    'send of an instance': (record: never) => producer.send(record),
+    commitOffsets: (options: object) =>
+      member().commitOffsets([{ topic, partition: 0, offset: 0, ...options }]),
     resetOffsets: (options: object) => admin.resetOffsets({ groupId, topic, ...options }),
     deleteTopics: (options: object) => admin.deleteTopics({ topics: [topic], ...options }),
     retryDeadLetters: (options: object) => admin.retryDeadLetters({ groupId, ...options }),
@@ -96,6 +110,10 @@ describe('an option that would change which records are handled, or when', () =>
     ['worker', { limiter: { max: 1 } }, '"rateLimit"'],
     ['worker', { handlerTimeout: 0 }, 'Infinity'],
     ['worker, then subscribe', { fromBeginning: false }, 'in subscribe()'],
+    ['run of a worker', { concurrency: 1 }, '"concurrency" in shareConsumer()'],
+    ['send of an instance', new Reminder(), 'schedule()'],
+    ['commitOffsets', { offset: new Date(1e12) }, 'cannot be a date'],
+    ['subscribe', { partitions: [0] }, 'assign()'],
     ['resetOffsets', { fromBeginning: true }, '"earliest"'],
     ['resetOffsets', { partitions: [0] }, 'setOffsets()'],
     ['deleteTopics', { validateOnly: true }, 'no dry run'],
@@ -140,6 +158,13 @@ describe('an option that would change which records are handled, or when', () =>
       await expect(later).rejects.toThrow('schedule()');
     }));
 
+  it('is accepted if it is unset, or is the partition count of a topic', () =>
+    withKafka(async (kafka) => {
+      await using consumer = kafka.consumer(untyped({ label: undefined, region: null }));
+      await consumer.connect();
+      await expect(consumer.subscribe(untyped({ topic, partitions: 1 }))).resolves.toBeUndefined();
+    }));
+
   it('is honored by table(): signal', () =>
     withKafka(async (kafka) => {
       const stop = new AbortController();
@@ -167,6 +192,32 @@ describe('any other unknown option', () => {
         expect.stringContaining('not seconds'),
       ]);
     }));
+
+  it('is not looked for in bytes, or in the other getters of a class', () =>
+    withKafka(async (kafka, warnings) => {
+      class Order {
+        readonly value = 'tea';
+        get total(): never {
+          throw new Error('The order is not loaded.');
+        }
+      }
+      await using producer = kafka.producer();
+      await producer.connect();
+      await producer.send({ topic, messages: [Object.freeze(new Order())] });
+      const bytes = producer.send({ topic, messages: [untyped(Buffer.from('tea'))] });
+      await expect(bytes).rejects.toThrow('has no value');
+      expect(warnings).toEqual([]);
+    }));
+
+  it('gets a warning if it names topics for a worker to pause or resume', () => {
+    const warnings: string[] = [];
+    const kafka = new Kafka({ brokers: ['ws://unused.invalid'], ...logTo(warnings) });
+    const { pause, resume } = kafka.shareConsumer({ groupId });
+    pause();
+    expect(warnings).toEqual([]);
+    for (const call of [pause, resume]) (call as Untyped)([{ topic }]);
+    expect(warnings).toEqual([expect.stringContaining('all of its topics')]);
+  });
 
   it('gets no warning after the first hundred', () => {
     const warnings: string[] = [];
