@@ -122,7 +122,7 @@ async function checkFull(project: Project): Promise<void> {
 async function checkReadme(project: Project, entryPoint: string): Promise<void> {
   await using cluster = await startCluster({ topics: { demo: 3 } });
   project.write('hello.mjs', readmeProgram(cluster.urls, entryPoint));
-  assert.match(await project.run('node', 'hello.mjs'), /\boffset 0\b/);
+  assert.match(await project.run('node', 'hello.mjs'), /ann ordered tea/);
 }
 
 async function checkCommand(project: Project): Promise<void> {
