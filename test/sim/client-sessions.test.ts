@@ -60,6 +60,27 @@ describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupPr
     return consumer;
   }
 
+  it('a member that is stopped during a rebalance starts no handler afterward', () =>
+    ClientWorld.run({ partitions: 4 }, async (world) => {
+      await fill(world, 40);
+      const config = { groupId: 'g', groupProtocol, rebalanceTimeout: 10_000 };
+      const slow = world.kafka({ host: 'slow' }).consumer(config);
+      await slow.connect();
+      await slow.subscribe({ topic: TOPIC, fromBeginning: true });
+      let batches = 0;
+      let stopped: Promise<void> | undefined;
+      await slow.run({ eachBatch: () => world.pause((batches += 1) === 1 ? 60_000 : 0) });
+      await world.until(() => batches === 1);
+      slow.on(slow.events.REBALANCING, () => {
+        stopped ??= world.pause(100).then(() => slow.disconnect());
+      });
+      void start(world, 'other', 'eachMessage');
+      await world.until(() => stopped !== undefined);
+      await stopped;
+      await world.pause(10_000);
+      expect(batches).toBe(1);
+    }));
+
   /** Starts a member whose handler takes `RECORD_MS`, and returns the records that it starts. */
   async function start(world: ClientWorld, host: string, style: string) {
     const started: { offset: number; atMs: number }[] = [];

@@ -148,6 +148,9 @@ export class ClassicOwnership extends GroupOwnership<Session> {
     // soon as possible.
     if (reason === 'lost') this.session?.committer.close();
     await this.endSession(reason === 'lost' ? 0 : revokeTimeoutMs(this.context.settings));
+    // A stop may have begun during that wait, and still be waiting for a slow handler. Rejoining now
+    // would start a session that nothing ends.
+    if (this.stopping) return this.stopping;
   }
 
   private assignmentOf(generation: Generation): Assignment {
