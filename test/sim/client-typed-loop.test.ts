@@ -239,7 +239,7 @@ describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupPr
 
   it.each(SEEDS)('no record is skipped under rebalances, kills and exceptions (seed %i)', (seed) =>
     ClientWorld.run({ seed, partitions: 4 }, async (world) => {
-      const RECORDS = 1200;
+      const RECORDS = 2000;
       await fill(world, range(RECORDS), 4);
       const { simulation } = world;
       const random = simulation.random('faults');
@@ -303,7 +303,7 @@ describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupPr
       await world.pause(30_000);
       expect(skipped).toEqual([]);
       expect([...faults]).toEqual(expect.arrayContaining(['throw', 'break', 'stall']));
-      expect(await committed(world)).toEqual([300, 300, 300, 300]);
+      expect(await committed(world)).toEqual([500, 500, 500, 500]);
     }),
   );
 });
