@@ -40,7 +40,6 @@ import { deleteRecords } from './replicas/delete-records.ts';
 import { rejectWriteToInternalTopic } from './unknown-and-internal-topic-errors.ts';
 import { entriesHere } from './replicas/fetch-copies-of-damaged-entries.ts';
 import { RemoteBroker, type ForwardedOperations } from './forwarded-request-codec.ts';
-import { clockAheadMs } from './diagnostics/health/clock-skew.ts';
 import { clusterHealthOf, type BrokerState } from './diagnostics/health/compute-cluster-health.ts';
 import type { GroupRouter } from './groups/group-router.ts';
 import type { LeaderBalance } from './reassignments/preferred-leader-rebalance.ts';
@@ -66,7 +65,7 @@ import {
 } from './admin-operations/fan-out-query-to-brokers.ts';
 import type {
   OperationContext,
-  BrokerQuery,
+  AdminQuery,
   ProgramView,
 } from './admin-operations/operation-context.ts';
 import { ownLoad } from './admin-operations/report-load-per-broker.ts';
@@ -83,6 +82,7 @@ import {
   type ImportRequest,
 } from './archive/append-restored-batches.ts';
 import { PartialBatches } from './archive/partial-batches.ts';
+import { clockAheadMs } from './cluster-time.ts';
 
 export interface BrokerOptions {
   readonly self: NodeId;
@@ -503,7 +503,7 @@ export class Broker implements LocalBroker {
 
   askBroker<Requested, Own>(
     to: NodeId,
-    query: BrokerQuery<Requested, Own>,
+    query: AdminQuery<Requested, Own>,
     requested: Requested,
   ): Promise<Own> {
     return askBroker(this.answering, to, query, requested);

@@ -8,7 +8,6 @@ import type { NodeId } from '../model/branded-id-and-offset-types.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { Clock } from '../platform/clock.ts';
 import { Condition } from '../platform/sleep-timeout-backoff.ts';
-import { clockAheadMs } from './diagnostics/health/clock-skew.ts';
 
 /** An even number of clocks has two medians. The caller uses the one that is safe for it. */
 export interface TimeRange {
@@ -35,6 +34,17 @@ const MEASUREMENT_AGE_MS_MAX = 5000;
 const RESPONSE_MS_MAX = 400;
 /** A smaller difference between two clocks is ordinary drift. */
 const DRIFT_MS_MAX = 100;
+
+/**
+ * Returns how far another broker's clock (`timeMs`) is ahead of the local clock. The skew is 0 if
+ * `timeMs` lies between the local times at which the request was sent and the response arrived.
+ */
+export function clockAheadMs(
+  timeMs: number,
+  { askedMs, answeredMs }: { readonly askedMs: number; readonly answeredMs: number },
+): number {
+  return timeMs > answeredMs ? timeMs - answeredMs : Math.min(timeMs - askedMs, 0);
+}
 
 export class ClusterTime {
   private readonly clock: Clock;

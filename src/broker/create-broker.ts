@@ -70,7 +70,7 @@ import { WantedPartitions } from './replicas/assigned-partitions.ts';
 import { ClientQuotas } from './access-control/quotas/client-quotas.ts';
 import { RecentTraffic } from './diagnostics/traffic/per-second-traffic-counters.ts';
 import { ProducerIds } from './metadata/producer-id-block-allocator.ts';
-import { ownLoad } from './admin-operations/report-load-per-broker.ts';
+import { ownLoad, listLoads } from './admin-operations/report-load-per-broker.ts';
 import { ClusterTime } from './cluster-time.ts';
 import { Schedulers } from './scheduled-records/run-schedulers-on-partition-leaders.ts';
 import { hostShares } from './share/create-share-services.ts';
@@ -80,7 +80,7 @@ import {
   type StreamTuning,
 } from './durable-streams/dependencies-and-tuning-options.ts';
 import { Streams } from './durable-streams/durable-streams-service.ts';
-import { queryCut } from './archive/cut-query.ts';
+import { cutQueryFor } from './archive/cut-query.ts';
 import { hostTransactions } from './transactions/create-transaction-services.ts';
 import type { Admit } from './transactions/transaction-verifier.ts';
 import type { TransactionRouter } from './transactions/transaction-router.ts';
@@ -90,6 +90,7 @@ import {
   type ArchiveHost,
   type CreateArchive,
 } from './archive/archiver-interface.ts';
+import { brokerSettings } from './admin-operations/describe-broker-settings.ts';
 
 export interface BrokerNodeModules {
   readonly clock: Clock;
@@ -389,7 +390,10 @@ export class BrokerNode {
       image: () => this.metadata.image,
       metadataCaughtUp: () => broker.own.metadataCaughtUp(),
       skippedSince: this.skippedTime.since,
-      queryCut: (request, brokers) => queryCut(broker.answering, request, brokers),
+      queryCut: (request, brokers) =>
+        broker.answering.queryEach(cutQueryFor(request), request, brokers),
+      querySettings: (nodeId) => broker.ask(brokerSettings, { nodeId }),
+      queryLoads: () => broker.ask(listLoads, {}),
     });
     host.remoteLogOf = (replica) => {
       const { topicId } = replica.options.id;

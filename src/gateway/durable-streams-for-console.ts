@@ -4,16 +4,13 @@
  */
 import { topicOf } from '../broker/access-control/authorizer-types.ts';
 import {
-  keyFilter,
-  keyNotAllowed,
-} from '../broker/access-control/restrict-access-by-record-key.ts';
-import {
   StreamError,
   type StreamService,
 } from '../broker/durable-streams/durable-streams-interface.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { Viewer, ViewSource } from './shared-json-response-cache.ts';
 import { LIST_PATH, PAGE_PATH } from './durable-stream-urls-for-console.ts';
+import { keyFilter, keyNotAllowed } from '../record/filter-batch-by-key.ts';
 
 const LIST_LIMIT = 1000;
 const PAGE_BYTES = 64 * 1024;

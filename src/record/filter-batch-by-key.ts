@@ -6,6 +6,8 @@ import { MalformedBytes } from '../base/byte-reader.ts';
 import { BATCH_HEADER_BYTES, recordsCountAt, replaceRecords } from './batch-header.ts';
 import { TooManyBytes } from './compression.ts';
 import { DECOMPRESSED_BYTES_MAX, openRecords } from './iterate-records.ts';
+import { BrokerError } from '../model/errors.ts';
+import type { AllowedKeys } from '../model/token-permission-restrictions.ts';
 
 /** Matches the keys that start with `bytes`, or only `bytes` itself if `isExact` is set. */
 export interface KeyPattern {
@@ -148,3 +150,31 @@ export function matchesKey(
   }
   return true;
 }
+
+/** Returns a function that checks single keys. If `allowed` is undefined, every key passes. */
+export function keyFilter(allowed: AllowedKeys | undefined): (key: Uint8Array | null) => boolean {
+  if (allowed === undefined) return () => true;
+  const patterns = patternsOf(allowed);
+  return (key) =>
+    key !== null && patterns.some((pattern) => matchesKey(key, 0, key.length, pattern));
+}
+
+export function keyNotAllowed(topic: string, { prefixes, exact }: AllowedKeys): BrokerError {
+  const conditions = [
+    ...(prefixes.length > 0 ? [`begin with ${prefixes.join(' or ')}`] : []),
+    ...(exact.length > 0 ? [`equal ${exact.join(' or ')}`] : []),
+  ];
+  return new BrokerError(
+    'TOPIC_AUTHORIZATION_FAILED',
+    `This token is for keys of ${topic} that ${conditions.join(', or ')}.`,
+  );
+}
+
+export function patternsOf({ prefixes, exact }: AllowedKeys): KeyPattern[] {
+  return [
+    ...prefixes.map((prefix) => ({ bytes: encoder.encode(prefix), isExact: false })),
+    ...exact.map((key) => ({ bytes: encoder.encode(key), isExact: true })),
+  ];
+}
+
+const encoder = new TextEncoder();

@@ -7,7 +7,7 @@ import {
   encodeCatalog,
 } from '../../src/archive/metadata-and-offsets-backup-format.ts';
 import { listScheduled, scheduleRecords } from '../../src/broker/admin-operation-registry.ts';
-import { queryCut } from '../../src/broker/archive/cut-query.ts';
+import { cutQueryFor } from '../../src/broker/archive/cut-query.ts';
 import type { Broker } from '../../src/broker/broker.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
 import { withArchive, type ArchiveWorld } from '../support/archive-world.ts';
@@ -22,6 +22,7 @@ import {
   runTeller,
   TELLERS,
 } from '../support/transfers.ts';
+import type { CutRequest } from '../../src/broker/archive/cut-messages.ts';
 
 const settings = { 'offsets.topic.num.partitions': 2, 'transaction.state.log.num.partitions': 3 };
 
@@ -106,11 +107,12 @@ test('commits continue if the controller never ends its pause', () =>
     await producer.send({ topic: 'orders', partition: 0 }, 'tea');
     await world.sleep(2000);
     const { answering } = world.broker as Broker;
-    for (const step of ['track', 'pause'] as const) await queryCut(answering, { step, id: 'a' });
+    const queryCut = (request: CutRequest) => answering.queryEach(cutQueryFor(request), request);
+    for (const step of ['track', 'pause'] as const) await queryCut({ step, id: 'a' });
     const pausedMs = world.nowMs;
     await producer.end('commit');
     expect(world.nowMs - pausedMs).toSatisfy((ms: number) => ms >= 1990 && ms < 2500);
-    const [resumed] = await queryCut(answering, { step: 'resume', id: 'a' });
+    const [resumed] = await queryCut({ step: 'resume', id: 'a' });
     expect(resumed).toMatchObject({ own: { coordinators: [] } });
   }));
 

@@ -1,15 +1,15 @@
 /** Authorizes reads and writes for clients whose token is limited to certain keys of a topic. */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { BrokerError } from '../../model/errors.ts';
-import type { AllowedKeys } from '../../model/token-permission-restrictions.ts';
 import { baseOffsetAt, lastOffsetDeltaAt, recordsCountAt } from '../../record/batch-header.ts';
 import { TooManyBytes } from '../../record/compression.ts';
 import {
   everyKey,
   keepRecords,
-  matchesKey,
   plainBytesOf,
   type KeyPattern,
+  keyNotAllowed,
+  patternsOf,
 } from '../../record/filter-batch-by-key.ts';
 import { topicOf, transactionalIdOf, type Access } from './authorizer-types.ts';
 import type { FetchRequest, FetchResult, ProduceRequest } from '../../api/broker-api.ts';
@@ -92,25 +92,6 @@ export function checkWrite(access: Access, request: ProduceRequest): void {
   throw keyNotAllowed(request.topic, allowed);
 }
 
-/** Returns a function that checks single keys. If `allowed` is undefined, every key passes. */
-export function keyFilter(allowed: AllowedKeys | undefined): (key: Uint8Array | null) => boolean {
-  if (allowed === undefined) return () => true;
-  const patterns = patternsOf(allowed);
-  return (key) =>
-    key !== null && patterns.some((pattern) => matchesKey(key, 0, key.length, pattern));
-}
-
-export function keyNotAllowed(topic: string, { prefixes, exact }: AllowedKeys): BrokerError {
-  const conditions = [
-    ...(prefixes.length > 0 ? [`begin with ${prefixes.join(' or ')}`] : []),
-    ...(exact.length > 0 ? [`equal ${exact.join(' or ')}`] : []),
-  ];
-  return new BrokerError(
-    'TOPIC_AUTHORIZATION_FAILED',
-    `This token is for keys of ${topic} that ${conditions.join(', or ')}.`,
-  );
-}
-
 /**
  * Runs a fetch without filtering by key, so the client needs permission to read all keys. Kafka
  * clients always use this, because they would get stuck if the broker omitted records.
@@ -155,12 +136,3 @@ export function checkWholeWrite(access: Access, { topic }: { readonly topic: str
     `This token may write only some keys of ${topic}, but the request needs all of them.`,
   );
 }
-
-function patternsOf({ prefixes, exact }: AllowedKeys): KeyPattern[] {
-  return [
-    ...prefixes.map((prefix) => ({ bytes: encoder.encode(prefix), isExact: false })),
-    ...exact.map((key) => ({ bytes: encoder.encode(key), isExact: true })),
-  ];
-}
-
-const encoder = new TextEncoder();

@@ -1,18 +1,13 @@
 /** The disk usage of one broker, covering all of its replicas, whether it leads them or not. */
 import type { BrokerDisk } from '../../api/views/broker-status-and-traffic-types.ts';
-import type { BrokerQuery } from './operation-context.ts';
+import type { AdminQuery } from './operation-context.ts';
 import { resultsFromWire, resultsToWire } from './per-broker-query-result.ts';
 import { nodeFromWire, nodeToWire, type OfNode } from './per-broker-query-codec.ts';
 import { operation } from './define-admin-operation.ts';
-import {
-  responseIn,
-  readJson,
-  requestIn,
-  textIn,
-  type Empty,
-} from './request-response-protobuf-codecs.ts';
+import { responseIn, requestIn, type Empty } from './request-response-protobuf-codecs.ts';
+import { readJson, textIn } from '../broker-query.ts';
 
-const ownDisk: BrokerQuery<Empty, BrokerDisk> = {
+const ownDisk: AdminQuery<Empty, BrokerDisk> = {
   isWatched: true,
   olderVersion: 'does not report its disk usage',
   asked: { toWire: () => ({ disk: {} }), fromWire: ({ disk }) => (disk == null ? undefined : {}) },

@@ -10,13 +10,9 @@ import { flotilla } from '../../protocol/generated/cluster.js';
 import type { Access, Operation as Right, Resource } from '../access-control/authorizer-types.ts';
 import type { AuditDetails, AuditEvent } from '../access-control/audit.ts';
 import type { AdminOperation } from '../../api/admin-operation-interface.ts';
-import type { OperationContext, BrokerQuery } from './operation-context.ts';
-import type {
-  PartialForm,
-  WireAnswer,
-  WireForm,
-  WireRequest,
-} from './request-response-protobuf-codecs.ts';
+import type { OperationContext, AdminQuery } from './operation-context.ts';
+import type { WireAnswer, WireForm, WireRequest } from './request-response-protobuf-codecs.ts';
+import type { PartialForm } from '../broker-query.ts';
 
 const { ClusterRequest, ClusterResponse } = flotilla.cluster.v1;
 
@@ -38,7 +34,7 @@ export interface Definition<Request, Answer> {
   /** Runs on the broker that received the request, after authorization. */
   execute(broker: OperationContext, request: NoInfer<Request>): Promise<NoInfer<Answer>>;
   /** The query that this operation sends to the other brokers, if it needs one. */
-  readonly question?: BrokerQuery;
+  readonly question?: AdminQuery;
 }
 
 export type AuditedChange = readonly [event: AuditEvent, details: AuditDetails];

@@ -11,12 +11,13 @@ import type { Replica } from '../../partition/replica.ts';
 import { topicOf } from '../access-control/authorizer-types.ts';
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { partitionFromWire, partitionRequest } from '../../api/wire/broker-api-request-codec.ts';
-import type { OperationContext, BrokerQuery } from './operation-context.ts';
+import type { OperationContext, AdminQuery } from './operation-context.ts';
 import { resultsFromWire, resultsToWire } from './per-broker-query-result.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, readJson, requestIn, textIn } from './request-response-protobuf-codecs.ts';
+import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
+import { readJson, textIn } from '../broker-query.ts';
 
-const ownServer: BrokerQuery<TopicPartition, RaftServerState> = {
+const ownServer: AdminQuery<TopicPartition, RaftServerState> = {
   isWatched: true,
   olderVersion: 'does not show its Raft groups',
   asked: {

@@ -3,7 +3,7 @@ import type { SilentBroker } from '../../api/views/broker-status-and-traffic-typ
 import type { CompactionView } from '../../api/views/topics.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { BrokerApi } from '../../api/broker-api.ts';
-import type { OperationContext, BrokerQuery } from './operation-context.ts';
+import type { OperationContext, AdminQuery } from './operation-context.ts';
 import {
   resultsFromWire,
   resultsToWire,
@@ -13,8 +13,9 @@ import {
 } from './per-broker-query-result.ts';
 import { compactionOf } from './compaction-status.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, readJson, requestIn, textIn } from './request-response-protobuf-codecs.ts';
+import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
 import { readableStart } from '../../partition/remote-log.ts';
+import { readJson, textIn } from '../broker-query.ts';
 
 export interface LogSizesRequest {
   /**
@@ -58,7 +59,7 @@ export interface TopicSize {
 /** The sizes of the partitions that one broker leads. */
 type OwnSizes = readonly (PartitionSize | TopicSize)[];
 
-const ownSizes: BrokerQuery<LogSizesRequest, OwnSizes> = {
+const ownSizes: AdminQuery<LogSizesRequest, OwnSizes> = {
   olderVersion: 'does not report log sizes',
   asked: {
     toWire: ({ topic = '' }) => ({ logSizes: topic }),

@@ -12,15 +12,15 @@ import { cutQuery } from '../archive/cut-query.ts';
 import { appendOnce } from '../scheduled-records/append-due-records-once.ts';
 import { schedulerCall } from '../scheduled-records/forward-to-scheduler.ts';
 import { streamWrite } from '../durable-streams/write-forwarding.ts';
-import type { OperationContext, BrokerQuery } from './operation-context.ts';
+import type { OperationContext, AdminQuery } from './operation-context.ts';
 import type { Operation } from './define-admin-operation.ts';
-import type { PeerResponse, PeerRequest } from './request-response-protobuf-codecs.ts';
+import type { PeerResponse, PeerRequest } from '../broker-query.ts';
 
 /**
  * All queries that one broker can send to another. An incoming request is looked up by searching
  * this list in order, so the most frequent queries come first.
  */
-const QUERIES: readonly BrokerQuery[] = [
+const QUERIES: readonly AdminQuery[] = [
   streamWrite,
   appendOnce,
   schedulerCall,
@@ -38,7 +38,7 @@ const WATCHED_MS_MAX = 400;
 export function askBroker<Requested, Own>(
   broker: OperationContext,
   to: NodeId,
-  question: BrokerQuery<Requested, Own>,
+  question: AdminQuery<Requested, Own>,
   requested: Requested,
 ): Promise<Own> {
   return to === broker.self
@@ -49,7 +49,7 @@ export function askBroker<Requested, Own>(
 async function queryRemote<Requested, Own>(
   { host }: OperationContext,
   to: NodeId,
-  { asked: request, own, waitMsMax = RESPONSE_MS_MAX }: BrokerQuery<Requested, Own>,
+  { asked: request, own, waitMsMax = RESPONSE_MS_MAX }: AdminQuery<Requested, Own>,
   requested: Requested,
 ): Promise<Own> {
   const remote = new RemoteBroker(host.peers, to, waitMsMax);
@@ -75,7 +75,7 @@ function withResponseTimeout<Own>(
 export function queryEach<Requested, Own>(
   broker: OperationContext,
   brokers: readonly NodeId[],
-  question: BrokerQuery<Requested, Own>,
+  question: AdminQuery<Requested, Own>,
   requested: Requested,
 ): Promise<readonly BrokerResult<Own>[]> {
   return Promise.all(
@@ -94,7 +94,7 @@ export function queryEach<Requested, Own>(
   );
 }
 
-function problemOf(error: unknown, { olderVersion }: BrokerQuery): string {
+function problemOf(error: unknown, { olderVersion }: AdminQuery): string {
   if (!(error instanceof BrokerError)) return String(error);
   return error.errorName === 'UNSUPPORTED_VERSION' && olderVersion !== undefined
     ? `It runs an older version, which ${olderVersion}.`

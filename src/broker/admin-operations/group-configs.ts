@@ -20,13 +20,8 @@ import type { OperationContext } from './operation-context.ts';
 import { changeEntries } from './write-users-quotas-and-group-configs.ts';
 import { latestImage } from './read-up-to-date-metadata.ts';
 import { operation, type AuditedChange } from './define-admin-operation.ts';
-import {
-  responseIn,
-  DONE,
-  emptyIn,
-  readJson,
-  requestIn,
-} from './request-response-protobuf-codecs.ts';
+import { responseIn, DONE, emptyIn, requestIn } from './request-response-protobuf-codecs.ts';
+import { readJson } from '../broker-query.ts';
 
 interface OfGroup {
   readonly groupId: string;

@@ -3,16 +3,11 @@ import type { BrokerLags } from '../../api/views/partition-leader-map.ts';
 import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { logEndOffset } from '../../partition/log-position-to-kafka-offset.ts';
-import type { BrokerQuery } from './operation-context.ts';
+import type { AdminQuery } from './operation-context.ts';
 import { successesIn } from './per-broker-query-result.ts';
 import { operation } from './define-admin-operation.ts';
-import {
-  responseIn,
-  emptyIn,
-  readJson,
-  textIn,
-  type Empty,
-} from './request-response-protobuf-codecs.ts';
+import { responseIn, emptyIn, type Empty } from './request-response-protobuf-codecs.ts';
+import { readJson, textIn } from '../broker-query.ts';
 
 /**
  * The number of offsets that each follower has not synced yet, keyed by topic, partition and
@@ -22,7 +17,7 @@ export type ReplicaLags = Readonly<Record<string, Readonly<Record<string, Broker
 
 const PARTITIONS_MAX = 10_000;
 
-const ownLags: BrokerQuery<Empty, ReplicaLags> = {
+const ownLags: AdminQuery<Empty, ReplicaLags> = {
   isWatched: true,
   asked: { toWire: () => ({ lags: {} }), fromWire: ({ lags }) => (lags == null ? undefined : {}) },
   own: textIn('lags'),

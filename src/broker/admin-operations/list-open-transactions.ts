@@ -9,7 +9,7 @@ import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { TransactionPhase } from '../../api/transaction/requests.ts';
-import type { OperationContext, BrokerQuery } from './operation-context.ts';
+import type { OperationContext, AdminQuery } from './operation-context.ts';
 import {
   resultsFromWire,
   resultsToWire,
@@ -17,7 +17,8 @@ import {
   type BrokerResult,
 } from './per-broker-query-result.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, readJson, requestIn, textIn } from './request-response-protobuf-codecs.ts';
+import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
+import { readJson, textIn } from '../broker-query.ts';
 
 interface Scope {
   /** The topic whose open transactions are listed, or undefined for all topics. */
@@ -52,7 +53,7 @@ const DESCRIBED_MAX = 100;
  */
 const DESCRIBED_AFTER_MS = 1000;
 
-const ownOpen: BrokerQuery<Query, readonly OpenInPartition[]> = {
+const ownOpen: AdminQuery<Query, readonly OpenInPartition[]> = {
   olderVersion: 'has no transactions',
   asked: {
     toWire: ({ topic = '', suspects }) => ({

@@ -26,17 +26,14 @@ import type { LeaderTerms } from '../diagnostics/history/leadership-change-track
 import type { SchedulerHost } from '../scheduled-records/scheduled-record-request-types.ts';
 import type { RecentTraffic } from '../diagnostics/traffic/per-second-traffic-counters.ts';
 import type { BrokerResult } from './per-broker-query-result.ts';
-import type { PartialForm, PeerResponse, PeerRequest } from './request-response-protobuf-codecs.ts';
 import type { TransactionRouter } from '../transactions/transaction-router.ts';
 import type { ArchiveHost } from '../archive/archiver-interface.ts';
 import type { ImportRequest } from '../archive/append-restored-batches.ts';
 import type { TopicSettings } from '../metadata/effective-topic-settings.ts';
-import type {
-  WriteRequest,
-  WriteResponse,
-} from '../durable-streams/stream-write-and-expiry-rules.ts';
+import type { BrokerQuery } from '../broker-query.ts';
+import type { StreamWriteContext } from '../durable-streams/write-forwarding.ts';
 
-export interface OperationContext {
+export interface OperationContext extends StreamWriteContext {
   readonly self: NodeId;
   readonly config: BrokerConfig;
   readonly clock: Clock;
@@ -56,10 +53,9 @@ export interface OperationContext {
   readonly importRecords: (request: ImportRequest) => Promise<void>;
   readonly queryLeader: <Asked, Own>(
     tp: TopicPartition,
-    query: BrokerQuery<Asked, Own>,
+    query: AdminQuery<Asked, Own>,
     request: Asked,
   ) => Promise<Own>;
-  readonly streams: { handleWrite(request: WriteRequest): Promise<WriteResponse> };
   /** Why the broker is not ready, one sentence per reason. */
   readonly readiness: () => readonly string[];
   /** The internal topics that have too few replicas. Empty unless this broker is the controller. */
@@ -108,7 +104,7 @@ export interface OperationContext {
   ) => Promise<TransactionResponseOf<Kind>>;
   /** Queries the given brokers, or by default all brokers in the cluster. */
   readonly queryEach: <Requested, Own>(
-    query: BrokerQuery<Requested, Own>,
+    query: AdminQuery<Requested, Own>,
     requested: Requested,
     brokers?: readonly NodeId[],
   ) => Promise<readonly BrokerResult<Own>[]>;
@@ -140,24 +136,8 @@ interface PartitionPlacement {
   readonly replicas: readonly NodeId[];
 }
 
-/**
- * A query that one broker sends to another, asking about the local state of the receiving broker.
- */
-export interface BrokerQuery<Requested = unknown, Own = unknown> {
-  readonly asked: PartialForm<PeerRequest, Requested>;
-  readonly own: PartialForm<PeerResponse, Own>;
-  /** Computes the response to the query. It runs on the broker that receives the query. */
-  answer(broker: OperationContext, requested: Requested): Promise<Own>;
-  /**
-   * True for queries that are polled frequently. They get a separate timeout for each broker, so
-   * that one slow broker does not hold up the result.
-   */
-  readonly isWatched?: boolean;
-  /** Overrides the default timeout, for a query that takes a long time to answer. */
-  readonly waitMsMax?: number;
-  /**
-   * Text for the error that is reported if a broker is too old to support this query. For example,
-   * `keeps no history` gives the message "It runs an older version, which keeps no history".
-   */
-  readonly olderVersion?: string;
-}
+export type AdminQuery<Requested = unknown, Own = unknown> = BrokerQuery<
+  Requested,
+  Own,
+  OperationContext
+>;

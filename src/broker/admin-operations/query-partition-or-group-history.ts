@@ -2,7 +2,7 @@
 import type { JoinedHistory } from '../../api/views/partition-and-group-history.ts';
 import { decodeEvent } from '../diagnostics/history/history-event-codec.ts';
 import type { HistoryQuestion } from '../diagnostics/history/search-partition-or-group-events.ts';
-import type { OperationContext, BrokerQuery } from './operation-context.ts';
+import type { OperationContext, AdminQuery } from './operation-context.ts';
 import {
   resultsFromWire,
   resultsToWire,
@@ -15,7 +15,7 @@ import { responseIn } from './request-response-protobuf-codecs.ts';
 /** History events, encoded as text by diagnostics/history/history-event-codec.ts. */
 type Events = readonly string[];
 
-export const ownEvents: BrokerQuery<HistoryQuestion, Events> = {
+export const ownEvents: AdminQuery<HistoryQuestion, Events> = {
   waitMsMax: 5000,
   olderVersion: 'keeps no history',
   asked: {

@@ -5,7 +5,8 @@ import { NODE_ID_MAX, nodeId } from '../../model/branded-id-and-offset-types.ts'
 import { ClusterRecovery } from '../recovery/cluster-recovery.ts';
 import { recoveryQuery } from '../recovery/recovery-query.ts';
 import { operation } from './define-admin-operation.ts';
-import { readJson, requestIn, responseIn } from './request-response-protobuf-codecs.ts';
+import { requestIn, responseIn } from './request-response-protobuf-codecs.ts';
+import { readJson } from '../broker-query.ts';
 
 export const recoverCluster = operation({
   name: 'recover-cluster',

@@ -10,18 +10,13 @@ import type { Replica } from '../../partition/replica.ts';
 import type { BrokerApi } from '../../api/broker-api.ts';
 import type { RecentTraffic } from '../diagnostics/traffic/per-second-traffic-counters.ts';
 import type { Overdue } from '../scheduled-records/scheduled-record-request-types.ts';
-import type { BrokerQuery } from './operation-context.ts';
+import type { AdminQuery } from './operation-context.ts';
 import { resultsFromWire, resultsToWire } from './per-broker-query-result.ts';
 import { listBrokers } from './list-brokers.ts';
 import { operation } from './define-admin-operation.ts';
-import {
-  responseIn,
-  emptyIn,
-  readJson,
-  textIn,
-  type Empty,
-} from './request-response-protobuf-codecs.ts';
+import { responseIn, emptyIn, type Empty } from './request-response-protobuf-codecs.ts';
 import { METADATA_PARTITION } from '../metadata/metadata-partition.ts';
+import { readJson, textIn } from '../broker-query.ts';
 
 /** What a broker tells its peers. The additional fields are only for their health checks. */
 interface OwnLoad extends Load {
@@ -30,7 +25,7 @@ interface OwnLoad extends Load {
   readonly overdue?: Overdue | undefined;
 }
 
-export const ownLoad: BrokerQuery<Empty, OwnLoad> = {
+export const ownLoad: AdminQuery<Empty, OwnLoad> = {
   isWatched: true,
   asked: { toWire: () => ({ load: {} }), fromWire: ({ load }) => (load == null ? undefined : {}) },
   own: textIn('load'),

@@ -1,13 +1,10 @@
 /** Maps requests and responses to the messages of cluster.proto and peer.proto. */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import type { flotilla } from '../../protocol/generated/cluster.js';
-import type { flotilla as peer } from '../../protocol/generated/peer.js';
+import type { PartialForm } from '../broker-query.ts';
 
 export type WireRequest = flotilla.cluster.v1.ClusterRequest.$Properties;
 export type WireAnswer = flotilla.cluster.v1.ClusterResponse.$Properties;
-/** A request between brokers. */
-export type PeerRequest = peer.peer.v1.ForwardRequest.$Properties;
-export type PeerResponse = peer.peer.v1.ForwardResponse.$Properties;
 
 /**
  * Converts a value to and from its wire form. `fromWire` throws MalformedBytes for invalid input.
@@ -15,15 +12,6 @@ export type PeerResponse = peer.peer.v1.ForwardResponse.$Properties;
 export interface WireForm<Wire, Value> {
   toWire(value: Value): Wire;
   fromWire(wire: Wire): Value;
-}
-
-/**
- * Converts one kind of value to and from a wire message that can carry several kinds. `fromWire`
- * returns undefined if the message carries a different kind.
- */
-export interface PartialForm<Wire, Value> {
-  toWire(value: Value): Wire;
-  fromWire(wire: Wire): Value | undefined;
 }
 
 type Field<Wire, Name extends keyof Wire> = NonNullable<Wire[Name]>;
@@ -72,34 +60,3 @@ export const DONE: WireForm<WireAnswer, void> = responseIn(
   () => undefined,
   () => ({}),
 );
-
-type TextField = {
-  [Name in keyof PeerResponse]-?: string extends NonNullable<PeerResponse[Name]> ? Name : never;
-}[keyof PeerResponse];
-
-/**
- * Returns a codec that stores a broker's response as JSON in the field `name` of ForwardResponse.
- * Decoding returns undefined if the JSON is invalid or does not have the expected shape.
- */
-export function textIn<Own>(
-  name: TextField,
-  isExpected?: (own: Own) => boolean,
-): PartialForm<PeerResponse, Own> {
-  return {
-    toWire: (own) => ({ [name]: JSON.stringify(own) }),
-    fromWire: ({ [name]: text }) => readJson(text as string | null | undefined, isExpected),
-  };
-}
-
-/** Returns undefined if the text is not JSON, or does not have the expected shape. */
-export function readJson<Value>(
-  text: string | null | undefined,
-  isExpected: (value: Value) => boolean = (value) => typeof value === 'object',
-): Value | undefined {
-  try {
-    const value = JSON.parse(text ?? '') as Value | null;
-    return value !== null && isExpected(value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
-}

@@ -10,18 +10,17 @@ import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { partitionRequest } from '../../api/wire/broker-api-request-codec.ts';
 import { sleep } from '../../platform/sleep-timeout-backoff.ts';
-import type { BrokerQuery, OperationContext } from './operation-context.ts';
+import type { AdminQuery, OperationContext } from './operation-context.ts';
 import { changeEntries } from './write-users-quotas-and-group-configs.ts';
 import { operation } from './define-admin-operation.ts';
 import {
   DONE,
   emptyIn,
-  readJson,
   requestIn,
   responseIn,
-  textIn,
   type WireRequest,
 } from './request-response-protobuf-codecs.ts';
+import { readJson, textIn } from '../broker-query.ts';
 
 interface RepairRequest extends TopicPartition {
   readonly mode: RepairMode;
@@ -31,7 +30,7 @@ const MODES: readonly RepairMode[] = ['repair', 'plan-repair', 'plan-reset'];
 const CLAIM_WAIT_MS = 10_000;
 const CLAIM_POLL_MS = 100;
 
-const resetOnLeader: BrokerQuery<TopicPartition, true> = {
+const resetOnLeader: AdminQuery<TopicPartition, true> = {
   waitMsMax: 20_000,
   asked: {
     toWire: (tp) => ({ resetArchive: partitionRequest.toWire(tp) }),
@@ -49,7 +48,7 @@ const resetOnLeader: BrokerQuery<TopicPartition, true> = {
   },
 };
 
-const repairOnLeader: BrokerQuery<RepairRequest, ArchiveRepair> = {
+const repairOnLeader: AdminQuery<RepairRequest, ArchiveRepair> = {
   waitMsMax: 20_000,
   olderVersion: 'cannot repair an archive',
   asked: {

@@ -19,6 +19,8 @@ import type { CutRequest, CutResponse } from './cut-messages.ts';
 import type { MetadataAdmin } from '../metadata/controller-client.ts';
 import type { TopicSettings } from '../metadata/effective-topic-settings.ts';
 import type { ArchiveRepair, ArchiveStatus, RepairMode } from '../../api/archive-status.ts';
+import type { QuerySettings } from './cleanup-defaults.ts';
+import type { Load } from '../../api/views/broker-status-and-traffic-types.ts';
 
 export interface ArchiveHost {
   start(): void;
@@ -52,6 +54,8 @@ export interface ArchiveHostModules {
     request: CutRequest,
     brokers?: readonly NodeId[],
   ) => Promise<readonly BrokerResult<CutResponse>[]>;
+  readonly querySettings: QuerySettings;
+  readonly queryLoads: () => Promise<readonly BrokerResult<Load>[]>;
   readonly settings: Pick<TopicSettings, 'archive'>;
   readonly image: () => MetadataImage;
   /**

@@ -13,7 +13,9 @@ import { encodeCheckedText } from '../../storage/disk/checksummed-text-file.ts';
 import { readWholeFile, replaceFile } from '../../storage/disk/checksummed-binary-file.ts';
 import type { MetaProperties } from '../../storage/meta-properties.ts';
 import { StorageRefused } from '../../storage/unusable-directory-error.ts';
-import type { BrokerNodeModules } from '../create-broker.ts';
+import type { Clock } from '../../platform/clock.ts';
+import type { Disk } from '../../platform/disk.ts';
+import type { Logger } from '../../platform/logger.ts';
 
 const LOCATION_FILE = 'archive-location';
 const TIMEOUT_MS = 10_000;
@@ -27,7 +29,7 @@ export async function checkNewArchiveLocation(
   store: ObjectStore,
   { dataDir, remoteStorageEndpoint: endpoint = '' }: BrokerConfig,
   { clusterId, nodeId }: MetaProperties,
-  { disk, clock, logger }: BrokerNodeModules,
+  { disk, clock, logger }: { readonly disk: Disk; readonly clock: Clock; readonly logger: Logger },
 ): Promise<void> {
   const { url } = store;
   const location = encodeCheckedText(['flotilla-archive-location 1', url, endpoint]);

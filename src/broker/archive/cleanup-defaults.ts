@@ -2,14 +2,17 @@
  * Each broker has its own defaults for retention and compaction, but all brokers share the archive.
  * So the archive follows the defaults that keep the most records.
  */
-import type { BrokerApi } from '../../api/broker-api.ts';
 import { TOPIC_SETTINGS } from '../../metadata/topic-configs.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
-import { brokerSettings } from '../admin-operations/describe-broker-settings.ts';
-import { successesIn } from '../admin-operations/per-broker-query-result.ts';
+import { successesIn, type BrokerResult } from '../admin-operations/per-broker-query-result.ts';
+import type { BrokerSetting } from '../../api/views/broker-status-and-traffic-types.ts';
 
 /** The values of topic configs, by name. */
 export type CleanupDefaults = Readonly<Record<string, string>>;
+
+export type QuerySettings = (
+  broker: NodeId,
+) => Promise<readonly BrokerResult<readonly BrokerSetting[]>[]>;
 
 export const KEEP_EVERYTHING: CleanupDefaults = {
   'cleanup.policy': '',
@@ -36,12 +39,10 @@ const MERGES = {
 
 /** Returns the defaults of each broker that responds. */
 export async function readCleanupDefaults(
-  broker: Pick<BrokerApi, 'ask'>,
+  querySettings: QuerySettings,
   brokers: readonly { readonly nodeId: NodeId }[],
 ): Promise<CleanupDefaults[]> {
-  const responses = await Promise.all(
-    brokers.map(({ nodeId }) => broker.ask(brokerSettings, { nodeId })),
-  );
+  const responses = await Promise.all(brokers.map(({ nodeId }) => querySettings(nodeId)));
   return successesIn(responses.flat()).map(({ own }) =>
     Object.fromEntries(
       Object.keys(MERGES).flatMap((config) => {

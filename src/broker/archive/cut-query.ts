@@ -1,11 +1,7 @@
 /** Each broker's part in recording a transaction cut. cut-recorder.ts explains the steps. */
 import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
-import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import { BrokerError } from '../../model/errors.ts';
-import { isOwnTopic } from '../../model/topic-partition.ts';
-import type { BrokerQuery, OperationContext } from '../admin-operations/operation-context.ts';
-import { readJson, textIn } from '../admin-operations/request-response-protobuf-codecs.ts';
-import type { TransactionShard } from '../transactions/transaction-coordinator-shard.ts';
+import { isOwnTopic, type PartitionId } from '../../model/topic-partition.ts';
 import type {
   CoordinatorStep,
   CutRequest,
@@ -13,12 +9,36 @@ import type {
   PartitionState,
   ReadStep,
 } from './cut-messages.ts';
+import { readJson, textIn, type BrokerQuery } from '../broker-query.ts';
+import type { Host } from '../../host/multi-raft-host.ts';
+import type { MetadataImage } from '../../metadata/image.ts';
+
+/** The steps of a cut in a transaction coordinator. */
+interface CutCoordinator {
+  trackCommits(id: string): void;
+  pauseCommits(id: string): Promise<readonly string[] | undefined>;
+  resumeCommits(id: string): boolean;
+}
+
+interface CutShard {
+  readonly id: PartitionId;
+  readonly leadership: {
+    readonly activeCoordinator: CutCoordinator | undefined;
+    confirmActive(): Promise<CutCoordinator | undefined>;
+  };
+}
+
+interface CutContext {
+  readonly host: Host;
+  readonly image: () => MetadataImage;
+  readonly transactions: { readonly runtime: { readonly shards: readonly CutShard[] } };
+}
 
 /** A broker that is slower than this takes no part, so that it cannot prolong the pause. */
 const TRACK_MS_MAX = 1000;
 const PARTITIONS_AT_ONCE = 64;
 
-export const cutQuery: BrokerQuery<CutRequest, CutResponse> = {
+export const cutQuery: BrokerQuery<CutRequest, CutResponse, CutContext> = {
   waitMsMax: 10_000,
   asked: {
     toWire: (request) => ({ transactionCut: JSON.stringify(request) }),
@@ -35,17 +55,12 @@ export const cutQuery: BrokerQuery<CutRequest, CutResponse> = {
   },
 };
 
-export function queryCut(
-  { queryEach }: OperationContext,
-  request: CutRequest,
-  brokers?: readonly NodeId[],
-) {
-  const query = request.step === 'track' ? { ...cutQuery, waitMsMax: TRACK_MS_MAX } : cutQuery;
-  return queryEach(query, request, brokers);
+export function cutQueryFor({ step }: CutRequest): typeof cutQuery {
+  return step === 'track' ? { ...cutQuery, waitMsMax: TRACK_MS_MAX } : cutQuery;
 }
 
 async function runStep(
-  { leadership }: TransactionShard,
+  { leadership }: CutShard,
   { step, id }: CoordinatorStep,
 ): Promise<readonly string[] | undefined> {
   const coordinator = leadership.activeCoordinator;
@@ -61,7 +76,7 @@ async function runStep(
 }
 
 async function readPartitions(
-  { host, image }: OperationContext,
+  { host, image }: CutContext,
   { keys }: ReadStep,
 ): Promise<PartitionState[]> {
   const wanted = keys && new Set(keys);

@@ -4,11 +4,9 @@
  */
 import { ARCHIVE_SETTINGS } from '../../config/archive-settings.ts';
 import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';
-import { brokerSettings } from '../admin-operations/describe-broker-settings.ts';
 import { successesIn } from '../admin-operations/per-broker-query-result.ts';
-import { listLoads } from '../admin-operations/report-load-per-broker.ts';
-import { clockAheadMs } from '../diagnostics/health/clock-skew.ts';
 import type { ArchiveHostModules } from './archiver-interface.ts';
+import { clockAheadMs } from '../cluster-time.ts';
 
 interface Agreement {
   readonly delayMs: number;
@@ -77,10 +75,8 @@ export class DeleteDelay {
   }
 
   private async readDelays(): Promise<number[]> {
-    const { broker, image } = this.modules;
-    const responses = await Promise.all(
-      image().brokers.map(({ nodeId }) => broker.ask(brokerSettings, { nodeId })),
-    );
+    const { querySettings, image } = this.modules;
+    const responses = await Promise.all(image().brokers.map(({ nodeId }) => querySettings(nodeId)));
     // An older broker has no such setting, and keeps deleted topics and catalogs for the default.
     return successesIn(responses.flat()).map(({ own }) =>
       Number(own.find(({ name }) => name === SETTING)?.value ?? ARCHIVE_SETTINGS[SETTING].default),
@@ -89,9 +85,9 @@ export class DeleteDelay {
 
   /** In ascending order. */
   private async readClocks(): Promise<number[]> {
-    const { broker, clock } = this.modules;
+    const { queryLoads, clock } = this.modules;
     const askedMs = clock.now();
-    const loads = successesIn(await broker.ask(listLoads, {}));
+    const loads = successesIn(await queryLoads());
     const answeredMs = clock.now();
     const ownMs = answeredMs - clock.monotonic();
     return loads

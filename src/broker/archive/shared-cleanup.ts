@@ -61,9 +61,9 @@ export class SharedCleanup {
   }
 
   private async query(): Promise<CleanupDefaults | undefined> {
-    const { broker, image } = this.modules;
+    const { querySettings, image } = this.modules;
     const { brokers } = image();
-    const all = await readCleanupDefaults(broker, brokers).catch(() => []);
+    const all = await readCleanupDefaults(querySettings, brokers).catch(() => []);
     if (all.length > brokers.length / 2) return mergeCleanupDefaults(all);
     this.latest = undefined;
     return undefined;

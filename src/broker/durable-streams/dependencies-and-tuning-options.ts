@@ -1,15 +1,14 @@
 /** The broker services that the durable streams implementation depends on. */
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { Host } from '../../host/multi-raft-host.ts';
-import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Meter } from '../../platform/metrics.ts';
 import type { Random } from '../../platform/random.ts';
 import type { StateTopicModules } from '../coordinator/internal-state-topic.ts';
 import type { LocalBroker } from '../non-forwarding-broker-api.ts';
-import type { BrokerQuery } from '../admin-operations/operation-context.ts';
 import type { TopicSettings } from '../metadata/effective-topic-settings.ts';
+import type { AskBroker } from '../broker-query.ts';
 
 export interface StreamModules extends StateTopicModules {
   readonly config: BrokerConfig;
@@ -20,11 +19,7 @@ export interface StreamModules extends StateTopicModules {
   readonly host: Host;
   readonly settings: TopicSettings;
   readonly broker: () => LocalBroker;
-  readonly askBroker: <Requested, Own>(
-    to: NodeId,
-    query: BrokerQuery<Requested, Own>,
-    requested: Requested,
-  ) => Promise<Own>;
+  readonly askBroker: AskBroker;
   readonly skippedSince: (dateMs: number) => number;
   /**
    * The number of brokers that the cluster is expected to have, including those that have not

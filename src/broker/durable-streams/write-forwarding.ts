@@ -13,8 +13,6 @@ import { idFromWire, idToWire } from '../../metadata/protobuf-field-conversions.
 import { BrokerError } from '../../model/errors.ts';
 import { partitionKey } from '../../model/topic-partition.ts';
 import { Backoff, sleep } from '../../platform/sleep-timeout-backoff.ts';
-import type { BrokerQuery } from '../admin-operations/operation-context.ts';
-import { textIn } from '../admin-operations/request-response-protobuf-codecs.ts';
 import { RETRY_BACKOFF } from './retry-stream-operation.ts';
 import type { StreamPartition } from './apply-records-to-state-table.ts';
 import { NO_DATA, parseChange } from './stream-record-format.ts';
@@ -26,8 +24,13 @@ import type {
   WriteRequest,
   WriteResponse,
 } from './stream-write-and-expiry-rules.ts';
+import { textIn, type BrokerQuery } from '../broker-query.ts';
 
-export const streamWrite: BrokerQuery<WriteRequest, WriteResponse> = {
+export interface StreamWriteContext {
+  readonly streams: { handleWrite(request: WriteRequest): Promise<WriteResponse> };
+}
+
+export const streamWrite: BrokerQuery<WriteRequest, WriteResponse, StreamWriteContext> = {
   // The timeout covers two Raft commits. The leader might have to wait for the previous batch to be
   // committed before it can append and commit this write.
   waitMsMax: 2 * COMMIT_MS_MAX,

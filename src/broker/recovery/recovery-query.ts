@@ -5,9 +5,9 @@ import type { ReplicaId } from '../../model/log-entry.ts';
 import { isSamePosition } from '../../model/log-position.ts';
 import type { PositionAndTerm } from '../../model/raft-terms-of-log-entries.ts';
 import { partitionKey, type PartitionId } from '../../model/topic-partition.ts';
-import type { BrokerQuery } from '../admin-operations/operation-context.ts';
-import { readJson, textIn } from '../admin-operations/request-response-protobuf-codecs.ts';
+import type { AdminQuery } from '../admin-operations/operation-context.ts';
 import { survivingReplicaOf, type SurvivingReplica } from './surviving-replicas.ts';
+import { readJson, textIn } from '../broker-query.ts';
 
 export interface ForcedLeader {
   readonly id: PartitionId;
@@ -40,7 +40,7 @@ export interface RecoveryAnswer {
   readonly described: readonly LocalReplica[];
 }
 
-export const recoveryQuery: BrokerQuery<RecoveryQuery, RecoveryAnswer> = {
+export const recoveryQuery: AdminQuery<RecoveryQuery, RecoveryAnswer> = {
   waitMsMax: 10_000,
   olderVersion: 'cannot take part in a recovery; upgrade it first',
   asked: {

@@ -21,9 +21,12 @@ import {
   stampLogAppendTime,
 } from '../../record/batch-header.ts';
 import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
-import type { OperationContext, BrokerQuery } from '../admin-operations/operation-context.ts';
 import { rejectWhenTooFewInSync } from '../replicas/leader-produce-and-fetch.ts';
 import { rejectWhileRestoring } from '../archive/append-restored-batches.ts';
+import type { BrokerQuery } from '../broker-query.ts';
+import type { BrokerConfig } from '../../config/resolved-config.ts';
+import type { MetadataImage } from '../../metadata/image.ts';
+import type { Clock } from '../../platform/clock.ts';
 
 export interface AppendRequest extends TopicPartition, PartitionId {
   readonly fromOffset: number;
@@ -47,11 +50,18 @@ export interface AppendResponse {
   readonly fromOffset: number;
 }
 
+interface AppendContext {
+  readonly config: BrokerConfig;
+  readonly clock: Clock;
+  readonly image: () => MetadataImage;
+  readonly replicaOf: (tp: TopicPartition) => Replica;
+}
+
 const APPEND_MS_MAX = 2000;
 const SEARCH_BYTES = 1024 * 1024;
 const WRITTEN: AppendResponse = { isWritten: true, fromOffset: 0 };
 
-export const appendOnce: BrokerQuery<AppendRequest, AppendResponse> = {
+export const appendOnce: BrokerQuery<AppendRequest, AppendResponse, AppendContext> = {
   waitMsMax: APPEND_MS_MAX,
   asked: {
     toWire: (request) => ({ appendScheduled: { ...request, topicId: idToWire(request.topicId) } }),
@@ -76,7 +86,7 @@ export const appendOnce: BrokerQuery<AppendRequest, AppendResponse> = {
   answer: append,
 };
 
-async function append(broker: OperationContext, request: AppendRequest): Promise<AppendResponse> {
+async function append(broker: AppendContext, request: AppendRequest): Promise<AppendResponse> {
   const topic = broker.image().topicById(request.topicId);
   if (topic === undefined) throw new BrokerError('UNKNOWN_TOPIC_ID');
   const replica = broker.replicaOf(request);

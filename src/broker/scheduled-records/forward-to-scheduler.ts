@@ -5,7 +5,6 @@
  */
 import { flotilla } from '../../protocol/generated/cluster.js';
 import { guarded } from '../../protocol/client-frame.ts';
-import type { BrokerQuery } from '../admin-operations/operation-context.ts';
 import {
   cancelFromWire,
   cancelToWire,
@@ -16,12 +15,21 @@ import {
   scheduleFromWire,
   scheduleToWire,
 } from './schedule-request-codec.ts';
-import type { SchedulerCall, SchedulerResponse } from './scheduled-record-request-types.ts';
+import type {
+  SchedulerCall,
+  SchedulerResponse,
+  SchedulerHost,
+} from './scheduled-record-request-types.ts';
 import { COMMIT_MS_MAX } from './scheduler-log.ts';
+import type { BrokerQuery } from '../broker-query.ts';
 
 const { SchedulerCall: WireCall, SchedulerResponse: WireResponse } = flotilla.cluster.v1;
 
-export const schedulerCall: BrokerQuery<SchedulerCall, SchedulerResponse> = {
+interface CallContext {
+  readonly scheduling: Pick<SchedulerHost, 'handle'>;
+}
+
+export const schedulerCall: BrokerQuery<SchedulerCall, SchedulerResponse, CallContext> = {
   // Twice the commit timeout, because the leader may have to finish loading the scheduled records
   // before it can commit.
   waitMsMax: 2 * COMMIT_MS_MAX,

@@ -7,7 +7,6 @@ import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { Host } from '../../host/multi-raft-host.ts';
 import { SCHEDULING_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { BrokerError } from '../../model/errors.ts';
-import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import {
   partitionKey,
   SCHEDULE_TOPIC,
@@ -19,7 +18,6 @@ import { startAtZero, type Meter } from '../../platform/metrics.ts';
 import { StateTopic, type StateTopicModules } from '../coordinator/internal-state-topic.ts';
 import type { LimitMonitor } from '../limit-monitor.ts';
 import type { LeaderLookup } from '../leaders/leader-lookup.ts';
-import type { BrokerQuery } from '../admin-operations/operation-context.ts';
 import { appendOnce } from './append-due-records-once.ts';
 import type {
   Overdue,
@@ -30,6 +28,7 @@ import type {
 import { ScheduleRouter } from './validate-and-route-requests.ts';
 import { schedulerCall } from './forward-to-scheduler.ts';
 import { Scheduler, type SchedulerModules } from './scheduler.ts';
+import type { BrokerQuery, AskBroker } from '../broker-query.ts';
 
 export interface SchedulersModules
   extends
@@ -38,11 +37,7 @@ export interface SchedulersModules
   readonly meter: Meter;
   readonly host: Host;
   readonly lookup: LeaderLookup;
-  readonly askBroker: <Requested, Own>(
-    to: NodeId,
-    query: BrokerQuery<Requested, Own>,
-    requested: Requested,
-  ) => Promise<Own>;
+  readonly askBroker: AskBroker;
 }
 
 const STORE = {

@@ -6,7 +6,6 @@ import { SipHash, SIP_KEY_BYTES } from '../../base/sip-hash.ts';
 import { isRestoring } from '../../metadata/archive-owner-and-restore-status.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { AllowedKeys } from '../../model/token-permission-restrictions.ts';
-import { keyFilter } from '../access-control/restrict-access-by-record-key.ts';
 import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { Condition } from '../../platform/sleep-timeout-backoff.ts';
@@ -33,6 +32,7 @@ import {
   pendingKey,
 } from './internal-topic-record-codec.ts';
 import { COUNT_MAX, messageBytesMax } from './validate-schedule-requests.ts';
+import { keyFilter } from '../../record/filter-batch-by-key.ts';
 
 export interface SchedulerModules extends DispatcherModules {
   readonly random: Random;

@@ -8,8 +8,8 @@ import type { TopicConfig } from '../../metadata/topic-configs.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { BatchBuilder, recordBytesMax } from '../../record/batch-builder.ts';
 import { BATCH_HEADER_BYTES } from '../../record/batch-header.ts';
-import { keyFilter, keyNotAllowed } from '../access-control/restrict-access-by-record-key.ts';
 import type { ScheduledMessage, ScheduleRequest } from './scheduled-record-request-types.ts';
+import { keyFilter, keyNotAllowed } from '../../record/filter-batch-by-key.ts';
 
 /**
  * The maximum number of messages in a schedule request, of ids in a cancel request, and of records

@@ -9,6 +9,7 @@ import type { Topic } from '../../metadata/broker-and-topic-types.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
 import type { RestoredTopic, RestoreJob } from './restore-context.ts';
+import { brokerSettings } from '../../broker/admin-operations/describe-broker-settings.ts';
 
 type Configs = Readonly<Record<string, string>>;
 
@@ -28,7 +29,9 @@ export async function readTargetDefaults(
   brokers: readonly { readonly nodeId: NodeId }[],
 ): Promise<CleanupDefaults[]> {
   try {
-    return await use((broker) => readCleanupDefaults(broker, brokers));
+    return await use((broker) =>
+      readCleanupDefaults((nodeId) => broker.ask(brokerSettings, { nodeId }), brokers),
+    );
   } catch (error) {
     if (isBrokerError(error) && error.errorName === 'CLUSTER_AUTHORIZATION_FAILED') return [];
     throw error;

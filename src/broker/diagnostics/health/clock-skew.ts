@@ -9,17 +9,6 @@ import type { Reason } from './unhealthy-partitions.ts';
 const APART_MS_MAX = 60_000;
 
 /**
- * Returns how far another broker's clock (`timeMs`) is ahead of the local clock. The skew is 0 if
- * `timeMs` lies between the local times at which the request was sent and the response arrived.
- */
-export function clockAheadMs(
-  timeMs: number,
-  { askedMs, answeredMs }: { readonly askedMs: number; readonly answeredMs: number },
-): number {
-  return timeMs > answeredMs ? timeMs - answeredMs : Math.min(timeMs - askedMs, 0);
-}
-
-/**
  * Reports brokers whose clocks differ too much from the median clock. `ahead` says how many ms each
  * broker's clock is ahead of the local one. The median is the reference because the local clock
  * might itself be wrong.

@@ -6,10 +6,6 @@
  */
 import { topicOf } from '../../../broker/access-control/authorizer-types.ts';
 import {
-  keyFilter,
-  keyNotAllowed,
-} from '../../../broker/access-control/restrict-access-by-record-key.ts';
-import {
   StreamError,
   type StreamInfo,
   type StreamService,
@@ -32,6 +28,7 @@ import {
   parseStreamName,
   rejectUnsupportedConditions,
 } from './parse-stream-request-headers.ts';
+import { keyFilter, keyNotAllowed } from '../../../record/filter-batch-by-key.ts';
 
 /** The TanStack AI adapter uses the path `/streams/` by default, so that path is accepted too. */
 const STREAM_PREFIX = /^\/(?:v1\/stream|streams)\//;
