@@ -1,12 +1,9 @@
 /** The broker's background tasks. Each task is explained in its own file. */
-import type { BrokerConfig } from '../config/resolved-config.ts';
 import type { Host } from '../host/multi-raft-host.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { formatOfLevel, JOURNAL_LEVEL } from '../metadata/metadata-feature-level.ts';
 import type { NodeId } from '../model/branded-id-and-offset-types.ts';
 import { partitionKey, type PartitionId } from '../model/topic-partition.ts';
-import type { Clock } from '../platform/clock.ts';
-import type { Logger } from '../platform/logger.ts';
 import {
   DeletionPropagation,
   type DeletionSpreadModules,
@@ -15,21 +12,15 @@ import {
   LeaderBalance,
   type LeaderBalanceModules,
 } from './reassignments/preferred-leader-rebalance.ts';
-import type { MetadataAdmin } from './metadata/controller-client.ts';
 import { MetadataMembers } from './metadata/raft-membership-reconciler.ts';
 import { PartitionMoves } from './reassignments/reassignment-executor.ts';
 import { ReplicaRenewal, type ReplicaRenewalModules } from './replicas/replace-damaged-replicas.ts';
 import { copyRateOf } from './reassignments/replication-throttle-rate.ts';
 import { AutomaticMoves } from './reassignments/automatic-reassignments.ts';
+import type { ClusterContext } from './context.ts';
 
-export interface BackgroundTasksModules {
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly host: Host;
-  readonly admin: MetadataAdmin;
+export interface BackgroundTasksModules extends ClusterContext {
   readonly image: () => MetadataImage;
-  /** Resolves when the image contains everything that was committed before the call. */
-  readonly metadataCaughtUp: () => Promise<void>;
   readonly deleteThere: DeletionSpreadModules['deleteThere'];
   readonly describe: ReplicaRenewalModules['describe'];
   readonly canLead: LeaderBalanceModules['canLead'];
@@ -44,8 +35,8 @@ export class BackgroundTasks {
   private readonly renewal: ReplicaRenewal;
   private readonly modules: BackgroundTasksModules;
 
-  constructor(self: NodeId, config: BrokerConfig, modules: BackgroundTasksModules) {
-    const { host, admin, image } = modules;
+  constructor(modules: BackgroundTasksModules) {
+    const { self, config, host, admin, image } = modules;
     this.modules = modules;
     this.balance = new LeaderBalance(
       { self, checkIntervalMs: 1000 * config.leaderImbalanceCheckIntervalSeconds },
@@ -74,12 +65,10 @@ export class BackgroundTasks {
     this.members = new MetadataMembers({ ...modules, votersMax: config.metadataVoters });
     this.renewal = new ReplicaRenewal({
       ...modules,
-      self,
       renew: (tp, reason) => admin.renewReplica(tp, self, reason),
     });
     this.automatic = new AutomaticMoves({
       ...modules,
-      config,
       isAutomatic: config.autoBalance,
       change: (plan) => admin.changeAsPlanned(plan),
     });

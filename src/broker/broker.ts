@@ -4,7 +4,6 @@
  * most once.
  */
 import { messageOf } from '../base/error-message.ts';
-import type { BrokerConfig } from '../config/resolved-config.ts';
 import { CONDITIONAL_APPEND_LEVEL, requireLevel } from '../metadata/metadata-feature-level.ts';
 import { BrokerError } from '../model/errors.ts';
 import {
@@ -22,10 +21,7 @@ import {
   type TopicPartition,
 } from '../model/topic-partition.ts';
 import type { GroupRequestKind, GroupRequestOf, GroupResponseOf } from '../api/group/requests.ts';
-import type { Host } from '../host/multi-raft-host.ts';
 import { sleep, withTimeout } from '../platform/sleep-timeout-backoff.ts';
-import type { Clock } from '../platform/clock.ts';
-import type { Random } from '../platform/random.ts';
 import type {
   TransactionRequestKind,
   TransactionRequestOf,
@@ -43,16 +39,13 @@ import { RemoteBroker, type ForwardedOperations } from './forwarded-request-code
 import { clusterHealthOf, type BrokerState } from './diagnostics/health/compute-cluster-health.ts';
 import type { GroupRouter } from './groups/group-router.ts';
 import type { LeaderBalance } from './reassignments/preferred-leader-rebalance.ts';
-import type { LeaderLookup } from './leaders/leader-lookup.ts';
 import { LeaderProxies } from './leaders/detect-peer-forwarding-support.ts';
 import type {
   DeleteRecordsRequest,
   LocalBroker,
   TopicConfigDecision,
 } from './non-forwarding-broker-api.ts';
-import type { MetadataAdmin } from './metadata/controller-client.ts';
-import { MetadataCatchUp } from './metadata/metadata-catch-up.ts';
-import { METADATA_PARTITION, type MetadataPartition } from './metadata/metadata-partition.ts';
+import { METADATA_PARTITION } from './metadata/metadata-partition.ts';
 import { withForwarding } from './add-forwarding-latency-to-trace.ts';
 import { LocalReplicas } from './replicas/local-replica-request-handler.ts';
 import { PartitionPlacements } from './leaders/partition-replica-lookup.ts';
@@ -72,7 +65,6 @@ import { ownLoad } from './admin-operations/report-load-per-broker.ts';
 import { retryUntilAccepted } from './admin-operations/retry-on-concurrent-change.ts';
 import type { RecentTraffic } from './diagnostics/traffic/per-second-traffic-counters.ts';
 import type { ShareRouter } from './share/share-group-request-router.ts';
-import type { TopicSettings } from './metadata/effective-topic-settings.ts';
 import type { StreamService } from './durable-streams/durable-streams-interface.ts';
 import type { TransactionRouter } from './transactions/transaction-router.ts';
 import type { AdminOperation } from '../api/admin-operation-interface.ts';
@@ -83,6 +75,7 @@ import {
 } from './archive/append-restored-batches.ts';
 import { PartialBatches } from './archive/partial-batches.ts';
 import { clockAheadMs } from './cluster-time.ts';
+import type { ClusterContext } from './context.ts';
 
 export interface BrokerOptions {
   readonly self: NodeId;
@@ -96,15 +89,8 @@ export interface BrokerOptions {
   readonly restartCommand: string;
 }
 
-export interface BrokerModules {
-  readonly config: BrokerConfig;
-  readonly clock: Clock;
-  readonly host: Host;
-  readonly metadata: MetadataPartition;
-  readonly lookup: LeaderLookup;
+export interface BrokerModules extends ClusterContext {
   readonly partitions: PartitionService;
-  readonly admin: MetadataAdmin;
-  readonly settings: TopicSettings;
   readonly groups: GroupRouter;
   readonly transactions: TransactionRouter;
   readonly shares: ShareRouter;
@@ -116,7 +102,6 @@ export interface BrokerModules {
   readonly balance: LeaderBalance;
   readonly pendingGrowths: OperationContext['pendingGrowths'];
   readonly authorizer: AclAuthorizer;
-  readonly random: Random;
   readonly history: BrokerHistory;
   readonly traffic: RecentTraffic;
   readonly program: ProgramView | undefined;
@@ -142,7 +127,6 @@ export class Broker implements LocalBroker {
     this.options = options;
     this.modules = modules;
     this.streamService = modules.streamService;
-    const { self, leaderWaitMs } = options;
     this.places = new PartitionPlacements(modules);
     this.parts = new PartialBatches(modules.clock);
     this.answering = this.operationContext();
@@ -151,11 +135,9 @@ export class Broker implements LocalBroker {
       onOpened: (listener) => peers.onOpened(listener),
       ask: (peer) => this.remote(peer, DESCRIBE_MS_MAX).isLeaderProxy(),
     });
-    const catchUp = new MetadataCatchUp(self, leaderWaitMs, modules);
     this.own = new LocalReplicas(options, {
       ...modules,
       places: this.places,
-      metadataCaughtUp: () => catchUp.run(),
       deleteEverywhere: (request) => this.deleteRecords(request),
     });
   }

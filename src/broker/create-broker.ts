@@ -36,7 +36,7 @@ import {
   peerAddressOf,
   voterAddress,
 } from './metadata/read-brokers-from-meta-properties.ts';
-import { hostGroups } from './groups/create-group-services.ts';
+import { createGroups } from './groups/create-group-services.ts';
 import { BrokerHistory } from './diagnostics/history/broker-event-history.ts';
 import { hostOptions } from './replicas/derive-raft-options-from-config.ts';
 import type { GroupRouter } from './groups/group-router.ts';
@@ -53,11 +53,7 @@ import {
   observeReplicas,
   observeUnhealthyPartitions,
 } from './metrics.ts';
-import {
-  PartitionService,
-  serviceLimitsOf,
-  type FetchObserver,
-} from './replicas/leader-produce-and-fetch.ts';
+import { PartitionService, serviceLimitsOf } from './replicas/leader-produce-and-fetch.ts';
 import { LimitMonitor } from './limit-monitor.ts';
 import { ProducerEviction } from './replicas/producer-eviction.ts';
 import { readinessOf } from './diagnostics/health/readiness.ts';
@@ -73,7 +69,7 @@ import { ProducerIds } from './metadata/producer-id-block-allocator.ts';
 import { ownLoad, listLoads } from './admin-operations/report-load-per-broker.ts';
 import { ClusterTime } from './cluster-time.ts';
 import { Schedulers } from './scheduled-records/run-schedulers-on-partition-leaders.ts';
-import { hostShares } from './share/create-share-services.ts';
+import { createShares } from './share/create-share-services.ts';
 import type { ShareRouter } from './share/share-group-request-router.ts';
 import {
   STREAM_TUNING,
@@ -81,7 +77,7 @@ import {
 } from './durable-streams/dependencies-and-tuning-options.ts';
 import { Streams } from './durable-streams/durable-streams-service.ts';
 import { cutQueryFor } from './archive/cut-query.ts';
-import { hostTransactions } from './transactions/create-transaction-services.ts';
+import { createTransactions } from './transactions/create-transaction-services.ts';
 import type { Admit } from './transactions/transaction-verifier.ts';
 import type { TransactionRouter } from './transactions/transaction-router.ts';
 import type { Replica } from '../partition/replica.ts';
@@ -91,6 +87,8 @@ import {
   type CreateArchive,
 } from './archive/archiver-interface.ts';
 import { brokerSettings } from './admin-operations/describe-broker-settings.ts';
+import { MetadataCatchUp } from './metadata/metadata-catch-up.ts';
+import type { ClusterContext } from './context.ts';
 
 export interface BrokerNodeModules {
   readonly clock: Clock;
@@ -163,7 +161,7 @@ export class BrokerNode {
   private readonly transactions: TransactionRouter;
   private readonly shares: ShareRouter;
   private readonly schedulers: Schedulers;
-  private readonly clusterTime: ClusterTime;
+  private readonly cluster: ClusterContext;
   private readonly admit: Admit = async (query) =>
     (await this.transactions.route({ ...query, kind: 'admit' })).transactionNumber;
   private readonly history: BrokerHistory;
@@ -228,18 +226,42 @@ export class BrokerNode {
       metadata: () => this.metadata.span,
       hasTopic: (topicId) => this.metadata.image.topicById(topicId) !== undefined,
     });
-    this.groups = this.hostGroups();
     const producerIds = new ProducerIds(() => this.admin.allocateProducerIds());
-    this.transactions = this.hostTransactions(producerIds);
-    const fetches = observeFetches(modules.meter, traffic);
-    this.clusterTime = new ClusterTime({
+    const catchUp = new MetadataCatchUp(meta.nodeId, config.raftElectionTimeoutMaxMs, {
       clock,
-      image: () => this.metadata.image,
-      timeOf: async (to) => (await this.broker.askBroker(to, ownLoad, {})).timeMs,
+      host,
+      lookup: this.lookup,
     });
-    this.shares = this.hostShares(fetches);
-    this.schedulers = this.hostSchedulers(producerIds);
-    this.streams = this.hostStreams(streamTuning);
+    const cluster: ClusterContext = {
+      ...modules,
+      config,
+      self: meta.nodeId,
+      host,
+      metadata: this.metadata,
+      lookup: this.lookup,
+      admin: this.admin,
+      settings: this.settings,
+      limits: this.limits,
+      clusterTime: new ClusterTime({
+        clock,
+        image: () => this.metadata.image,
+        timeOf: async (to) => (await this.broker.askBroker(to, ownLoad, {})).timeMs,
+      }),
+      brokersExpected: meta.voters.length,
+      metadataCaughtUp: () => catchUp.run(),
+      skippedSince: skippedTime.since,
+      takeProducerId: () => producerIds.take(),
+      askBroker: (to, query, requested) => this.broker.askBroker(to, query, requested),
+      replicaOf: (tp) => this.broker.own.replicaOf(tp),
+      broker: () => this.broker,
+    };
+    this.cluster = cluster;
+    this.groups = this.createGroups();
+    this.transactions = createTransactions(cluster, this.groups);
+    const fetches = observeFetches(modules.meter, traffic);
+    this.shares = createShares(cluster, this.groups, fetches);
+    this.schedulers = new Schedulers(cluster);
+    this.streams = new Streams({ ...cluster, tuning: streamTuning });
     this.watchLimits();
     this.tasks = this.backgroundTasks();
     this.users = new MetadataUsers({
@@ -258,13 +280,7 @@ export class BrokerNode {
         dataDirectory: config.dataDir,
       },
       {
-        config,
-        clock,
-        host,
-        metadata: this.metadata,
-        lookup: this.lookup,
-        settings: this.settings,
-        admin: this.admin,
+        ...cluster,
         groups: this.groups,
         transactions: this.transactions,
         shares: this.shares,
@@ -278,7 +294,6 @@ export class BrokerNode {
         history,
         traffic,
         authorizer: this.authorizer,
-        random: modules.random,
         program: modules.program,
         readiness: () => this.readiness(),
         hasModernGroups: () => this.registration.hasModernGroups,
@@ -286,11 +301,9 @@ export class BrokerNode {
       },
     );
     this.registration = new Registration(config, meta, {
-      clock,
+      ...cluster,
       peers: host.peers,
-      admin: this.admin,
       image: () => this.metadata.image,
-      metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
       caughtUp: () => {
         this.metadata.setStoredImage(undefined);
         this.tasks.caughtUp();
@@ -303,7 +316,7 @@ export class BrokerNode {
       skippedTime,
       settings: this.settings,
     });
-    this.archive = this.hostArchive();
+    this.archive = this.createArchive();
     this.excluded = host.excluded.then(async (rejection) => {
       const canRejoin = rejection.cause === 'removed' && config.seeds.length > 0;
       const error = canRejoin
@@ -321,7 +334,7 @@ export class BrokerNode {
   /** A broker that was down may have old passwords, so logins wait until it has caught up. */
   private async awaitUsers(): Promise<void> {
     try {
-      await this.broker.own.metadataCaughtUp();
+      await this.cluster.metadataCaughtUp();
     } catch (error) {
       if (!(error instanceof BrokerError)) throw error;
       if (this.config.allowStaleLogins) return;
@@ -358,12 +371,8 @@ export class BrokerNode {
   }
 
   private backgroundTasks(): BackgroundTasks {
-    const { config, meta, host, admin } = this;
-    return new BackgroundTasks(meta.nodeId, config, {
-      ...this.modules,
-      host,
-      admin,
-      metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
+    return new BackgroundTasks({
+      ...this.cluster,
       canLead: async (peer) => (await this.broker.metadataFaultOf(peer)) === undefined,
       deleteThere: (peer, tp, before) => this.broker.deleteRecordsThere(peer, tp, before),
       image: () => this.metadata.image,
@@ -376,20 +385,13 @@ export class BrokerNode {
     });
   }
 
-  private hostArchive(): ArchiveHost | undefined {
-    const { config, host, broker, admin, settings } = this;
+  private createArchive(): ArchiveHost | undefined {
+    const { host, broker, settings } = this;
     const archive = this.modules.createArchive?.({
-      ...this.modules,
+      ...this.cluster,
       clusterId: this.meta.clusterId,
-      nodeId: this.meta.nodeId,
-      config,
-      host,
       broker,
-      admin,
-      settings,
       image: () => this.metadata.image,
-      metadataCaughtUp: () => broker.own.metadataCaughtUp(),
-      skippedSince: this.skippedTime.since,
       queryCut: (request, brokers) =>
         broker.answering.queryEach(cutQueryFor(request), request, brokers),
       querySettings: (nodeId) => broker.ask(brokerSettings, { nodeId }),
@@ -410,94 +412,16 @@ export class BrokerNode {
     return archive;
   }
 
-  private hostGroups(): GroupRouter {
-    const { config, meta, host, metadata, lookup, admin } = this;
-    return hostGroups(
-      { self: meta.nodeId, config, brokersExpected: meta.voters.length },
-      {
-        ...this.modules,
-        host,
-        metadata,
-        lookup,
-        admin,
-        skippedSince: this.skippedTime.since,
-        limits: this.limits,
-        admit: this.admit,
-        remember: (event) => this.history.rememberGroup(event),
-        listOffsets: (request) => this.broker.listOffsets(request),
-        offsetAt: async (tp, kind) => {
-          const { offset } = await this.broker.listOffsets({ ...tp, at: { kind } });
-          return offset;
-        },
+  private createGroups(): GroupRouter {
+    return createGroups({
+      ...this.cluster,
+      admit: this.admit,
+      remember: (event) => this.history.rememberGroup(event),
+      listOffsets: (request) => this.broker.listOffsets(request),
+      offsetAt: async (tp, kind) => {
+        const { offset } = await this.broker.listOffsets({ ...tp, at: { kind } });
+        return offset;
       },
-    );
-  }
-
-  private hostTransactions(producerIds: ProducerIds): TransactionRouter {
-    const { config, meta, host, metadata, lookup, admin, groups } = this;
-    return hostTransactions(
-      { self: meta.nodeId, config, brokersExpected: meta.voters.length },
-      {
-        ...this.modules,
-        host,
-        metadata,
-        lookup,
-        admin,
-        groups,
-        limits: this.limits,
-        skippedSince: this.skippedTime.since,
-        takeProducerId: () => producerIds.take(),
-        metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
-      },
-    );
-  }
-
-  private hostShares(fetches: FetchObserver): ShareRouter {
-    const { config, meta, host, metadata, lookup, groups } = this;
-    return hostShares(meta.nodeId, config, {
-      ...this.modules,
-      host,
-      metadata,
-      lookup,
-      groups,
-      fetches,
-      clusterTime: this.clusterTime,
-      broker: () => this.broker,
-      replicaOf: (tp) => this.broker.own.replicaOf(tp),
-      metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
-    });
-  }
-
-  private hostSchedulers(producerIds: ProducerIds): Schedulers {
-    const { config, meta, host, metadata, lookup, admin } = this;
-    return new Schedulers(config, meta.voters.length, {
-      ...this.modules,
-      host,
-      metadata,
-      lookup,
-      admin,
-      takeProducerId: () => producerIds.take(),
-      metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
-      askBroker: (to, query, requested) => this.broker.askBroker(to, query, requested),
-      clusterTime: this.clusterTime,
-    });
-  }
-
-  private hostStreams(tuning: StreamTuning): Streams {
-    const { config, meta, host, metadata, admin, settings } = this;
-    return new Streams({
-      ...this.modules,
-      config,
-      host,
-      metadata,
-      admin,
-      settings,
-      tuning,
-      brokersExpected: meta.voters.length,
-      skippedSince: this.skippedTime.since,
-      broker: () => this.broker,
-      metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
-      askBroker: (to, query, requested) => this.broker.askBroker(to, query, requested),
     });
   }
 
@@ -542,7 +466,7 @@ export class BrokerNode {
     host.placement = {
       replicasOf: ({ topicId, partition }) =>
         metadata.image.topicById(topicId)?.partitions[partition] ?? [],
-      caughtUp: () => this.broker.own.metadataCaughtUp(),
+      caughtUp: this.cluster.metadataCaughtUp,
     };
     host.peers.onRequest(
       (_from, request) => handleForwarded(this.broker.forwarded, request),
@@ -600,7 +524,7 @@ export class BrokerNode {
   get memberParts(): MemberParts {
     const { config, meta, host, admin, metadata, broker } = this;
     const { clock, logger } = this.modules;
-    const caughtUp = () => broker.own.metadataCaughtUp();
+    const caughtUp = this.cluster.metadataCaughtUp;
     const isRegistered = () => this.registration.isDone;
     return { config, meta, clock, logger, host, admin, metadata, broker, caughtUp, isRegistered };
   }

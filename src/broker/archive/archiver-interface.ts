@@ -3,24 +3,17 @@
  * implementation (archiver.ts) is loaded only if `remote.storage.url` is set.
  */
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
-import type { BrokerConfig } from '../../config/resolved-config.ts';
-import type { Host } from '../../host/multi-raft-host.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId, Uuid } from '../../model/branded-id-and-offset-types.ts';
 import type { RemoteLog } from '../../partition/remote-log.ts';
 import type { Replica } from '../../partition/replica.ts';
-import type { Clock } from '../../platform/clock.ts';
-import type { Logger } from '../../platform/logger.ts';
-import type { Meter } from '../../platform/metrics.ts';
-import type { Random } from '../../platform/random.ts';
 import type { BrokerResult } from '../admin-operations/per-broker-query-result.ts';
 import type { CutRequest, CutResponse } from './cut-messages.ts';
-import type { MetadataAdmin } from '../metadata/controller-client.ts';
-import type { TopicSettings } from '../metadata/effective-topic-settings.ts';
 import type { ArchiveRepair, ArchiveStatus, RepairMode } from '../../api/archive-status.ts';
 import type { QuerySettings } from './cleanup-defaults.ts';
 import type { Load } from '../../api/views/broker-status-and-traffic-types.ts';
+import type { ClusterContext } from '../context.ts';
 
 export interface ArchiveHost {
   start(): void;
@@ -38,17 +31,10 @@ export interface ArchiveHost {
   repair(replica: Replica, mode: RepairMode): Promise<ArchiveRepair>;
 }
 
-export interface ArchiveHostModules {
+/** The archive has its own `limits`, and is built after the broker. */
+export interface ArchiveHostModules extends Omit<ClusterContext, 'limits' | 'broker'> {
   readonly clusterId: Uuid;
-  readonly nodeId: number;
-  readonly config: BrokerConfig;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
-  readonly meter: Meter;
-  readonly host: Host;
   readonly broker: BrokerApi & ShareApi;
-  readonly admin: Pick<MetadataAdmin, 'changeEntries' | 'changeEntriesFrom'>;
   /** Sends a step of a transaction cut to the given brokers, or by default to all. */
   readonly queryCut: (
     request: CutRequest,
@@ -56,18 +42,7 @@ export interface ArchiveHostModules {
   ) => Promise<readonly BrokerResult<CutResponse>[]>;
   readonly querySettings: QuerySettings;
   readonly queryLoads: () => Promise<readonly BrokerResult<Load>[]>;
-  readonly settings: Pick<TopicSettings, 'archive'>;
   readonly image: () => MetadataImage;
-  /**
-   * Resolves when this broker's metadata image contains everything that was committed before the
-   * call.
-   */
-  readonly metadataCaughtUp: () => Promise<void>;
-  /**
-   * Returns how many milliseconds the wall clock has jumped forward since `dateMs`. That time does
-   * not count toward the age of a record.
-   */
-  readonly skippedSince: (dateMs: number) => number;
 }
 
 export type CreateArchive = (modules: ArchiveHostModules) => ArchiveHost;

@@ -92,7 +92,7 @@ export class BucketCheck {
   }
 
   private async claim(): Promise<void> {
-    const { store, clusterId, nodeId, image, random } = this.context;
+    const { store, clusterId, self, image, random } = this.context;
     const before = ownershipOf(image());
     if (before?.isStored === true) return;
     const token = before?.token ?? uuidToText(random.bytes(16));
@@ -100,7 +100,7 @@ export class BucketCheck {
     if (!areSameBytes((await store.get(key))?.bytes ?? bytes, bytes)) throw ownedByAnother();
     // Test the object store before changing the metadata, so that nothing is recorded for an
     // unsuitable store.
-    await probeStore(store, clusterId, nodeId);
+    await probeStore(store, clusterId, self);
     if (before === undefined) await this.record({ token, isStored: false });
     if (ownershipOf(image())?.token !== token) return;
     await store.put(key, [bytes], 'if-absent');

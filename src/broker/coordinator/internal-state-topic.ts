@@ -6,8 +6,7 @@
 import { BrokerError } from '../../model/errors.ts';
 import type { Topic } from '../../metadata/broker-and-topic-types.ts';
 import type { PartitionId } from '../../model/topic-partition.ts';
-import type { MetadataAdmin } from '../metadata/controller-client.ts';
-import type { MetadataPartition } from '../metadata/metadata-partition.ts';
+import type { ClusterContext } from '../context.ts';
 
 /** Chooses the partition as Kafka does: abs(hashCode(key)) % partitions, with Java's hash code of a string. */
 export function partitionForKey(key: string, partitionCount: number): number {
@@ -37,12 +36,7 @@ export interface StateTopicOptions {
   readonly brokersExpected: number;
 }
 
-export interface StateTopicModules {
-  readonly metadata: MetadataPartition;
-  readonly admin: MetadataAdmin;
-  /** Resolves when this broker's metadata has everything that was committed before the call. */
-  readonly metadataCaughtUp: () => Promise<void>;
-}
+export type StateTopicModules = Pick<ClusterContext, 'metadata' | 'admin' | 'metadataCaughtUp'>;
 
 export class StateTopic {
   private readonly options: StateTopicOptions;

@@ -1,32 +1,7 @@
 /** The broker services that the durable streams implementation depends on. */
-import type { BrokerConfig } from '../../config/resolved-config.ts';
-import type { Host } from '../../host/multi-raft-host.ts';
-import type { Clock } from '../../platform/clock.ts';
-import type { Logger } from '../../platform/logger.ts';
-import type { Meter } from '../../platform/metrics.ts';
-import type { Random } from '../../platform/random.ts';
-import type { StateTopicModules } from '../coordinator/internal-state-topic.ts';
-import type { LocalBroker } from '../non-forwarding-broker-api.ts';
-import type { TopicSettings } from '../metadata/effective-topic-settings.ts';
-import type { AskBroker } from '../broker-query.ts';
+import type { ClusterContext } from '../context.ts';
 
-export interface StreamModules extends StateTopicModules {
-  readonly config: BrokerConfig;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly meter: Meter;
-  readonly random: Random;
-  readonly host: Host;
-  readonly settings: TopicSettings;
-  readonly broker: () => LocalBroker;
-  readonly askBroker: AskBroker;
-  readonly skippedSince: (dateMs: number) => number;
-  /**
-   * The number of brokers that the cluster is expected to have, including those that have not
-   * registered yet. It prevents the internal topics from being created with too few replicas while
-   * the cluster is still forming.
-   */
-  readonly brokersExpected: number;
+export interface StreamModules extends ClusterContext {
   readonly tuning: StreamTuning;
 }
 

@@ -5,14 +5,8 @@ import type { GroupImage } from '../../group/consumer-offsets-image.ts';
 import type { GroupEvent } from '../../group/coordinator-result.ts';
 import type { GroupSettings } from '../../group/coordinator-settings.ts';
 import type { ShareGroupContext } from '../../group/share/coordinator-request-context.ts';
-import type { Host } from '../../host/multi-raft-host.ts';
 import { groupConfigOf } from '../../metadata/group-configs.ts';
-import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import { GROUPS_TOPIC, isOwnTopic } from '../../model/topic-partition.ts';
-import type { Clock } from '../../platform/clock.ts';
-import type { Logger } from '../../platform/logger.ts';
-import type { Meter } from '../../platform/metrics.ts';
-import type { Random } from '../../platform/random.ts';
 import { EmptyTails, type EmptyTailsModules } from './exclude-txn-markers-from-lag.ts';
 import { GroupLagView } from './group-lag-metrics.ts';
 import { LogStarts } from './replace-offset-zero-with-log-start.ts';
@@ -21,35 +15,12 @@ import { GroupShard } from './group-coordinator-shard.ts';
 import { GroupRouter } from './group-router.ts';
 import { LagHistory } from './lag-history.ts';
 import { StateTopic } from '../coordinator/internal-state-topic.ts';
-import type { LeaderLookup } from '../leaders/leader-lookup.ts';
 import { LogEnds, type LogEndsModules } from '../replicas/high-watermark-and-log-start-cache.ts';
 import type { LimitMonitor } from '../limit-monitor.ts';
-import type { MetadataAdmin } from '../metadata/controller-client.ts';
-import { MetadataCatchUp } from '../metadata/metadata-catch-up.ts';
-import type { MetadataPartition } from '../metadata/metadata-partition.ts';
 import type { Admit } from '../transactions/transaction-verifier.ts';
+import type { ClusterContext } from '../context.ts';
 
-export interface GroupHostingOptions {
-  readonly self: NodeId;
-  readonly config: BrokerConfig;
-  readonly brokersExpected: number;
-}
-
-export interface GroupHostingModules {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
-  readonly meter: Meter;
-  readonly limits: LimitMonitor;
-  readonly host: Host;
-  readonly metadata: MetadataPartition;
-  readonly lookup: LeaderLookup;
-  readonly admin: MetadataAdmin;
-  /**
-   * Returns how much time the wall clock has skipped by jumping forward since `dateMs`. That time
-   * does not count toward the age of committed offsets.
-   */
-  readonly skippedSince: (dateMs: number) => number;
+interface GroupModules extends ClusterContext {
   /** Records an event in the group's history. */
   readonly remember: (event: GroupEvent) => void;
   /**
@@ -67,21 +38,15 @@ const MEMBER_BYTES_MAX = 256 * KIB;
 const WAITING_MEMBERS_MAX = 10_000;
 const BATCH_BYTES_MAX = 8 * MIB;
 
-export function hostGroups(
-  options: GroupHostingOptions,
-  modules: GroupHostingModules,
-): GroupRouter {
-  const { self, config } = options;
-  const { clock, host, lookup, metadata, meter, logger } = modules;
+export function createGroups(modules: GroupModules): GroupRouter {
+  const { self, config, clock, host, lookup, metadata, metadataCaughtUp, meter, logger } = modules;
   const leaderWaitMs = config.raftElectionTimeoutMaxMs;
-  const catchUp = new MetadataCatchUp(self, leaderWaitMs, { clock, host, lookup });
-  const metadataCaughtUp = (): Promise<void> => catchUp.run();
   const observer = observeGroups(meter, logger, modules.remember);
   const coordinatorOptions = {
     settings: groupSettingsOf(config),
     commitMsMax: config.offsetsCommitTimeoutMs,
-    consumers: consumerGroupContext(config, modules),
-    shares: shareGroupContext(config, metadata),
+    consumers: consumerGroupContext(modules),
+    shares: shareGroupContext(modules),
   };
   const logs = new LogEnds(modules);
   const tails = new EmptyTails(modules);
@@ -113,16 +78,15 @@ export function hostGroups(
           partitionCount: config.offsetsTopicNumPartitions,
           replicationFactor: config.offsetsTopicReplicationFactor,
           segmentBytes: config.offsetsTopicSegmentBytes,
-          brokersExpected: options.brokersExpected,
+          brokersExpected: modules.brokersExpected,
         },
-        { ...modules, metadataCaughtUp },
+        modules,
       ),
       admit: modules.admit,
       createShard: (partition) =>
         new GroupShard(partition, coordinatorOptions, {
           ...modules,
           observer,
-          metadataCaughtUp,
           topicId: (name) => metadata.image.topic(name)?.topicId,
           addedAtMs: (name, partition) => metadata.image.topic(name)?.addedAtMs?.[partition] ?? 0,
         }),
@@ -158,10 +122,7 @@ function watchLimits(limits: LimitMonitor, router: GroupRouter, settings: GroupS
   );
 }
 
-function consumerGroupContext(
-  config: BrokerConfig,
-  { metadata, lookup }: GroupHostingModules,
-): ConsumerGroupContext {
+function consumerGroupContext({ config, metadata, lookup }: ClusterContext): ConsumerGroupContext {
   return {
     migrationPolicy: config.groupConsumerMigrationPolicy,
     topic: (name) => {
@@ -176,7 +137,7 @@ function consumerGroupContext(
   };
 }
 
-function shareGroupContext(config: BrokerConfig, metadata: MetadataPartition): ShareGroupContext {
+function shareGroupContext({ config, metadata }: ClusterContext): ShareGroupContext {
   return {
     topic: (name) => {
       const topic = metadata.image.topic(name);

@@ -3,8 +3,6 @@
  * partition of that topic that this broker leads. Nothing runs until the topic exists.
  */
 import { SCHEDULE_REPLICATION_FACTOR } from '../../metadata/internal-topic-growth.ts';
-import type { BrokerConfig } from '../../config/resolved-config.ts';
-import type { Host } from '../../host/multi-raft-host.ts';
 import { SCHEDULING_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { BrokerError } from '../../model/errors.ts';
 import {
@@ -14,10 +12,9 @@ import {
   type PartitionId,
   type TopicPartition,
 } from '../../model/topic-partition.ts';
-import { startAtZero, type Meter } from '../../platform/metrics.ts';
-import { StateTopic, type StateTopicModules } from '../coordinator/internal-state-topic.ts';
+import { startAtZero } from '../../platform/metrics.ts';
+import { StateTopic } from '../coordinator/internal-state-topic.ts';
 import type { LimitMonitor } from '../limit-monitor.ts';
-import type { LeaderLookup } from '../leaders/leader-lookup.ts';
 import { appendOnce } from './append-due-records-once.ts';
 import type {
   Overdue,
@@ -28,17 +25,8 @@ import type {
 import { ScheduleRouter } from './validate-and-route-requests.ts';
 import { schedulerCall } from './forward-to-scheduler.ts';
 import { Scheduler, type SchedulerModules } from './scheduler.ts';
-import type { BrokerQuery, AskBroker } from '../broker-query.ts';
-
-export interface SchedulersModules
-  extends
-    StateTopicModules,
-    Pick<SchedulerModules, 'clock' | 'clusterTime' | 'logger' | 'random' | 'takeProducerId'> {
-  readonly meter: Meter;
-  readonly host: Host;
-  readonly lookup: LeaderLookup;
-  readonly askBroker: AskBroker;
-}
+import type { BrokerQuery } from '../broker-query.ts';
+import type { ClusterContext } from '../context.ts';
 
 const STORE = {
   name: SCHEDULE_TOPIC,
@@ -60,16 +48,17 @@ export class Schedulers implements SchedulerHost {
   readonly schedule: SchedulerHost['schedule'] = (request) => this.router.schedule(request);
   readonly cancel: SchedulerHost['cancel'] = (request) => this.router.cancel(request);
   readonly list: SchedulerHost['list'] = (request) => this.router.list(request);
-  private readonly modules: SchedulersModules;
+  private readonly cluster: ClusterContext;
   private readonly shared: SchedulerModules;
   private readonly router: ScheduleRouter;
   private readonly running = new Map<number, Scheduler>();
   private stopListening: (() => void) | undefined;
   private isStopped = false;
 
-  constructor(config: BrokerConfig, brokersExpected: number, modules: SchedulersModules) {
-    this.modules = modules;
-    const outcomes = modules.meter.counter(
+  constructor(cluster: ClusterContext) {
+    const { config, brokersExpected } = cluster;
+    this.cluster = cluster;
+    const outcomes = cluster.meter.counter(
       'flotilla_scheduled_records_total',
       'Scheduled records that this broker has handled, by outcome: delivered, dropped, postponed or unverified.',
       ['outcome'],
@@ -77,17 +66,16 @@ export class Schedulers implements SchedulerHost {
     startAtZero(outcomes, 'outcome', ['delivered', 'dropped', 'postponed', 'unverified']);
     const bytesMax = config.scheduledTopicBytesMax;
     this.shared = {
-      ...modules,
-      config,
+      ...cluster,
       recordsMax: Math.ceil(config.scheduledRecordsMax / STORE.partitionCount),
       topicBytesMax: bytesMax < 0 ? Infinity : Math.ceil(bytesMax / STORE.partitionCount),
-      image: () => modules.metadata.image,
+      image: () => cluster.metadata.image,
       count: (outcome, records) => outcomes.add(records, { outcome }),
       append: (request) => this.callLeader(request, appendOnce, request),
     };
     this.router = new ScheduleRouter({
       ...this.shared,
-      store: new StateTopic({ ...STORE, brokersExpected }, modules),
+      store: new StateTopic({ ...STORE, brokersExpected }, cluster),
       send: ({ name, topicId }, call) =>
         this.callLeader({ topic: name, topicId, partition: call.partition }, schedulerCall, call),
     });
@@ -120,7 +108,7 @@ export class Schedulers implements SchedulerHost {
   }
 
   private update(): void {
-    const { host, metadata } = this.modules;
+    const { host, metadata } = this.cluster;
     const store = metadata.image.topic(SCHEDULE_TOPIC);
     if (store === undefined || metadata.image.level < SCHEDULING_LEVEL || this.isStopped) return;
     const { topicId } = store;
@@ -142,7 +130,7 @@ export class Schedulers implements SchedulerHost {
     query: BrokerQuery<Requested, Own>,
     requested: Requested,
   ): Promise<Own> {
-    const { lookup, askBroker } = this.modules;
+    const { lookup, askBroker } = this.cluster;
     const waitMs = this.shared.config.raftElectionTimeoutMaxMs;
     const leader =
       lookup.known(place) ?? (await lookup.find(place, waitMs, showTopicPartition(place)));
@@ -157,7 +145,7 @@ export class Schedulers implements SchedulerHost {
   }
 
   private registerGauges(): void {
-    const { meter } = this.modules;
+    const { meter } = this.cluster;
     const active = (): Scheduler[] => [...this.running.values()].filter(({ log }) => log.isActive);
     meter.gauge(
       'flotilla_scheduled_records_pending',

@@ -1,57 +1,37 @@
 /** Wires up the share group components with this broker's settings. */
-import type { BrokerConfig } from '../../config/resolved-config.ts';
-import type { Host } from '../../host/multi-raft-host.ts';
 import { groupConfigOf } from '../../metadata/group-configs.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
-import type { Clock } from '../../platform/clock.ts';
-import type { Logger } from '../../platform/logger.ts';
 import { startAtZero, type Meter } from '../../platform/metrics.ts';
 import { recordsCountAt } from '../../record/batch-header.ts';
 import type { Ending, Loss } from '../../share/partition-delivery-tracker.ts';
 import { RECORD_STATES, type SharedPartition } from '../../api/share/requests.ts';
 import type { GroupRouter } from '../groups/group-router.ts';
 import { RemoteBroker } from '../forwarded-request-codec.ts';
-import type { LeaderLookup } from '../leaders/leader-lookup.ts';
 import { PartitionPlacements } from '../leaders/partition-replica-lookup.ts';
-import type { MetadataPartition } from '../metadata/metadata-partition.ts';
 import type { FetchObserver } from '../replicas/leader-produce-and-fetch.ts';
 import { coordinatorAccess } from './share-coordinator-client.ts';
-import { LeaderPartitions, type LedSharesModules } from './leader-side-share-partitions.ts';
-import { sendDeadLetters, type DeadLetterSenderModules } from './dead-letter-sender.ts';
+import { LeaderPartitions } from './leader-side-share-partitions.ts';
+import { sendDeadLetters } from './dead-letter-sender.ts';
 import { RecentBatches } from './batch-cache.ts';
 import { remoteLeader } from './forward-to-partition-leader.ts';
 import { ShareRouter, type ShareRouterModules } from './share-group-request-router.ts';
 import { StateWrites } from './delivery-state-persister.ts';
+import type { ClusterContext } from '../context.ts';
 
-export interface ShareHostingModules {
-  readonly clock: Clock;
-  readonly clusterTime: LedSharesModules['clusterTime'];
-  readonly logger: Logger;
-  readonly meter: Meter;
-  readonly host: Host;
-  readonly metadata: MetadataPartition;
-  readonly lookup: LeaderLookup;
-  readonly groups: GroupRouter;
-  readonly fetches: FetchObserver;
-  readonly broker: DeadLetterSenderModules['broker'];
-  readonly replicaOf: LedSharesModules['replicaOf'];
-  readonly metadataCaughtUp: () => Promise<void>;
-}
-
-export function hostShares(
-  self: NodeId,
-  config: BrokerConfig,
-  modules: ShareHostingModules,
+export function createShares(
+  cluster: ClusterContext,
+  groups: GroupRouter,
+  fetches: FetchObserver,
 ): ShareRouter {
-  const { clock, host, metadata, groups } = modules;
+  const { self, config, clock, host, metadata } = cluster;
   const configOf = (groupId: string) => groupConfigOf(metadata.image, groupId, config).share;
   const coordinators = coordinatorAccess(groups, clock);
-  const post = { config, image: () => metadata.image, broker: modules.broker };
+  const post = { config, image: () => metadata.image, broker: cluster.broker };
   let stamp = 0;
   const led = new LeaderPartitions({
-    ...modules,
+    ...cluster,
     configOf,
     level: () => metadata.image.level,
     callCoordinator: coordinators.anywhere,
@@ -59,24 +39,23 @@ export function hostShares(
     recent: new RecentBatches(),
     nextStamp: () => (stamp += 1),
     sendDeadLetters: (topic, from, records) => sendDeadLetters(post, topic, { from, records }),
-    ended: countEndings(modules.meter),
-    lost: countLosses(modules.meter),
+    ended: countEndings(cluster.meter),
+    lost: countLosses(cluster.meter),
     // A fetch response might be forwarded to another broker, so it must fit into one frame. The
     // last batch of a response can exceed `fetchBytesMax`. Limiting the fetch to an eighth of the
     // frame leaves room for that batch.
     fetchBytesMax: Math.min(config.fetchMaxBytes, config.peerFrameMaxBytes / 8),
     fetched: (batches) => {
-      for (const batch of batches) modules.fetches.fetched(batch.length, recordsCountAt(batch));
+      for (const batch of batches) fetches.fetched(batch.length, recordsCountAt(batch));
     },
   });
   host.onPeerChange(() =>
     led.releaseThrough((one) => one !== self && !host.peers.isConnected(one)),
   );
-  showUnfinished(modules.meter, led);
+  showUnfinished(cluster.meter, led);
   return new ShareRouter({
-    ...modules,
-    ...findLeaders(modules),
-    self,
+    ...cluster,
+    ...findLeaders(cluster),
     led,
     configOf,
     coordinators,
@@ -96,11 +75,9 @@ export function hostShares(
   });
 }
 
-function findLeaders(
-  modules: ShareHostingModules,
-): Pick<ShareRouterModules, 'leaderOf' | 'leadersOf'> {
-  const { metadata, lookup } = modules;
-  const places = new PartitionPlacements(modules);
+function findLeaders(cluster: ClusterContext): Pick<ShareRouterModules, 'leaderOf' | 'leadersOf'> {
+  const { metadata, lookup } = cluster;
+  const places = new PartitionPlacements(cluster);
   return {
     leaderOf: (tp) => {
       const leader = lookup.known(places.locate(tp).id);

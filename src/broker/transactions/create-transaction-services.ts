@@ -1,43 +1,12 @@
 /** Wires up the transaction components with this broker's settings. */
-import type { BrokerConfig } from '../../config/resolved-config.ts';
-import type { Host } from '../../host/multi-raft-host.ts';
-import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import { TRANSACTIONS_TOPIC } from '../../model/topic-partition.ts';
-import type { Clock } from '../../platform/clock.ts';
-import type { Logger } from '../../platform/logger.ts';
 import { startAtZero, type Meter } from '../../platform/metrics.ts';
 import type { GroupRouter } from '../groups/group-router.ts';
-import type { LimitMonitor } from '../limit-monitor.ts';
 import { StateTopic } from '../coordinator/internal-state-topic.ts';
-import type { LeaderLookup } from '../leaders/leader-lookup.ts';
-import type { MetadataAdmin } from '../metadata/controller-client.ts';
-import type { MetadataPartition } from '../metadata/metadata-partition.ts';
 import { MarkerSender } from './marker-sender.ts';
-import type { ActiveTransactionCoordinatorModules } from './active-transaction-coordinator.ts';
 import { TransactionShard } from './transaction-coordinator-shard.ts';
 import { TransactionRouter } from './transaction-router.ts';
-
-export interface TransactionHostingOptions {
-  readonly self: NodeId;
-  readonly config: BrokerConfig;
-  readonly brokersExpected: number;
-}
-
-export interface TransactionHostingModules extends Pick<
-  ActiveTransactionCoordinatorModules,
-  'takeProducerId' | 'skippedSince'
-> {
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly meter: Meter;
-  readonly limits: LimitMonitor;
-  readonly host: Host;
-  readonly metadata: MetadataPartition;
-  readonly lookup: LeaderLookup;
-  readonly admin: MetadataAdmin;
-  readonly groups: GroupRouter;
-  readonly metadataCaughtUp: () => Promise<void>;
-}
+import type { ClusterContext } from '../context.ts';
 
 /** How long to wait for a transaction state change or a transaction marker to be committed. */
 const COMMIT_MS_MAX = 5000;
@@ -48,16 +17,16 @@ const COMMIT_MS_MAX = 5000;
  */
 const RESPONSE_MS_MAX = 8000;
 
-export function hostTransactions(
-  { self, config, brokersExpected }: TransactionHostingOptions,
-  modules: TransactionHostingModules,
+export function createTransactions(
+  cluster: ClusterContext,
+  groups: GroupRouter,
 ): TransactionRouter {
-  const { meter, groups } = modules;
+  const { self, config, brokersExpected, meter } = cluster;
   const leaderWaitMs = config.raftElectionTimeoutMaxMs;
   const markerSender = new MarkerSender(
     { self, leaderWaitMs, commitMsMax: COMMIT_MS_MAX },
     {
-      ...modules,
+      ...cluster,
       writeGroupMarker: (partition, marker) => groups.endTransaction(partition, marker),
     },
   );
@@ -82,21 +51,21 @@ export function hostTransactions(
   const router = new TransactionRouter(
     { self, leaderWaitMs, responseMsMax: RESPONSE_MS_MAX },
     {
-      ...modules,
+      ...cluster,
       markerSender,
       timeoutMsMax: config.transactionMaxTimeoutMs,
-      topic: new StateTopic(topic, modules),
+      topic: new StateTopic(topic, cluster),
       partitionOfGroup: (groupId) => groups.partitionOf(groupId),
       createShard: (id) =>
         new TransactionShard(id, coordinatorOptions, {
-          ...modules,
+          ...cluster,
           mark: (partition, marker) => markerSender.deliver(partition, marker),
           onCompleted: (outcome) => ended.add(1, { outcome }),
         }),
     },
   );
   registerGauges(meter, router);
-  modules.limits.watch('transaction-state', coordinatorOptions.stateBytesMax, () =>
+  cluster.limits.watch('transaction-state', coordinatorOptions.stateBytesMax, () =>
     Math.max(0, ...router.runtime.shards.map(({ sizeBytes }) => sizeBytes)),
   );
   return router;
