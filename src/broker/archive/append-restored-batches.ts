@@ -31,6 +31,7 @@ import { openRecords } from '../../record/iterate-records.ts';
 import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
 import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
 import type { BatchPart, PartialBatches } from './partial-batches.ts';
+import { LeaderTerm } from '../leader-term.ts';
 
 export interface ImportRequest extends TopicPartition, PartitionId, BatchPart {
   /** The log end offset after the import. It may be beyond the end of the last batch. */
@@ -102,7 +103,7 @@ export async function importBatches(
   if (records === undefined) return requireEndOffset(replica, request.ifEndOffset);
   const batches = validBatchesOf({ ...request, records });
   requireEndOffset(replica, request.ifEndOffset);
-  const term = replica.raft.currentTerm;
+  const term = new LeaderTerm(replica);
   for (const batch of batches) {
     // Copy the batch, because the leader modifies its header in place and the caller may send the
     // same bytes again.
@@ -116,10 +117,9 @@ export async function importBatches(
   replica.appendGapTo(request.endOffset);
   const deadlineMs = clock.monotonic() + IMPORT_MS_MAX;
   for (;;) {
-    const isSameTerm = replica.isLeader && replica.raft.currentTerm === term;
-    if (isSameTerm && replica.highWatermark >= request.endOffset) return;
+    if (term.isActive && replica.highWatermark >= request.endOffset) return;
     const leftMs = deadlineMs - clock.monotonic();
-    if (!isSameTerm || leftMs <= 0) throw new BrokerError('REQUEST_TIMED_OUT');
+    if (!term.isActive || leftMs <= 0) throw new BrokerError('REQUEST_TIMED_OUT');
     await replica.waiters.wait(replica.highWatermark, leftMs);
   }
 }

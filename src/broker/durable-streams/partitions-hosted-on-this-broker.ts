@@ -88,7 +88,7 @@ export class StreamHost {
   /** Executes a write that this or another broker has sent to the partition's leader. */
   async handleWrite(request: WriteRequest): Promise<WriteResponse> {
     const { writer, partition } = this.partitions[request.partition] ?? {};
-    if (partition?.id.topicId !== request.topicId || writer?.leaderEpoch !== request.leaderEpoch) {
+    if (partition?.id.topicId !== request.topicId || writer?.term.epoch !== request.leaderEpoch) {
       throw new BrokerError('NOT_LEADER_OR_FOLLOWER');
     }
     try {

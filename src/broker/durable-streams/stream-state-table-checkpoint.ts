@@ -22,6 +22,7 @@ import type { StreamPartition } from './apply-records-to-state-table.ts';
 import { parseStoredProducer } from './producer-table.ts';
 import type { StreamTable } from './stream-state-table.ts';
 import { decodeRow, isEncodedRow, ROW_PRODUCERS_MAX } from './stream-state-transitions.ts';
+import { LeaderTerm } from '../leader-term.ts';
 
 /**
  * The key of the checkpoint record. No stream can have this name, because the leading slash makes
@@ -148,9 +149,8 @@ async function readStored(
 export class CheckpointWriter {
   readonly replica: Replica;
   private readonly partition: StreamPartition;
-  private readonly leaderEpoch: number;
+  private readonly term: LeaderTerm;
   private readonly stopping: Condition;
-  private isStopped = false;
   /**
    * The end offset that this writer expects the checkpoint partition to have. The next write fails
    * if the actual end offset differs. Undefined until the writer has read the partition.
@@ -161,32 +161,31 @@ export class CheckpointWriter {
   constructor(replica: Replica, partition: StreamPartition) {
     this.replica = replica;
     this.partition = partition;
-    this.leaderEpoch = replica.raft.currentTerm;
+    this.term = new LeaderTerm(replica);
     this.stopping = new Condition(partition.modules.clock);
     void this.run();
   }
 
   get isActive(): boolean {
-    const { replica } = this;
-    return !this.isStopped && replica.isLeader && replica.raft.currentTerm === this.leaderEpoch;
+    return this.term.isActive;
   }
 
   stop(): void {
-    this.isStopped = true;
+    this.term.close();
     this.partition.table.changedKeys = undefined;
     this.stopping.notifyAll();
   }
 
   private async run(): Promise<void> {
     const { table, modules } = this.partition;
-    while (!this.isStopped) {
+    while (!this.term.isClosed) {
       await this.stopping.wait({ timeoutMs: modules.tuning.checkpointIntervalMs });
       try {
         this.requireActive();
         if (this.endOffset === undefined) await this.findChangedRows();
         await this.writeChangedRows();
       } catch (error) {
-        if (this.isStopped) return;
+        if (this.term.isClosed) return;
         // After a failed write it is unknown which rows were stored, so the next attempt compares
         // the table with the stored rows again.
         this.endOffset = undefined;

@@ -23,6 +23,7 @@ import {
   type WriteCommand,
   type WriteOutcome,
 } from './stream-write-and-expiry-rules.ts';
+import { LeaderTerm } from '../leader-term.ts';
 
 export const COMMIT_MS_MAX = 5000;
 const QUEUED_REQUESTS_MAX = 10_000;
@@ -92,7 +93,7 @@ export function batchBytesOf({ name, change, data }: WriteCommand): number {
 
 export class StreamWriter {
   readonly replica: Replica;
-  readonly leaderEpoch: number;
+  readonly term: LeaderTerm;
   private readonly partition: StreamPartition;
   private readonly modules: StreamWriterModules;
   private readonly spans: SpanPlanner;
@@ -101,13 +102,12 @@ export class StreamWriter {
   private confirmedLogStart = 0;
   /** True while a batch is scheduled or in flight. */
   private isBatchPending = false;
-  private isStopped = false;
   private sweepTimer: Timer;
   private sweptRows: Iterator<[string, string], undefined> | undefined;
 
   constructor(replica: Replica, partition: StreamPartition, modules: StreamWriterModules) {
     this.replica = replica;
-    this.leaderEpoch = replica.raft.currentTerm;
+    this.term = new LeaderTerm(replica);
     this.partition = partition;
     this.modules = modules;
     this.spans = new SpanPlanner(partition.modules.tuning);
@@ -115,12 +115,11 @@ export class StreamWriter {
   }
 
   get isActive(): boolean {
-    const { replica } = this;
-    return !this.isStopped && replica.isLeader && replica.raft.currentTerm === this.leaderEpoch;
+    return this.term.isActive;
   }
 
   stop(): void {
-    this.isStopped = true;
+    this.term.close();
     this.sweepTimer.cancel();
   }
 

@@ -7,7 +7,6 @@
  * the log.
  */
 import { BrokerError } from '../../model/errors.ts';
-import type { Term } from '../../model/branded-id-and-offset-types.ts';
 import { readNow } from '../../partition/read-records-below-high-watermark.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
@@ -15,6 +14,7 @@ import { BatchBuilder } from '../../record/batch-builder.ts';
 import { iterateRecords, type RecordView } from '../../record/iterate-records.ts';
 import type { RecordHeader } from '../../record/record-cursor.ts';
 import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
+import { LeaderTerm } from '../leader-term.ts';
 
 export interface Change {
   readonly key: Uint8Array;
@@ -39,25 +39,24 @@ const CACHE_MS = 2000;
 export class SchedulerLog {
   readonly replica: Replica;
   private readonly clock: Clock;
-  private readonly term: Term;
+  private readonly term: LeaderTerm;
   private readonly cache = new Map<number, RecordView>();
   private cacheBytes = 0;
   private cacheTimer: Timer | undefined;
   private lastRead: Promise<unknown> = Promise.resolve();
-  private isClosed = false;
 
   constructor(replica: Replica, clock: Clock) {
     this.replica = replica;
     this.clock = clock;
-    this.term = replica.raft.currentTerm;
+    this.term = new LeaderTerm(replica);
   }
 
   get isActive(): boolean {
-    return !this.isClosed && this.replica.isLeader && this.replica.raft.currentTerm === this.term;
+    return this.term.isActive;
   }
 
   close(): void {
-    this.isClosed = true;
+    this.term.close();
     this.clearCache();
   }
 

@@ -11,7 +11,7 @@
 import type { GroupConfig } from '../../metadata/group-configs.ts';
 import { DELAY_PAGES_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { BrokerError } from '../../model/errors.ts';
-import type { Term, Uuid } from '../../model/branded-id-and-offset-types.ts';
+import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Waiter } from '../../partition/delayed-fetches.ts';
@@ -46,6 +46,7 @@ import type {
 } from './delivery-state-persister.ts';
 import { Readers } from './fetch-wait-queue.ts';
 import { readableStart, archiveTooSlow } from '../../partition/remote-log.ts';
+import { LeaderTerm } from '../leader-term.ts';
 
 export interface SharePartitionKey extends TopicPartition {
   readonly groupId: string;
@@ -116,7 +117,7 @@ export class SharePartition implements Writer {
   refusal: BrokerError | undefined;
   usedAtMs: number;
   private readonly replica: Replica;
-  private readonly term: Term;
+  private readonly term: LeaderTerm;
   private readonly modules: SharePartitionModules;
   private readonly reader: BatchReader;
   private readonly readers: Readers;
@@ -145,7 +146,6 @@ export class SharePartition implements Writer {
   private prefersCommitted = false;
   private isCoordinatorFull = false;
   private writeFault: string | undefined;
-  private isClosed = false;
   private acquisitions: Promise<unknown> = Promise.resolve();
   private timer: { readonly dueMs: number; readonly timer: Timer } | undefined;
   private waiter: Waiter | undefined;
@@ -154,7 +154,7 @@ export class SharePartition implements Writer {
     this.place = place;
     this.groupId = place.groupId;
     this.replica = replica;
-    this.term = replica.raft.currentTerm;
+    this.term = new LeaderTerm(replica);
     this.modules = modules;
     this.reader = new BatchReader(replica, modules.recent);
     this.readers = new Readers(modules.clock);
@@ -164,8 +164,7 @@ export class SharePartition implements Writer {
   }
 
   get isCurrent(): boolean {
-    const { replica } = this;
-    return !this.isClosed && replica.isLeader && replica.raft.currentTerm === this.term;
+    return this.term.isActive;
   }
 
   /**
@@ -294,7 +293,7 @@ export class SharePartition implements Writer {
     const { version } = delivery;
     if (version === before) return;
     if (await this.stored(STORE_MS_MAX)) return;
-    const [name, why] = this.isClosed
+    const [name, why] = this.term.isClosed
       ? (['NOT_LEADER_OR_FOLLOWER', 'its delivery state was reset'] as const)
       : (['REQUEST_TIMED_OUT', 'the coordinator does not respond'] as const);
     throw new BrokerError(
@@ -310,7 +309,7 @@ export class SharePartition implements Writer {
   async stored(msMax: number): Promise<boolean> {
     const delivery = this.delivery!;
     const { version } = delivery;
-    const isOver = (): boolean => this.isClosed || delivery.storedVersion >= version;
+    const isOver = (): boolean => this.term.isClosed || delivery.storedVersion >= version;
     if (!isOver()) await this.storedChanged.wait({ until: isOver, timeoutMs: msMax });
     return delivery.storedVersion >= version;
   }
@@ -339,7 +338,7 @@ export class SharePartition implements Writer {
 
   prepareWrite(): PreparedWrite | undefined {
     const { delivery, token } = this;
-    if (this.isClosed || delivery === undefined) return undefined;
+    if (this.term.isClosed || delivery === undefined) return undefined;
     const { topicId, partition } = this.place;
     const { version } = delivery;
     const stored = version > delivery.storedVersion ? delivery.toStored() : undefined;
@@ -367,8 +366,8 @@ export class SharePartition implements Writer {
   }
 
   close(): void {
-    if (this.isClosed) return;
-    this.isClosed = true;
+    if (this.term.isClosed) return;
+    this.term.close();
     this.timer?.timer.cancel();
     if (this.waiter !== undefined) this.replica.waiters.leave(this.waiter);
     this.reader.clear();
@@ -394,7 +393,7 @@ export class SharePartition implements Writer {
       const { clusterTime } = modules;
       const hasDelays = stored.paged !== undefined || stored.writtenAtMs !== undefined;
       const { earliestMs } = hasDelays ? await clusterTime.read() : clusterTime.estimate();
-      if (this.isClosed) return;
+      if (this.term.isClosed) return;
       const delivery = new Delivery(
         stored,
         {
@@ -417,7 +416,7 @@ export class SharePartition implements Writer {
       this.confirm();
       this.dropRemoved();
     } catch (error) {
-      if (this.isClosed) return;
+      if (this.term.isClosed) return;
       if (error instanceof BrokerError && REJECTIONS.has(error.errorName)) this.refusal = error;
       else if (!(error instanceof BrokerError)) this.warn('share-open-failed', String(error));
       this.timer = { dueMs: 0, timer: clock.setTimer(REOPEN_MS, () => this.close()) };
@@ -484,7 +483,7 @@ export class SharePartition implements Writer {
   /** Call this after each change of the delivery state. */
   private changed(): void {
     const { delivery, modules } = this;
-    if (this.isClosed) return this.reader.clear();
+    if (this.term.isClosed) return this.reader.clear();
     if (delivery === undefined) return;
     if (delivery.version > delivery.storedVersion) modules.writes.add(this);
     const dueMs = delivery.deadlineMs;
@@ -513,7 +512,7 @@ export class SharePartition implements Writer {
    * fetches see new records only when they time out.
    */
   private watchLog(): void {
-    if (this.waiter !== undefined || this.isClosed) return;
+    if (this.waiter !== undefined || this.term.isClosed) return;
     const wake = (): void => {
       this.waiter = undefined;
       // Notify the readers in a microtask, because the replica calls `wake` while it is iterating
