@@ -29,7 +29,6 @@ import { splitBatches } from '../../record/join-and-split-batches.ts';
 import { READ_BYTES_MAX } from '../../record/decompression-budget.ts';
 import { openRecords } from '../../record/iterate-records.ts';
 import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
-import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
 import type { BatchPart, PartialBatches } from './partial-batches.ts';
 import { LeaderTerm } from '../leader-term.ts';
 
@@ -69,19 +68,6 @@ export function importFromWire(wire: WireImport): ImportRequest {
     ...(wire.partPosition ? { partPosition: wire.partPosition } : {}),
     ...(wire.hasMoreParts ? { hasMoreParts: true } : {}),
   };
-}
-
-/**
- * Rejects writes to a topic that is being restored from the archive, because they would take
- * offsets that belong to restored records.
- */
-export function rejectWhileRestoring(image: MetadataImage, topicId: Uuid): void {
-  const topic = image.topicById(topicId);
-  if (topic === undefined || !isRestoring(image, topic)) return;
-  throw new BrokerError(
-    'THROTTLING_QUOTA_EXCEEDED',
-    `The topic ${topic.name} accepts no records until its restore is complete; if the restore was interrupted, run it again.`,
-  );
 }
 
 /**

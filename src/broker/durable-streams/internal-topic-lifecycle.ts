@@ -10,10 +10,10 @@ import { STREAMS_CONFIG, STREAMS_LOG } from '../../metadata/durable-stream-topic
 import { BrokerError } from '../../model/errors.ts';
 import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
 import { STREAM_TABLE_TOPIC } from '../../model/topic-partition.ts';
-import { rejectWhileRestoring } from '../archive/append-restored-batches.ts';
 import { StateTopic } from '../coordinator/internal-state-topic.ts';
 import type { StreamModules } from './dependencies-and-tuning-options.ts';
 import { StreamError } from './durable-streams-interface.ts';
+import { rejectWhileRestoring } from '../replicas/write-checks.ts';
 
 const NOT_FINALIZED =
   'Streams work only after the whole cluster is upgraded: upgrade all brokers, then run: npx flotilla cluster upgrade --finalize';

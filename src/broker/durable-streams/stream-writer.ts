@@ -5,12 +5,10 @@
  */
 import { messageOf } from '../../base/error-message.ts';
 import { BrokerError } from '../../model/errors.ts';
-import { refuseUnlessLeader, rejectIfOutOfSpace } from '../../partition/rejection-errors.ts';
 import { readableStart } from '../../partition/remote-log.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Timer } from '../../platform/clock.ts';
 import { BatchBuilder } from '../../record/batch-builder.ts';
-import { rejectWhenTooFewInSync } from '../replicas/leader-produce-and-fetch.ts';
 import type { GroupCommit } from './coalesce-stream-writes.ts';
 import { SpanPlanner } from './index-records-by-offset-range.ts';
 import type { StreamPartition } from './apply-records-to-state-table.ts';
@@ -24,6 +22,7 @@ import {
   type WriteOutcome,
 } from './stream-write-and-expiry-rules.ts';
 import { LeaderTerm } from '../leader-term.ts';
+import { requireWritable } from '../replicas/write-checks.ts';
 
 export const COMMIT_MS_MAX = 5000;
 const QUEUED_REQUESTS_MAX = 10_000;
@@ -166,10 +165,9 @@ export class StreamWriter {
 
   private requireWritable(): { batchBytesMax: number; minInSyncReplicas: number } {
     if (!this.isActive) throw new BrokerError('NOT_LEADER_OR_FOLLOWER');
-    const rules = this.partition.modules.settings.writeRules(this.partition.id.topicId);
-    refuseUnlessLeader(this.replica);
-    rejectIfOutOfSpace(this.replica);
-    rejectWhenTooFewInSync(this.replica, rules.minInSyncReplicas);
+    const { settings, metadata } = this.partition.modules;
+    const rules = settings.writeRules(this.partition.id.topicId);
+    requireWritable(this.replica, metadata.image, rules.minInSyncReplicas);
     return rules;
   }
 

@@ -56,6 +56,7 @@ import {
 } from './multi-partition-reads.ts';
 import { confirmedStart, readableStart } from '../../partition/remote-log.ts';
 import { SharedPolls } from './shared-polls.ts';
+import { rejectWhenTooFewInSync } from './write-checks.ts';
 
 type FoundRecord = NonNullable<Awaited<ReturnType<Replica['log']['findTimestamp']>>>;
 
@@ -462,26 +463,6 @@ function batchLimits(
     timestampBeforeMaxMs: isLogAppendTime ? undefined : rules.timestampBeforeMaxMs,
     timestampAfterMaxMs: isLogAppendTime ? undefined : rules.timestampAfterMaxMs,
   };
-}
-
-/**
- * Enforces min.insync.replicas (`replicasMin`).
- *
- * A new leader undercounts the in-sync replicas until its followers have responded, so it could
- * reject a write by mistake. If `replicasMin` is at most a majority, the leader skips the check
- * until it has committed the first entry of its term. This is safe because nothing can be committed
- * without an in-sync majority.
- */
-export function rejectWhenTooFewInSync(replica: Replica, replicasMin: number): void {
-  if (replicasMin <= 1) return;
-  const majority = Math.floor(replica.raft.configuration.voters.length / 2) + 1;
-  if (!replica.isServing && replicasMin <= majority) return;
-  const inSync = replica.inSyncCount;
-  if (!replica.isLeader || inSync >= replicasMin) return;
-  throw new BrokerError(
-    'NOT_ENOUGH_REPLICAS',
-    `${replica.options.name} has ${inSync} replicas in sync, but min.insync.replicas is ${replicasMin}; start more brokers or lower the setting.`,
-  );
 }
 
 async function confirmed(replica: Replica, written: Written): Promise<ProduceReceipt> {

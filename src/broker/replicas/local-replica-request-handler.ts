@@ -66,7 +66,7 @@ import type {
 import type { GroupRouter } from '../groups/group-router.ts';
 import type { ShareRouter } from '../share/share-group-request-router.ts';
 import type { TransactionRouter } from '../transactions/transaction-router.ts';
-import { rejectWhileRestoring } from '../archive/append-restored-batches.ts';
+import { rejectWhileRestoring } from './write-checks.ts';
 
 export interface LocalReplicasOptions {
   readonly self: NodeId;

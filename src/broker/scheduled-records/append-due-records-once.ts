@@ -12,7 +12,6 @@ import { BrokerError } from '../../model/errors.ts';
 import type { PartitionId, TopicPartition } from '../../model/topic-partition.ts';
 import type { Sequence } from '../../partition/idempotent-producer-state-table.ts';
 import { readNow } from '../../partition/read-records-below-high-watermark.ts';
-import { refuseUnlessLeader, rejectIfOutOfSpace } from '../../partition/rejection-errors.ts';
 import type { Replica } from '../../partition/replica.ts';
 import {
   producerEpochAt,
@@ -21,12 +20,11 @@ import {
   stampLogAppendTime,
 } from '../../record/batch-header.ts';
 import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
-import { rejectWhenTooFewInSync } from '../replicas/leader-produce-and-fetch.ts';
-import { rejectWhileRestoring } from '../archive/append-restored-batches.ts';
 import type { BrokerQuery } from '../broker-query.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { Clock } from '../../platform/clock.ts';
+import { requireWritable } from '../replicas/write-checks.ts';
 
 export interface AppendRequest extends TopicPartition, PartitionId {
   readonly fromOffset: number;
@@ -91,10 +89,7 @@ async function append(broker: AppendContext, request: AppendRequest): Promise<Ap
   if (topic === undefined) throw new BrokerError('UNKNOWN_TOPIC_ID');
   const replica = broker.replicaOf(request);
   const config = topicConfigOf(topic.configs, broker.config);
-  rejectWhileRestoring(broker.image(), request.topicId);
-  refuseUnlessLeader(replica);
-  rejectIfOutOfSpace(replica);
-  rejectWhenTooFewInSync(replica, config.minInsyncReplicas);
+  requireWritable(replica, broker.image(), config.minInsyncReplicas);
   if (request.batch.length === 0) return { isWritten: false, fromOffset: replica.highWatermark };
 
   // Copy the batch, because the leader sets its offset and epoch in place, and `request.batch` may

@@ -27,7 +27,7 @@ import { RemoteBroker } from '../forwarded-request-codec.ts';
 import type { LeaderLookup } from '../leaders/leader-lookup.ts';
 import { PartitionPlacements } from '../leaders/partition-replica-lookup.ts';
 import type { MetadataPartition } from '../metadata/metadata-partition.ts';
-import { rejectWhileRestoring } from '../archive/append-restored-batches.ts';
+import { rejectWhileRestoring } from '../replicas/write-checks.ts';
 
 export interface MarkerSenderOptions {
   readonly self: NodeId;
