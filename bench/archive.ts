@@ -1,6 +1,6 @@
 /**
  * Measures the overhead and throughput of archiving to an object store:
- * `npx tsx bench/archive.ts [MEGABYTES] [BROKERS] [SYNC_MS]`.
+ * `npm run bench -- archive [MEGABYTES] [BROKERS] [SYNC_MS]`.
  *
  * SYNC_MS adds a delay to each disk sync. It also gives the producer the batch size and in-flight
  * limit of Kafka's Java client. The bottleneck is then the disk instead of the CPU.
@@ -20,16 +20,21 @@ import type { FlotillaConnection } from '../src/client/connection/connect-from-n
 import { BrokerError } from '../src/model/errors.ts';
 import { BatchBuilder } from '../src/record/batch-builder.ts';
 import { endOffsetOf } from '../src/storage/reading/find-record-by-timestamp.ts';
-import { median } from '../test/scale/figures.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
 import { startMinio } from '../test/support/minio.ts';
 import { flotilla } from '../test/support/run-command.ts';
 import { cpuSecondsOf, metricsOf, totalOf } from './broker-metrics.ts';
 import { slowSyncWrapper } from './cloud-disk/slow-sync.ts';
+import { benchCommand, parseCount } from './support/arguments.ts';
+import { takeTurns } from './support/rounds.ts';
+import { median } from './support/statistics.ts';
+import { parseAmount } from '../src/cli/bench/option-value-parsers.ts';
 
-const MEGABYTES = Number(process.argv[2] ?? 400);
-const BROKERS = Number(process.argv[3] ?? 3);
-const SYNC_MS = Number(process.argv[4] ?? 0);
+const [MEGABYTES, BROKERS, SYNC_MS] = benchCommand('archive')
+  .argument('[megabytes]', 'size of each run', parseCount, 400)
+  .argument('[brokers]', 'number of brokers', parseCount, 3)
+  .argument('[sync-ms]', 'delay added to each sync', parseAmount(0, 1000), 0)
+  .parse().processedArgs as [number, number, number];
 const [RECORDS_PER_BATCH, IN_FLIGHT] = SYNC_MS === 0 ? [250, 8] : [16, 5];
 const BATCHES = Math.round((MEGABYTES * 1000) / RECORDS_PER_BATCH);
 const END = BATCHES * RECORDS_PER_BATCH;
@@ -114,18 +119,11 @@ async function measureProduce(cluster: ClusterProcesses, topic: string, hasBacku
  * is not counted.
  */
 async function compareProduce(plain: ClusterProcesses, backedUp: ClusterProcesses): Promise<void> {
-  const systems = [plain, backedUp].map((cluster) => ({
-    name: cluster === backedUp ? 'with a backup' : 'without a backup',
-    cluster,
-    results: [] as Awaited<ReturnType<typeof measureProduce>>[],
-  }));
-  for (let round = 0; round <= 5; round += 1) {
-    for (const { cluster, results } of round % 2 === 0 ? systems : systems.toReversed()) {
-      const result = await measureProduce(cluster, `plain-${round}`, cluster === backedUp);
-      if (round > 0) results.push(result);
-    }
-  }
-  for (const { name, results } of systems) {
+  const measured = await takeTurns([plain, backedUp], { rounds: 5, warmUps: 1 }, (cluster, round) =>
+    measureProduce(cluster, `plain-${round}`, cluster === backedUp),
+  );
+  for (const [at, name] of ['without a backup', 'with a backup'].entries()) {
+    const results = measured[at]!;
     show(`produce ${name}`, median(results.map(({ rate }) => rate)));
     show('  broker CPU', median(results.map(({ cpuMs }) => cpuMs)), 'ms per MB');
   }

@@ -1,13 +1,12 @@
 /**
  * Compares the speed, CPU time and memory of several builds under the same loads:
- * `npx tsx bench/builds.ts OLD/dist/command/main.js NEW/dist/command/main.js [--rounds 5]
+ * `npm run bench -- builds OLD/dist/command/main.js NEW/dist/command/main.js [--rounds 5]
  * [--seconds 2] [--loads small,read]`
  *
  * Each build gets its own three-broker cluster. All clusters stay up, and every round measures them
  * in turn, so background load on the machine affects all builds equally. CPU time is also less
  * sensitive to such load than throughput is.
  */
-import { Command } from 'commander';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,13 +14,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { nodeModules } from '../src/cli/bench/run-bench-subcommands.ts';
 import { benchConsume } from '../src/cli/bench/consume-benchmark.ts';
 import { openProduceSender } from '../src/cli/bench/produce-benchmark.ts';
-import { median } from '../src/cli/bench/throughput-latency-summary.ts';
 import { runBench } from '../src/cli/bench/run-benchmark.ts';
 import { interruption } from '../src/cli/shutdown-signals.ts';
 import { ClusterProcesses, type ClusterOptions } from '../test/support/cluster-processes.ts';
 import { metricsOf } from './broker-metrics.ts';
 import { JavaClient } from './run/java-client.ts';
 import { selectRows, type Row } from './run/rows.ts';
+import { benchCommand, parseCount } from './support/arguments.ts';
+import { takeTurns } from './support/rounds.ts';
+import { median, ratiosOf, showSpread } from './support/statistics.ts';
+import { parseAmount } from '../src/cli/bench/option-value-parsers.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
@@ -69,12 +71,17 @@ const LOADS: Readonly<Record<string, Load>> = {
   idle: { name: 'idle partitions', measure: idle },
 };
 
-const program = new Command('builds')
+const program = benchCommand('builds')
   .argument('<builds...>', 'main.js of each build, the oldest first')
-  .option('--rounds <n>', 'number of rounds, each of which runs every load', Number, 5)
-  .option('--seconds <s>', 'duration of each run', Number, 2)
-  .option('--warm <s>', 'duration of the warm-up with the first load, while V8 compiles', Number, 0)
-  .option('--partitions <n>', 'number of partitions for the `idle` load', Number, 1000)
+  .option('--rounds <n>', 'number of rounds, each of which runs every load', parseCount, 5)
+  .option('--seconds <s>', 'duration of each run', parseAmount(0.1, 600), 2)
+  .option(
+    '--warm <s>',
+    'duration of the warm-up with the first load, while V8 compiles',
+    parseAmount(0, 7200),
+    0,
+  )
+  .option('--partitions <n>', 'number of partitions for the `idle` load', parseCount, 1000)
   .option(
     '--loads <names>',
     `of ${Object.keys(LOADS).join(', ')}, or rows of npm run bench`,
@@ -84,7 +91,6 @@ const program = new Command('builds')
 
 const directory = mkdtempSync(join(tmpdir(), 'flotilla-builds-'));
 await main(program.args, program.opts<Flags>());
-process.exit();
 
 /**
  * Returns the options for a cluster that runs one build. `main` is the path of that build's
@@ -122,18 +128,13 @@ async function measureAll(
   loads: readonly Load[],
   flags: Flags,
 ): Promise<Sample[][][]> {
-  const measured = loads.map(() => clusters.map((): Sample[] => []));
   for (const cluster of flags.warm > 0 ? clusters : []) {
     await loads[0]!.measure(cluster, { ...flags, seconds: flags.warm });
   }
-  for (let round = 0; round < flags.rounds; round += 1) {
-    for (const [at, { name, measure }] of loads.entries()) {
-      process.stderr.write(`round ${round + 1} of ${flags.rounds}: ${name}\n`);
-      const turns = [...clusters.entries()];
-      for (const [build, cluster] of round % 2 === 0 ? turns : turns.toReversed()) {
-        measured[at]![build]!.push(await measure(cluster, flags));
-      }
-    }
+  const measured: Sample[][][] = [];
+  for (const { name, measure } of loads) {
+    console.error(name);
+    measured.push(await takeTurns(clusters, flags, (cluster) => measure(cluster, flags)));
   }
   return measured;
 }
@@ -171,10 +172,9 @@ function renderRows(name: string, builds: readonly (readonly Sample[])[]): strin
     const cells = builds.map((samples, at) => {
       const values = samples.map((sample) => sample[figure]!);
       const value = median(values).toFixed(1);
-      const ratios = builds[at - 1]?.map((before, round) => values[round]! / before[figure]!);
-      if (ratios === undefined || !ratios.every(Number.isFinite)) return value;
-      const range = [Math.min(...ratios), Math.max(...ratios)].map((one) => one.toFixed(2));
-      return `${value} (${median(ratios).toFixed(2)}; ${range.join(' to ')})`;
+      const baseline = builds[at - 1]?.map((sample) => sample[figure]!);
+      const ratios = baseline && ratiosOf(values, baseline);
+      return ratios?.every(Number.isFinite) ? `${value}; ${showSpread(ratios, 2)}` : value;
     });
     return `| ${[name, figure, ...cells].join(' | ')} |`;
   });

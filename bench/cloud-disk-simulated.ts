@@ -1,12 +1,11 @@
 /**
  * Compares the performance of three simulated brokers on cloud disks for different sizes of libuv's
- * thread pool. Each pool size uses its default `flush.concurrency`. Usage: `npx tsx
- * bench/cloud-disk-simulated.ts`.
+ * thread pool. Each pool size uses its default `flush.concurrency`. Usage: `npm run bench --
+ * cloud-disk-simulated`.
  *
  * The brokers run in virtual time, so the CPU is never the bottleneck and every run prints the same
  * figures.
  */
-import { Command } from 'commander';
 import { parseInteger } from '../src/cli/option-value-parsers.ts';
 import { parseAmount } from '../src/cli/bench/option-value-parsers.ts';
 import { buildBatches } from '../src/cli/bench/prebuilt-batches.ts';
@@ -18,6 +17,7 @@ import { fastTurns } from '../src/sim/seed-runner/run-pending-microtasks.ts';
 import { Simulation } from '../src/sim/simulation.ts';
 import { LOADS, RECORD_BYTES, type DiskLoad } from './cloud-disk/loads.ts';
 import { pooledDisk } from './cloud-disk/pooled-disk.ts';
+import { benchCommand } from './support/arguments.ts';
 
 const TOPIC = 'load';
 const BROKERS = 3;
@@ -27,7 +27,7 @@ const LINK_BYTES_PER_MICROSECOND = 1250;
 const WARMUP_MS = 200;
 
 const parseList = (text: string) => text.split(',').map(parseInteger(1, 1024));
-const options = new Command('cloud-disk-simulated')
+const options = benchCommand('cloud-disk-simulated')
   .option('--threads <n,...>', 'pool sizes; ratios are relative to the first', parseList, [4, 32])
   .option('--sync-ms <ms>', 'duration of a sync', parseAmount(0, 1000), 3)
   .option('--megabytes <n>', 'throughput of a volume per second', parseAmount(1, 10_000), 500)

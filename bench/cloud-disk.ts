@@ -1,22 +1,23 @@
 /**
  * Compares the performance of Flotilla builds when fsync is slow. Requires Linux and a C compiler.
  *
- *   npx tsx bench/cloud-disk.ts OLD/dist/command/main.js NEW/dist/command/main.js [--sync-ms 3] [--brokers 3]
+ *   npm run bench -- cloud-disk OLD/dist/command/main.js NEW/dist/command/main.js [--sync-ms 3] [--brokers 3]
  *
  * `--sync-ms` is the delay added to each sync, so 0 measures the machine's own disk. If the
  * benchmark is CPU-bound on your machine, use cloud-disk-simulated.ts.
  */
-import { Command } from 'commander';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseInteger } from '../src/cli/option-value-parsers.ts';
 import { parseAmount } from '../src/cli/bench/option-value-parsers.ts';
-import { median } from '../src/cli/bench/throughput-latency-summary.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
 import { LOADS, RECORD_BYTES, type DiskLoad } from './cloud-disk/loads.ts';
 import { slowSyncWrapper } from './cloud-disk/slow-sync.ts';
 import { produceBatches } from './loads/flotilla-producer.ts';
+import { benchCommand } from './support/arguments.ts';
+import { takeTurns } from './support/rounds.ts';
+import { median, ratiosOf, showSpread } from './support/statistics.ts';
 
 interface Sample {
   readonly megabytesPerSecond: number;
@@ -26,7 +27,7 @@ interface Sample {
   readonly residentMegabytes: number;
 }
 
-const program = new Command('cloud-disk')
+const program = benchCommand('cloud-disk')
   .argument('<builds...>', 'main.js of each build; ratios are relative to the first')
   .option('--sync-ms <ms>', 'delay added to each sync', parseAmount(0, 1000), 3)
   .option(
@@ -48,7 +49,6 @@ const options = program.opts<{
 }>();
 
 await main(program.args);
-process.exit();
 
 async function main(builds: readonly string[]): Promise<void> {
   const names = options.loads.split(',');
@@ -65,9 +65,9 @@ async function main(builds: readonly string[]): Promise<void> {
     }
     console.log(`Idle: ${clusters.map(residentMegabytes).join(', ')} MB resident per broker.\n`);
     console.log(
-      '| load | build | MB/s | ratio | range | p50 ms | p99 ms | CPU µs per batch | resident MB |',
+      '| load | build | MB/s | ratio | p50 ms | p99 ms | CPU µs per batch | resident MB |',
     );
-    console.log(`| --- |${' --: |'.repeat(8)}`);
+    console.log(`| --- |${' --: |'.repeat(7)}`);
     for (const name of names) await compare(clusters, name, LOADS[name]!);
   } finally {
     for (const cluster of clusters) await cluster.stop();
@@ -82,21 +82,13 @@ async function compare(
   load: DiskLoad,
 ): Promise<void> {
   for (const cluster of clusters) await cluster.createTopic(topic, load.partitions);
-  const samples = clusters.map((): Sample[] => []);
-  for (let round = 0; round <= options.rounds; round += 1) {
-    const turns = [...clusters.entries()];
-    for (const [build, cluster] of round % 2 === 0 ? turns : turns.toReversed()) {
-      const sample = await measure(cluster, topic, load);
-      if (round > 0) samples[build]!.push(sample);
-    }
-  }
+  const samples = await takeTurns(clusters, { rounds: options.rounds, warmUps: 1 }, (cluster) =>
+    measure(cluster, topic, load),
+  );
+  const rates = samples.map((own) => own.map((one) => one.megabytesPerSecond));
   for (const [build, own] of samples.entries()) {
     const of = (figure: keyof Sample) => median(own.map((one) => one[figure])).toFixed(1);
-    const ratios = own.map(
-      (one, round) => one.megabytesPerSecond / samples[0]![round]!.megabytesPerSecond,
-    );
-    const range = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`;
-    const rate = [of('megabytesPerSecond'), median(ratios).toFixed(2), range];
+    const rate = [of('megabytesPerSecond'), showSpread(ratiosOf(rates[build]!, rates[0]!), 2)];
     const costs = [of('p50Ms'), of('p99Ms'), of('cpuMicros'), of('residentMegabytes')];
     console.log(`| ${[load.name, build + 1, ...rate, ...costs].join(' | ')} |`);
   }

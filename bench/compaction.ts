@@ -1,6 +1,6 @@
 /**
  * Measures whether compaction keeps up with a producer, and how much it increases produce latency.
- * Usage: `npx tsx bench/compaction.ts [SECONDS] [BROKERS]`.
+ * Usage: `npm run bench -- compaction [SECONDS] [BROKERS]`.
  *
  * One producer writes 20 MB/s to one partition, which has 1 MiB segments and a replica on every
  * broker. The brokers use their default settings. The latency during compaction passes is compared
@@ -12,6 +12,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { FlotillaConnection } from '../src/client/connection/connect-from-nodejs.ts';
 import { BatchBuilder } from '../src/record/batch-builder.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
+import { benchCommand, parseCount } from './support/arguments.ts';
+import { quantile } from './support/statistics.ts';
 
 const PARTITION = { topic: 'table', partition: 0 };
 const CONFIGS = { 'cleanup.policy': 'compact', 'segment.bytes': String(1 << 20) };
@@ -109,11 +111,6 @@ function passesIn(log: string): Pass[] {
   });
 }
 
-function quantile(intervals: readonly Interval[], share: number): number {
-  const sorted = intervals.map(({ fromMs, toMs }) => toMs - fromMs).sort((a, b) => a - b);
-  return sorted[Math.floor(sorted.length * share)] ?? NaN;
-}
-
 function megabytes(bytes: number): string {
   return (bytes / 1e6).toFixed(0);
 }
@@ -139,7 +136,8 @@ function reportPasses(nodeId: number, passes: readonly Pass[], measured: Interva
 }
 
 function reportLatency(name: string, batches: readonly Interval[]): number {
-  const [p50, p99] = [quantile(batches, 0.5), quantile(batches, 0.99)];
+  const latencies = batches.map(({ fromMs, toMs }) => toMs - fromMs);
+  const [p50, p99] = [quantile(latencies, 0.5), quantile(latencies, 0.99)];
   console.log(
     `${name}: p50 ${p50.toFixed(2)} ms, p99 ${p99.toFixed(2)} ms (${batches.length} batches)`,
   );
@@ -188,5 +186,8 @@ async function measure(seconds: number, brokers: number): Promise<boolean> {
 // Default to a single broker on machines with three cores or fewer. Otherwise the benchmark would
 // measure contention for the CPU.
 const defaultBrokers = availableParallelism() > 3 ? 3 : 1;
-const [seconds = 100, brokers = defaultBrokers] = process.argv.slice(2).map(Number);
-process.exit((await measure(seconds, brokers)) ? 0 : 1);
+const [seconds, brokers] = benchCommand('compaction')
+  .argument('[seconds]', 'duration after the warm-up', parseCount, 100)
+  .argument('[brokers]', 'number of brokers', parseCount, defaultBrokers)
+  .parse().processedArgs as [number, number];
+if (!(await measure(seconds, brokers))) process.exitCode = 1;

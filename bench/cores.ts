@@ -2,7 +2,7 @@
  * Measures how throughput scales with the number of brokers per machine (`broker start --brokers
  * N`). Run it as root on Linux:
  *
- *   npx tsx bench/cores.ts [--share 0.25]
+ *   npm run bench -- cores [--share 0.25]
  *
  * Three supervisor processes simulate three machines, and the topic has three replicas. Each broker
  * is limited to the same fraction of a core (`--share`). Adding brokers therefore adds CPU, as it
@@ -10,19 +10,20 @@
  *
  * This machine must have enough cores for all the brokers and the load generator.
  */
-import { Command, Option } from 'commander';
+import { Option } from 'commander';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { parseInteger } from '../src/cli/option-value-parsers.ts';
 import { parseAmount } from '../src/cli/bench/option-value-parsers.ts';
-import { median } from '../src/cli/bench/throughput-latency-summary.ts';
 import { CliError } from '../src/cli/cli-error.ts';
-import { renderError } from '../src/cli/output/render-error.ts';
 import { lockHolder } from '../src/nodejs/find-directory-lock-holder.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
 import { freePortStep } from '../test/support/free-ports.ts';
 import { produceBatches } from './loads/flotilla-producer.ts';
 import { limitCpu } from './run/cpu-share.ts';
+import { benchCommand } from './support/arguments.ts';
+import { takeTurns } from './support/rounds.ts';
+import { median, ratiosOf, showSpread } from './support/statistics.ts';
 
 const TOPIC = 'cores';
 const MACHINES = 3;
@@ -36,11 +37,11 @@ const LOADS = {
 interface Setup {
   readonly cluster: ClusterProcesses;
   readonly perMachine: number;
-  readonly rates: number[];
-  readonly cpuMicros: number[];
 }
 
-const options = new Command('cores')
+type Figures = Awaited<ReturnType<typeof produce>>;
+
+const options = benchCommand('cores')
   .addOption(new Option('--load <name>', 'batch size').choices(Object.keys(LOADS)).default('16KiB'))
   .option(
     '--brokers <n>',
@@ -70,13 +71,7 @@ const options = new Command('cores')
     >
   >();
 
-try {
-  await main();
-} catch (error) {
-  console.error(renderError(error).text);
-  process.exitCode = 1;
-}
-process.exit();
+await main();
 
 async function main(): Promise<void> {
   const shareMax = (availableParallelism() - LOAD_GENERATOR_CORES) / (MACHINES * options.brokers);
@@ -88,7 +83,7 @@ async function main(): Promise<void> {
   try {
     for (const perMachine of [1, options.brokers]) {
       const cluster = await ClusterProcesses.format({ brokers: MACHINES });
-      const setup = { cluster, perMachine, rates: [], cpuMicros: [] };
+      const setup = { cluster, perMachine };
       setups.push(setup);
       await start(setup);
       await produce(setup, options.warmup * MACHINES * perMachine);
@@ -96,14 +91,8 @@ async function main(): Promise<void> {
     for (const setup of setups) {
       for (const pid of await brokerPids(setup)) limits.push(limitCpu(pid, options.share));
     }
-    for (let round = 0; round < options.rounds; round += 1) {
-      for (const setup of round % 2 === 0 ? setups : setups.toReversed()) {
-        const figures = await produce(setup, options.seconds);
-        setup.rates.push(figures.recordsPerSecond!);
-        setup.cpuMicros.push(figures.brokersCpuMicrosPerBatch ?? Number.NaN);
-      }
-    }
-    console.log(renderTable(setups));
+    const measured = await takeTurns(setups, options, (setup) => produce(setup, options.seconds));
+    console.log(renderTable(setups, measured));
   } finally {
     await Promise.all(setups.map(({ cluster }) => cluster.stop()));
     // Remove the cgroups only after the brokers have stopped, because a cgroup that still has a
@@ -148,23 +137,22 @@ function produce({ cluster, perMachine }: Setup, seconds: number) {
   );
 }
 
-function renderTable(setups: readonly Setup[]): string {
+function renderTable(setups: readonly Setup[], measured: readonly Figures[][]): string {
   const { load, share, rounds, seconds } = options;
-  const rows = setups.map(({ perMachine, rates, cpuMicros }) => {
-    const ratios = rates.map((rate, round) => rate / setups[0]!.rates[round]!);
+  const rates = measured.map((own) => own.map((one) => one.recordsPerSecond!));
+  const rows = setups.map(({ perMachine }, at) => {
     const cells = [
       MACHINES * perMachine,
-      Math.round(median(rates)).toLocaleString('en'),
-      median(ratios).toFixed(2),
-      `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`,
-      Math.round(median(cpuMicros)),
+      showSpread(rates[at]!),
+      showSpread(ratiosOf(rates[at]!, rates[0]!), 2),
+      Math.round(median(measured[at]!.map((one) => one.brokersCpuMicrosPerBatch ?? Number.NaN))),
     ];
     return `| ${cells.join(' | ')} |`;
   });
   return [
     `${LOADS[load].name}, ${share} of a core per broker. Medians of ${rounds} rounds of ${seconds} s.\n`,
-    '| brokers | records/s | ratio | range | CPU µs per batch |',
-    '| --: | --: | --: | --: | --: |',
+    '| brokers | records/s | ratio | CPU µs per batch |',
+    '| --: | --: | --: | --: |',
     ...rows,
   ].join('\n');
 }

@@ -2,7 +2,7 @@
  * Measures the cost of pushing records to many WebSocket subscribers of one partition. Requires
  * Linux.
  *
- *   npx tsx bench/fan-out.ts [--subscribers 1000] [--connections N] [--rate 10] [--seconds 5] [--rounds 3] [CHECKOUT...]
+ *   npm run bench -- fan-out [--subscribers 1000] [--connections N] [--rate 10] [--seconds 5] [--rounds 3] [CHECKOUT...]
  *
  * To compare builds, pass the path of each built Flotilla checkout. The default is this checkout.
  *
@@ -15,8 +15,6 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
-import { median } from '../src/cli/bench/throughput-latency-summary.ts';
 import type { FlotillaConnection } from '../src/client/connection/connect-from-nodejs.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
 import {
@@ -27,28 +25,24 @@ import {
   type SubscriberCommand,
 } from './fan-out/messages.ts';
 import { parseTimes } from './run/processes.ts';
+import { benchCommand, parseCount } from './support/arguments.ts';
+import { takeTurns } from './support/rounds.ts';
+import { showSpread } from './support/statistics.ts';
 
 const WARM_UP_SECONDS = 3;
 
-const { values, positionals } = parseArgs({
-  allowPositionals: true,
-  options: {
-    subscribers: { type: 'string', default: '1000' },
-    connections: { type: 'string' },
-    rate: { type: 'string', default: '10' },
-    seconds: { type: 'string', default: '5' },
-    rounds: { type: 'string', default: '3' },
-  },
-});
-
-function countOf(name: keyof typeof values): number {
-  const count = Number(values[name] ?? values.subscribers);
-  if (Number.isInteger(count) && count > 0) return count;
-  throw new RangeError(`--${name} must be a positive integer.`);
-}
-
-const [subscribers, connections] = [countOf('subscribers'), countOf('connections')];
-const [rate, seconds, rounds] = [countOf('rate'), countOf('seconds'), countOf('rounds')];
+const program = benchCommand('fan-out')
+  .argument('[checkouts...]', 'built checkouts to compare', ['.'])
+  .option('--subscribers <n>', 'number of subscribers', parseCount, 1000)
+  .option('--connections <n>', 'number of connections (default: one per subscriber)', parseCount)
+  .option('--rate <n>', 'records per second', parseCount, 10)
+  .option('--seconds <s>', 'duration of each run', parseCount, 5)
+  .option('--rounds <n>', 'number of rounds', parseCount, 3)
+  .parse();
+const flags = program.opts<
+  Record<'subscribers' | 'rate' | 'seconds' | 'rounds', number> & { connections?: number }
+>();
+const { subscribers, connections = subscribers, rate, seconds, rounds } = flags;
 
 /** Sends at a fixed rate, however long the responses take. Returns the latency of each. */
 async function produce(client: FlotillaConnection, count: number): Promise<number[]> {
@@ -119,24 +113,19 @@ async function measure(checkout: string): Promise<Record<string, number>> {
   }
 }
 
-const checkouts = (positionals.length > 0 ? positionals : ['.']).map((path) => resolve(path));
-const results = checkouts.map((): Record<string, number>[] => []);
-for (let round = 0; round < rounds; round += 1) {
-  const order = [...checkouts.keys()];
-  for (const at of round % 2 === 0 ? order : order.toReversed()) {
-    results[at]!.push(await measure(checkouts[at]!));
-  }
-}
+const checkouts = (program.processedArgs[0] as string[]).map((path) => resolve(path));
+const results = await takeTurns(checkouts, { rounds }, measure);
 
-const show = (value: number): string => String(Number(value.toFixed(value < 100 ? 1 : 0)));
 console.log(
   `${subscribers} subscribers on ${connections} connections, ${rate} records/s for ${seconds} s. Median (range) of ${rounds} rounds:\n`,
 );
 console.log(`| | ${checkouts.join(' | ')} |\n| --- |${' --: |'.repeat(checkouts.length)}`);
 for (const name of Object.keys(results[0]![0]!)) {
-  const cells = results.map((ofCheckout) => {
-    const all = ofCheckout.map((figures) => figures[name]!);
-    return `${show(median(all))} (${show(Math.min(...all))} to ${show(Math.max(...all))})`;
-  });
+  const cells = results.map((own) =>
+    showSpread(
+      own.map((figures) => figures[name]!),
+      1,
+    ),
+  );
   console.log(`| ${name} | ${cells.join(' | ')} |`);
 }

@@ -1,6 +1,6 @@
 /**
  * Measures how much a busy share group slows down the offset commits of a consumer group, when both
- * groups use the same partition of `__consumer_offsets`. Usage: `npx tsx bench/queue-neighbours.ts
+ * groups use the same partition of `__consumer_offsets`. Usage: `npm run bench -- queue-neighbours
  * [ROUNDS]`.
  *
  * Commit latency is measured in three cases: with no share group, with a share group in the same
@@ -17,6 +17,9 @@ import { Kafka, logLevel } from '../src/client/index.ts';
 import { nodeId } from '../src/model/branded-id-and-offset-types.ts';
 import { GROUPS_TOPIC } from '../src/model/topic-partition.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
+import { benchCommand, parseCount } from './support/arguments.ts';
+import { takeTurns } from './support/rounds.ts';
+import { median, quantile, ratiosOf, showSpread } from './support/statistics.ts';
 
 const TOPIC = 'jobs';
 const JOBS = 1_000_000;
@@ -97,10 +100,6 @@ async function round(
   };
 }
 
-function quantile(values: readonly number[], share: number): number {
-  return values.toSorted((a, b) => a - b)[Math.floor(values.length * share)]!;
-}
-
 async function fill(brokers: string[]): Promise<void> {
   const producer = new Kafka({ brokers }).producer();
   await producer.connect();
@@ -121,38 +120,28 @@ async function measure(roundCount: number): Promise<void> {
   for (const partition of [0, 1])
     await client.transferLeadership({ topic: GROUPS_TOPIC, partition }, nodeId(1));
   await round(cluster, client, 'same partition');
-  const rounds: Round[][] = PLACES.map(() => []);
-  for (let n = 0; n < roundCount; n += 1) {
-    for (const at of n % 2 === 0 ? [0, 1, 2] : [0, 2, 1])
-      rounds[at]!.push(await round(cluster, client, PLACES[at]!));
-  }
+  const rounds = await takeTurns(PLACES, { rounds: roundCount }, (place) =>
+    round(cluster, client, place),
+  );
+  const valuesOf = (at: number, what: keyof Round): number[] => rounds[at]!.map((one) => one[what]);
   for (const [at, place] of PLACES.entries()) {
-    const median = (what: keyof Round): number =>
-      quantile(
-        rounds[at]!.map((one) => one[what]),
-        0.5,
-      );
-    const commits = `commit p50 ${median('p50').toFixed(1)} ms, p99 ${median('p99').toFixed(1)} ms`;
-    const queue = `${median('jobsPerSecond').toFixed(0)} jobs/s, ${median('recordsPerJob').toFixed(3)} records per job`;
+    const of = (what: keyof Round): number => median(valuesOf(at, what));
+    const commits = `commit p50 ${of('p50').toFixed(1)} ms, p99 ${of('p99').toFixed(1)} ms`;
+    const queue = `${of('jobsPerSecond').toFixed(0)} jobs/s, ${of('recordsPerJob').toFixed(3)} records per job`;
     console.log(`${place}: ${commits}${at === 0 ? '' : `; ${queue}`}`);
   }
   for (const what of ['p50', 'p99'] as const) {
-    const ratios = rounds[2]!.map((same, n) => same[what] / rounds[1]![n]![what]);
-    const [least, median, most] = [
-      Math.min(...ratios),
-      quantile(ratios, 0.5),
-      Math.max(...ratios),
-    ].map((one) => one.toFixed(2));
-    console.log(
-      `same partition relative to another partition, ${what}: ${median} (${least} to ${most})`,
-    );
+    const ratios = ratiosOf(valuesOf(2, what), valuesOf(1, what));
+    console.log(`same partition relative to another partition, ${what}: ${showSpread(ratios, 2)}`);
   }
   console.log(`${roundCount} rounds, load average ${loadavg()[0]!.toFixed(1)}`);
 }
 
-const [first = '5', groupId, ...brokers] = process.argv.slice(2);
+const [first, groupId, ...brokers] = process.argv.slice(2);
 if (first === 'work') await work(brokers, groupId!);
 else {
-  await measure(Number(first));
-  process.exit();
+  const [roundCount] = benchCommand('queue-neighbours')
+    .argument('[rounds]', 'number of rounds', parseCount, 5)
+    .parse().processedArgs as [number];
+  await measure(roundCount);
 }

@@ -1,6 +1,6 @@
 /**
  * Compares a Flotilla share group with BullMQ on Redis.
- * Usage: `npx tsx bench/queue.ts [ROUNDS] [JOBS]`.
+ * Usage: `npm run bench -- queue [ROUNDS] [JOBS]`.
  *
  * The benchmark measures three things:
  * - How fast jobs are added, with one job per call and 100 calls in flight.
@@ -12,13 +12,27 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka } from '../src/client/index.ts';
-import { median, showCount } from '../test/scale/figures.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
 import { bullMqPath } from './peers/install.ts';
 import { BullMqOnRedis } from './systems/bullmq.ts';
+import { Option } from 'commander';
+import { compareJobs, showDelays } from './queue/jobs.ts';
+import { CliError } from '../src/cli/cli-error.ts';
+import { benchCommand, parseCount } from './support/arguments.ts';
+import { takeTurns } from './support/rounds.ts';
+import { median, ratiosOf, showSpread } from './support/statistics.ts';
 
 const ADDING_AT_ONCE = 100;
-const [ROUNDS = 5, JOBS = 20_000] = process.argv.slice(2).map(Number);
+const program = benchCommand('queue')
+  .argument('[rounds]', 'number of rounds after one warm-up round', parseCount, 5)
+  .argument('[jobs]', 'number of empty jobs in the largest load', parseCount, 20_000)
+  .addOption(
+    new Option('--part <name>', 'empty jobs, jobs of 20 ms, or the delays of retries')
+      .choices(['empty', 'jobs', 'delays'])
+      .default('empty'),
+  )
+  .parse();
+const [ROUNDS, JOBS] = program.processedArgs as [number, number];
 const LOADS = [
   { concurrency: 100, count: JOBS },
   { concurrency: 10, count: Math.ceil(JOBS / 4) },
@@ -137,23 +151,20 @@ async function measure(system: System, round: number): Promise<Map<string, numbe
   return rates;
 }
 
-function report(systems: readonly System[], rounds: readonly Map<string, number>[][]): void {
-  const spread = (values: number[], show: (value: number) => string): string =>
-    `${show(median(values))} (${show(Math.min(...values))} to ${show(Math.max(...values))})`;
-  for (const what of rounds[0]![0]!.keys()) {
+function report(systems: readonly System[], results: readonly Map<string, number>[][]): void {
+  for (const what of results[0]![0]!.keys()) {
     console.log(`${what}, and the ratio to the last system; median (min to max)`);
+    const rates = results.map((rounds) => rounds.map((round) => round.get(what)!));
     for (const [at, { name }] of systems.entries()) {
-      const rates = rounds.map((round) => round[at]!.get(what)!);
-      const ratios = rounds.map((round, i) => rates[i]! / round.at(-1)!.get(what)!);
-      const shown = spread(rates, (rate) => showCount(Math.round(rate)));
-      console.log(`  ${name}: ${shown}, ${spread(ratios, (ratio) => ratio.toFixed(2))}`);
+      const ratios = ratiosOf(rates[at]!, rates.at(-1)!);
+      console.log(`  ${name}: ${showSpread(rates[at]!)}, ${showSpread(ratios, 2)}`);
     }
   }
   console.log('After a power cut:');
   for (const { name, promise } of systems) console.log(`  ${name}: ${promise}`);
 }
 
-async function main(path: string): Promise<void> {
+async function compareEmptyJobs(path: string): Promise<void> {
   await using three = await ClusterProcesses.start();
   const settings = { 'default.replication.factor': 1 };
   await using one = await ClusterProcesses.start({ brokers: 1, settings });
@@ -170,20 +181,12 @@ async function main(path: string): Promise<void> {
     ),
     bullMq('BullMQ, appendfsync always', kept, always),
   ];
-  const rounds: Map<string, number>[][] = [];
-  for (let round = 0; round <= ROUNDS; round += 1) {
-    const rates = [];
-    for (const system of systems) rates.push(await measure(system, round));
-    if (round > 0) rounds.push(rates);
-    console.error(`round ${round} of ${ROUNDS}`);
-  }
-  report(systems, rounds);
+  report(systems, await takeTurns(systems, { rounds: ROUNDS, warmUps: 1 }, measure));
 }
 
+const { part } = program.opts<{ part: string }>();
 const path = bullMqPath();
-if (path === undefined) throw new Error('BullMQ is not installed: npm run bench -- --install');
-if (![ROUNDS, JOBS].every((count) => Number.isInteger(count) && count > 0)) {
-  throw new Error('ROUNDS and JOBS must be positive integers.');
-}
-await main(path);
-process.exit(0);
+if (part === 'delays') await showDelays();
+else if (path === undefined)
+  throw new CliError('BullMQ is not installed.', 'run: npm run bench -- --install');
+else await (part === 'jobs' ? compareJobs(path) : compareEmptyJobs(path));

@@ -1,17 +1,24 @@
 /**
  * Measures how long `startCluster` takes (the median of 20 runs). Also times a small test suite
- * twice: with `startCluster`, and with brokers in separate processes.
+ * twice: with `startCluster`, and with brokers in separate processes. Finally, it measures the time
+ * from starting a single broker until kafkajs has produced its first record.
  *
- * Run it with `npx tsx bench/start-cluster.ts`.
+ * Run it with `npm run bench -- start-cluster`.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FlotillaConnection } from '../src/client/connection/connect-from-nodejs.ts';
 import { startCluster, type ClusterOptions } from '../src/testing/index.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
 import { produceText, readText } from '../test/support/text-records.ts';
+import { Kafka, logLevel } from 'kafkajs';
+import { benchCommand, parseCount } from './support/arguments.ts';
+import { takeTurns } from './support/rounds.ts';
+import { showSpread } from './support/statistics.ts';
 
-const RUNS = 20;
-const SUITE_RUNS = 5;
+const [RUNS] = benchCommand('start-cluster')
+  .argument('[runs]', 'number of starts', parseCount, 20)
+  .parse().processedArgs as [number];
+const SUITE_RUNS = Math.ceil(RUNS / 4);
 const WARM_UP_RUNS = 2;
 const TOPIC = 'orders';
 const PARTITIONS = 3;
@@ -123,13 +130,42 @@ async function suite(makeBed: () => Promise<Bed>): Promise<void> {
   }
 }
 
+const AUTO_CREATE = { 'auto.create.topics.enable': true, 'default.replication.factor': 1 };
+
+/** Produces one record with the default kafkajs settings. The topic is created automatically. */
+async function produceFirst(address: string): Promise<void> {
+  const kafka = new Kafka({ brokers: [address], logLevel: logLevel.NOTHING });
+  const producer = kafka.producer();
+  await producer.connect();
+  await producer.send({ topic: 'first', messages: [{ value: 'a' }] });
+  await producer.disconnect();
+}
+
+async function firstRecordInProcess(): Promise<number> {
+  const startedAtMs = performance.now();
+  await using cluster = await startCluster({ brokers: 1 });
+  await produceFirst(cluster.kafkaAddresses[0]!);
+  return performance.now() - startedAtMs;
+}
+
+/**
+ * Measures the time from launching a broker process until the first record is produced. The data
+ * directory is formatted before the measurement starts.
+ */
+async function firstRecordFromProcess(): Promise<number> {
+  await using cluster = await ClusterProcesses.format({ brokers: 1, settings: AUTO_CREATE });
+  const startedAtMs = performance.now();
+  cluster.startAll();
+  await cluster.until('the first record is acknowledged', async () => {
+    await produceFirst(cluster.kafkaAddresses[0]!);
+    return true;
+  });
+  return performance.now() - startedAtMs;
+}
+
 async function timesOf(runs: number, run: () => Promise<number>): Promise<string> {
-  for (let n = 0; n < WARM_UP_RUNS; n += 1) await run();
-  const times: number[] = [];
-  for (let n = 0; n < runs; n += 1) times.push(await run());
-  times.sort((a, b) => a - b);
-  const [median, most] = [times[Math.floor(runs / 2)]!, times.at(-1)!];
-  return `median ${median.toFixed(0)} ms over ${runs} runs, range ${times[0]!.toFixed(0)} to ${most.toFixed(0)} ms`;
+  const [times] = await takeTurns([run], { rounds: runs, warmUps: WARM_UP_RUNS }, () => run());
+  return `${showSpread(times!)} ms over ${runs} runs`;
 }
 
 async function startTime(options: ClusterOptions): Promise<number> {
@@ -161,3 +197,6 @@ for (const storage of ['memory', 'disk'] as const) {
 const name = `${TESTS.length} tests, a three-broker cluster each`;
 console.log(`${name}, startCluster: ${await timesOf(SUITE_RUNS, () => suiteTime(inProcess))}`);
 console.log(`${name}, processes: ${await timesOf(SUITE_RUNS, () => suiteTime(inProcesses))}`);
+process.env['KAFKAJS_NO_PARTITIONER_WARNING'] = '1';
+console.log(`first kafkajs record, startCluster: ${await timesOf(RUNS, firstRecordInProcess)}`);
+console.log(`first kafkajs record, a process: ${await timesOf(RUNS, firstRecordFromProcess)}`);

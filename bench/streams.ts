@@ -1,5 +1,5 @@
 /**
- * Durable streams over HTTP: `npx tsx bench/streams.ts PART [SCALE]`. A scale below 1 shrinks the load.
+ * Durable streams over HTTP: `npm run bench -- streams PART [SCALE]`. A scale below 1 shrinks the load.
  *
  *   latency     latency at a fixed rate of appends, and the time to read a stream that was written meanwhile
  *   throughput  appends/s, compared with the protocol's reference server
@@ -10,22 +10,25 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  median,
-  percentile,
-  showCount,
-  showMegabytes,
-  showSeconds,
-} from '../test/scale/figures.ts';
+import { showCount, showMegabytes, showSeconds } from '../test/scale/figures.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
 import { freePorts } from '../test/support/free-ports.ts';
 import { cpuSecondsOf, metricsOf } from './broker-metrics.ts';
 import { durableStreamsServerUrl } from './peers/install.ts';
 import { HttpPool } from './streams/http-pool.ts';
 import { ServerProcess } from './systems/server-process.ts';
+import { Argument } from 'commander';
+import { benchCommand } from './support/arguments.ts';
+import { takeTurns } from './support/rounds.ts';
+import { quantile, showSpread } from './support/statistics.ts';
+import { parseAmount } from '../src/cli/bench/option-value-parsers.ts';
 
-const [PART = '', SCALE = '1'] = process.argv.slice(2);
-const scaled = (count: number): number => Math.max(1, Math.round(count * Number(SCALE)));
+const PARTS = { latency, throughput, readers, many };
+const [PART, SCALE] = benchCommand('streams')
+  .addArgument(new Argument('<part>').choices(Object.keys(PARTS)))
+  .argument('[scale]', 'multiplies the load', parseAmount(0.001, 100), 1)
+  .parse().processedArgs as [keyof typeof PARTS, number];
+const scaled = (count: number): number => Math.max(1, Math.round(count * SCALE));
 const BODY = 'x'.repeat(200);
 const STREAMS = scaled(1000);
 /**
@@ -140,7 +143,7 @@ async function latencyOf(brokers: number, rate: number): Promise<void> {
   ]);
   const cpuMicros =
     (((await cpuSecondsOf(cluster)) - cpuBefore) * 1e6) / (rate * seconds + records);
-  const [p50, p99] = [0.5, 0.99].map((share) => percentile(latencies, share).toFixed(1));
+  const [p50, p99] = [0.5, 0.99].map((share) => quantile(latencies, share).toFixed(1));
   console.log(
     `Brokers: ${brokers}; ${showCount(rate)} appends/s of 200 bytes to ${showCount(STREAMS)} streams:`,
   );
@@ -194,28 +197,23 @@ async function throughput(): Promise<void> {
     { name: 'Flotilla, 1 broker (synced)', ports: portsOf(one) },
     { name: 'Reference server, files (synced)', ports: [files.port] },
     { name: 'Reference server, memory only', ports: [memory.port] },
-  ].map((system) => ({ ...system, rates: [] as number[] }));
-  for (let round = 0; round <= 3; round += 1) {
-    for (const { ports, rates } of systems) {
-      using client = balancedOver(ports);
-      if (round === 0) await times(COMPARED_STREAMS, (at) => client.send('PUT', `load/${at}`));
-      const startedMs = performance.now();
-      const count = await repeat(
-        () =>
-          performance.now() <
-          startedMs + scaled(round === 0 ? ports.length * WARM_UP_MS_PER_BROKER : 4000),
-        (at) => client.send('POST', `load/${at % COMPARED_STREAMS}`, BODY),
-      );
-      if (round > 0) rates.push(Math.round((count * 1000) / (performance.now() - startedMs)));
-    }
-  }
+  ];
+  const rates = await takeTurns(systems, { rounds: 3, warmUps: 1 }, async ({ ports }, round) => {
+    using client = balancedOver(ports);
+    if (round === 0) await times(COMPARED_STREAMS, (at) => client.send('PUT', `load/${at}`));
+    const startedMs = performance.now();
+    const endMs = startedMs + scaled(round === 0 ? ports.length * WARM_UP_MS_PER_BROKER : 4000);
+    const count = await repeat(
+      () => performance.now() < endMs,
+      (at) => client.send('POST', `load/${at % COMPARED_STREAMS}`, BODY),
+    );
+    return (count * 1000) / (performance.now() - startedMs);
+  });
   console.log(
     `Appends/s to ${COMPARED_STREAMS} streams, ${IN_FLIGHT} in flight; median (min to max):`,
   );
-  for (const { name, rates } of systems) {
-    const [middle, least, most] = [median(rates), Math.min(...rates), Math.max(...rates)];
-    console.log(`  ${name}: ${showCount(middle)} (${showCount(least)} to ${showCount(most)})`);
-  }
+  for (const [at, { name }] of systems.entries())
+    console.log(`  ${name}: ${showSpread(rates[at]!)}`);
 }
 
 async function readers(): Promise<void> {
@@ -280,9 +278,4 @@ async function many(): Promise<void> {
   console.log(`The streams are available ${showSeconds(servedMs)} after the broker starts.`);
 }
 
-const part = new Map(Object.entries({ latency, throughput, readers, many })).get(PART);
-if (part === undefined || !(Number(SCALE) > 0)) {
-  throw new Error('Usage: npx tsx bench/streams.ts latency|throughput|readers|many [SCALE]');
-}
-await part();
-process.exit(0);
+await PARTS[PART]();

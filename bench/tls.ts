@@ -1,7 +1,7 @@
 /**
  * Measures the cost of TLS. Run it on an idle machine:
  *
- *   npx tsx bench/tls.ts [--rounds 5] [--seconds 3]
+ *   npm run bench -- tls [--rounds 5] [--seconds 3]
  *
  * It starts two clusters of three brokers, one with TLS between the brokers and one without. Each
  * cluster is measured with TLS clients and with plaintext clients.
@@ -9,17 +9,19 @@
  * Each round measures all four combinations, and results are compared only within a round. That
  * way, a temporary slowdown of the machine affects all four alike.
  */
-import { Command } from 'commander';
 import { nodeModules } from '../src/cli/bench/run-bench-subcommands.ts';
 import { describeMachine } from '../src/cli/bench/machine-info.ts';
 import { openProduceSender } from '../src/cli/bench/produce-benchmark.ts';
 import type { BenchReport } from '../src/cli/bench/benchmark-report-types.ts';
-import { median } from '../src/cli/bench/throughput-latency-summary.ts';
 import { runBench } from '../src/cli/bench/run-benchmark.ts';
 import { interruption } from '../src/cli/shutdown-signals.ts';
 import { TestAuthority } from '../test/support/certificates.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
 import { freePorts, HOST } from '../test/support/free-ports.ts';
+import { benchCommand, parseCount } from './support/arguments.ts';
+import { takeTurns } from './support/rounds.ts';
+import { median, ratiosOf } from './support/statistics.ts';
+import { parseAmount } from '../src/cli/bench/option-value-parsers.ts';
 
 const KIB = 1024;
 const BROKERS = 3;
@@ -33,23 +35,12 @@ const WAYS = ['nobody', 'clients', 'brokers', 'clients and brokers'] as const;
 type Way = (typeof WAYS)[number];
 type Urls = Readonly<Record<Way, readonly string[]>>;
 
-interface Figures {
-  readonly load: string;
-  readonly way: Way;
-  readonly megabytesPerSecond: number;
-  /** Microseconds per batch. */
-  readonly brokerCpu: number;
-  readonly clientCpu: number;
-  /**
-   * Throughput, broker CPU and client CPU, each divided by the same measurement without TLS in the
-   * same round.
-   */
-  readonly ratios: readonly number[];
-}
+/** Throughput in MB/s, and the CPU time per batch of the brokers and of the client. */
+type Figures = readonly [megabytesPerSecond: number, brokerCpu: number, clientCpu: number];
 
-const { rounds, seconds } = new Command('tls')
-  .option('--rounds <n>', 'number of rounds, each of which measures every row', Number, 5)
-  .option('--seconds <s>', 'duration of each run', Number, 3)
+const { rounds, seconds } = benchCommand('tls')
+  .option('--rounds <n>', 'number of rounds, each of which measures every row', parseCount, 5)
+  .option('--seconds <s>', 'duration of each run', parseAmount(0.1, 600), 3)
   .parse()
   .opts<{ rounds: number; seconds: number }>();
 
@@ -61,7 +52,6 @@ try {
 } finally {
   authority[Symbol.dispose]();
 }
-process.exit();
 
 async function main(): Promise<void> {
   const machine = await describeMachine();
@@ -73,15 +63,13 @@ async function main(): Promise<void> {
     brokers: secured.cluster.urls,
     'clients and brokers': secured.secureUrls,
   };
-  const measured: Figures[] = [];
   // Warm up first, and discard the results. Otherwise V8 would still be compiling during the first
   // round, especially in the cluster that initially gets less load.
-  for (const load of LOADS.slice(0, 2)) await measureLoad(load, urls);
-  for (let round = 1; round <= rounds; round += 1) {
-    for (const load of LOADS) {
-      process.stderr.write(`round ${round} of ${rounds}: ${load.name}\n`);
-      measured.push(...(await measureLoad(load, urls)));
-    }
+  for (const load of LOADS.slice(0, 2)) for (const way of WAYS) await measureLoad(load, urls[way]);
+  const measured: Figures[][][] = [];
+  for (const load of LOADS) {
+    console.error(load.name);
+    measured.push(await takeTurns(WAYS, { rounds }, (way) => measureLoad(load, urls[way])));
   }
   const { measuredAt, cores, cpu, node, commit = 'unknown', loadAverage, isDisturbed } = machine;
   console.log(
@@ -117,42 +105,34 @@ async function startCluster(peerSsl: 'off' | 'required') {
 }
 
 async function measureLoad(
-  { name, batchBytes }: (typeof LOADS)[number],
-  urls: Urls,
-): Promise<Figures[]> {
+  { batchBytes }: (typeof LOADS)[number],
+  urls: readonly string[],
+): Promise<Figures> {
   const modules = { ...(await nodeModules()), progress: () => undefined };
-  const results: Figures[] = [];
-  let base: readonly number[] | undefined;
-  for (const way of WAYS) {
-    const options = {
-      urls: urls[way],
-      acks: -1,
-      recordBytes: KIB,
-      batchBytes,
-      ...(batchBytes === 1 && { inFlight: 256 }),
-      partitionCount: 1,
-      connections: 1,
-      warmupMs: seconds * 250,
-      durationMs: seconds * 1000,
-      ceilMs: 0,
-      durability: 'fsync',
-      signal,
-    } as const;
-    const figures = figuresOf(await runBench('produce', openProduceSender, options, modules));
-    base ??= figures;
-    const [megabytesPerSecond, brokerCpu, clientCpu] = figures;
-    const ratios = figures.map((figure, at) => figure / base![at]!);
-    results.push({ load: name, way, megabytesPerSecond, brokerCpu, clientCpu, ratios });
-  }
-  return results;
+  const options = {
+    urls,
+    acks: -1,
+    recordBytes: KIB,
+    batchBytes,
+    ...(batchBytes === 1 && { inFlight: 256 }),
+    partitionCount: 1,
+    connections: 1,
+    warmupMs: seconds * 250,
+    durationMs: seconds * 1000,
+    ceilMs: 0,
+    durability: 'fsync',
+    signal,
+  } as const;
+  return figuresOf(await runBench('produce', openProduceSender, options, modules));
 }
 
-function figuresOf({ megabytesPerSecond, brokers, client }: BenchReport): [number, number, number] {
+function figuresOf({ megabytesPerSecond, brokers, client }: BenchReport): Figures {
   if (brokers === undefined) throw new Error('the brokers do not report their CPU time');
   return [megabytesPerSecond, brokers.cpuMicrosPerBatch, client.cpuMicrosPerBatch];
 }
 
-function renderTable(measured: readonly Figures[]): string {
+/** `measured` is indexed as `[load][way][round]`. */
+function renderTable(measured: readonly Figures[][][]): string {
   const head = [
     'Load',
     'TLS for',
@@ -162,11 +142,14 @@ function renderTable(measured: readonly Figures[]): string {
     'client CPU per batch',
   ];
   const table = [head, head.map((_, at) => (at < 2 ? '---' : '--:'))];
-  for (const { name } of LOADS) {
-    for (const way of WAYS) {
-      const runs = measured.filter((one) => one.load === name && one.way === way);
-      const throughput = median(runs.map((one) => one.megabytesPerSecond)).toFixed(1);
-      const ratios = [0, 1, 2].map((at) => median(runs.map((one) => one.ratios[at]!)).toFixed(2));
+  for (const [load, { name }] of LOADS.entries()) {
+    const valuesOf = (way: number, figure: number) =>
+      measured[load]![way]!.map((one) => one[figure]!);
+    for (const [at, way] of WAYS.entries()) {
+      const throughput = median(valuesOf(at, 0)).toFixed(1);
+      const ratios = [0, 1, 2].map((figure) =>
+        median(ratiosOf(valuesOf(at, figure), valuesOf(0, figure))).toFixed(2),
+      );
       table.push([name, way, throughput, ...ratios]);
     }
   }

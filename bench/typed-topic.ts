@@ -1,6 +1,6 @@
 /**
  * Compares the loop of a typed topic with `eachMessage`.
- * Usage: `npx tsx bench/typed-topic.ts [ROUNDS] [RECORDS]`.
+ * Usage: `npm run bench -- typed-topic [ROUNDS] [RECORDS]`.
  *
  * Both read the same small records from one broker, decode the key, parse the value as JSON and, in
  * one of two variants, validate it with the same zod schema. They do no other work, which is the
@@ -9,11 +9,16 @@
  */
 import { z } from 'zod';
 import type * as Client from '../src/client/index.ts';
-import { median, showCount } from '../test/scale/figures.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
 import { fromBuild } from './run/from-build.ts';
+import { benchCommand, parseCount } from './support/arguments.ts';
+import { takeTurns } from './support/rounds.ts';
+import { ratiosOf, showSpread } from './support/statistics.ts';
 
-const [ROUNDS = 9, RECORDS = 500_000] = process.argv.slice(2).map(Number);
+const [ROUNDS, RECORDS] = benchCommand('typed-topic')
+  .argument('[rounds]', 'number of rounds after one warm-up round', parseCount, 9)
+  .argument('[records]', 'number of records', parseCount, 500_000)
+  .parse().processedArgs as [number, number];
 const TOPIC = 'orders';
 const PARTITIONS = 3;
 const RECORDS_PER_SEND = 1000;
@@ -85,25 +90,16 @@ async function recordsPerSecond(kafka: Client.Kafka, consume: Consume, schema: S
   return (RECORDS * 1000) / (lastMs - firstMs);
 }
 
-function spread(values: number[], show: (value: number) => string): string {
-  return `${show(median(values))} (${show(Math.min(...values))} to ${show(Math.max(...values))})`;
-}
-
 async function compare(kafka: Client.Kafka, title: string, schema: Schema): Promise<void> {
-  const [baseline, loop]: [number[], number[]] = [[], []];
-  const turns = [[withEachMessage, baseline] as const, [withLoop, loop] as const];
-  for (let round = 0; round <= ROUNDS; round += 1) {
-    for (const [consume, rates] of round % 2 === 0 ? turns : turns.toReversed()) {
-      const rate = await recordsPerSecond(kafka, consume, schema);
-      if (round > 0) rates.push(rate);
-    }
-  }
-  const ratios = loop.map((rate, round) => rate / baseline[round]!);
-  const showRate = (rate: number): string => showCount(Math.round(rate));
+  const [baseline, loop] = await takeTurns(
+    [withEachMessage, withLoop],
+    { rounds: ROUNDS, warmUps: 1 },
+    (consume) => recordsPerSecond(kafka, consume, schema),
+  );
   console.log(`${title}; median (min to max) of ${ROUNDS} rounds`);
-  console.log(`  eachMessage, records/s: ${spread(baseline, showRate)}`);
-  console.log(`  loop, records/s: ${spread(loop, showRate)}`);
-  console.log(`  loop / eachMessage: ${spread(ratios, (ratio) => ratio.toFixed(2))}`);
+  console.log(`  eachMessage, records/s: ${showSpread(baseline!)}`);
+  console.log(`  loop, records/s: ${showSpread(loop!)}`);
+  console.log(`  loop / eachMessage: ${showSpread(ratiosOf(loop!, baseline!), 2)}`);
 }
 
 async function main(): Promise<void> {
@@ -117,7 +113,4 @@ async function main(): Promise<void> {
   await compare(kafka, 'JSON only', undefined);
 }
 
-if (![ROUNDS, RECORDS].every((count) => Number.isInteger(count) && count > 0)) {
-  throw new Error('ROUNDS and RECORDS must be positive integers.');
-}
 await main();

@@ -1,5 +1,5 @@
 // Measures the heap that the index of a 1 GiB active segment takes, for several sizes of writes:
-//   npx tsx bench/micro/active-index.ts
+//   npm run bench -- micro active-index
 import { position } from '../../src/model/log-position.ts';
 import { collectGarbage } from '../../src/nodejs/idle-gc.ts';
 import { SparseIndex } from '../../src/storage/segments/sparse-index.ts';

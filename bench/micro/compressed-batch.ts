@@ -1,6 +1,6 @@
 /**
  * Measures how long the leader takes to validate a compressed batch, compared with an uncompressed
- * batch of the same records. Run it with `npx tsx bench/micro/compressed-batch.ts`.
+ * batch of the same records. Run it with `npm run bench -- micro compressed-batch`.
  */
 import { crc32c } from '@node-rs/crc32';
 import { installNativeCrc32c } from '../../src/base/crc32c.ts';
@@ -12,7 +12,7 @@ import { installRecordCodecs } from '../../src/nodejs/compression-codecs.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { COMPRESSION_NAMES } from '../../src/record/compression.ts';
 import { validateIncomingBatch } from '../../src/record/validate-produced-batch.ts';
-import { measure } from './measure.ts';
+import { measure } from '../support/micro.ts';
 
 installNativeCrc32c(crc32c);
 installRecordCodecs();

@@ -1,6 +1,6 @@
 /**
  * Compares the CPU cost of a synced append through the page cache with the cost of one that uses
- * O_DIRECT. Run it on Linux with `npx tsx bench/micro/direct-write.ts`.
+ * O_DIRECT. Run it on Linux with `npm run bench -- micro direct-write`.
  *
  * O_DIRECT can write only whole blocks, and padding would change the segment format. So the partial
  * blocks at the start and end of an append still go through the page cache.

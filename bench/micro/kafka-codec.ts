@@ -1,6 +1,6 @@
 /**
  * Measures the time to encode and decode Kafka requests and responses, without parsing the record
- * batches in them. Run it with `npx tsx bench/micro/kafka-codec.ts`.
+ * batches in them. Run it with `npm run bench -- micro kafka-codec`.
  */
 import { uuid } from '../../src/model/branded-id-and-offset-types.ts';
 import {
@@ -9,7 +9,7 @@ import {
   encodeRequest,
   encodeResponse,
 } from '../../src/protocol/kafka/request-response-frame-codec.ts';
-import { measure } from './measure.ts';
+import { measure } from '../support/micro.ts';
 
 const batch = new Uint8Array(16 * 1024);
 const call = { correlationId: 1, clientId: 'bench' } as const;

@@ -1,6 +1,6 @@
 /**
  * Measures how fast one log appends and syncs batches on a real disk, without Raft.
- * Usage: `npx tsx bench/micro/log-append.ts [directory]`.
+ * Usage: `npm run bench -- micro log-append [directory]`.
  */
 import { remove } from 'fs-extra/esm';
 import { crc32c } from '@node-rs/crc32';
@@ -18,7 +18,7 @@ import { createLogger } from '../../src/nodejs/logger.ts';
 import { stampBatch } from '../../src/record/batch-header.ts';
 import { FlushScheduler } from '../../src/storage/disk/flush-scheduler.ts';
 import { SegmentedLog } from '../../src/storage/segmented-log.ts';
-import { measureAsync } from './measure.ts';
+import { measureAsync } from '../support/micro.ts';
 
 installNativeCrc32c(crc32c);
 

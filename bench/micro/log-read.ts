@@ -1,4 +1,4 @@
-/** CPU time of reading one segmented log from the disk, from its start to its end. `npx tsx bench/micro/log-read.ts [directory]` */
+/** CPU time of reading one segmented log from the disk, from its start to its end. `npm run bench -- micro log-read [directory]` */
 import { remove } from 'fs-extra/esm';
 import { crc32c } from '@node-rs/crc32';
 import { mkdtemp } from 'node:fs/promises';

@@ -1,7 +1,7 @@
 /**
  * Measures the time that a leader spends on idempotent producer state for each batch. For
- * comparison, it also measures the validation of a batch. Usage: `npx tsx
- * bench/micro/producer-table.ts`
+ * comparison, it also measures the validation of a batch. Usage: `npm run bench --
+ * micro producer-table`
  */
 import { crc32c } from '@node-rs/crc32';
 import { installNativeCrc32c } from '../../src/base/crc32c.ts';
@@ -14,7 +14,7 @@ import {
 import { stampBatch } from '../../src/record/batch-header.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { validateIncomingBatch } from '../../src/record/validate-produced-batch.ts';
-import { measure } from './measure.ts';
+import { measure } from '../support/micro.ts';
 
 installNativeCrc32c(crc32c);
 

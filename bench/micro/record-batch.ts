@@ -1,7 +1,7 @@
 /**
  * Measures the cost of record batch operations: reading the header, setting the base offset and
  * leader epoch, verifying the checksum, building a batch, and iterating over its records.
- * Run it with `npx tsx bench/micro/record-batch.ts`.
+ * Run it with `npm run bench -- micro record-batch`.
  */
 import { crc32c } from '@node-rs/crc32';
 import { installNativeCrc32c } from '../../src/base/crc32c.ts';
@@ -13,7 +13,7 @@ import {
   stampBatch,
 } from '../../src/record/batch-header.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
-import { measure } from './measure.ts';
+import { measure } from '../support/micro.ts';
 
 installNativeCrc32c(crc32c);
 

@@ -2,7 +2,7 @@
  * Compares the commit rate and CPU cost of many logs on a real disk in two setups. In the first,
  * each log syncs its own files. In the second, the logs share one write-ahead journal.
  *
- * Usage: `npx tsx bench/micro/shared-journal.ts [directory]`
+ * Usage: `npm run bench -- micro shared-journal [directory]`
  */
 import { remove } from 'fs-extra/esm';
 import { crc32c } from '@node-rs/crc32';

@@ -1,10 +1,10 @@
 /**
- * Benchmarks writing and reading the zigzag varints that record fields use. Run it with `npx tsx
- * bench/micro/varint.ts`.
+ * Benchmarks writing and reading the zigzag varints that record fields use. Run it with `npm run bench --
+ * micro varint`.
  */
 import { ByteReader } from '../../src/base/byte-reader.ts';
 import { ByteWriter } from '../../src/base/byte-writer.ts';
-import { measure } from './measure.ts';
+import { measure } from '../support/micro.ts';
 
 const COUNT = 1000;
 

@@ -86,10 +86,10 @@ function e2eCommand(): Command {
 }
 
 /**
- * Defines the `ceil` command, which bench/ceil.ts runs. It measures replication without any broker
+ * Defines the `ceil` command. It measures replication without any broker
  * logic, which is the upper limit (ceiling) for a broker's performance on this machine.
  */
-export function ceilCommand(): Command {
+function ceilCommand(): Command {
   return addFormatOption(new Command('ceil'), ALWAYS_JSON)
     .description('measure the baseline for this machine: replication without any broker logic')
     .option('--batch-bytes <size>', 'size of each batch', parseBytes(1, 64 << 20), 16 * 1024)

@@ -1,5 +1,5 @@
 /**
- * Two job queue benchmarks. Run them with `npx tsx bench/jobs.ts [jobs|delays]`.
+ * Two job queue benchmarks. Run them with `npm run bench -- queue --part jobs|delays`.
  *
  * `jobs` compares the throughput of Flotilla and BullMQ at several concurrency levels. Each job
  * takes 20 ms and has one of 1,000 keys.
@@ -9,10 +9,10 @@
  * Install BullMQ with `npm run bench -- --install`, and Redis from its Debian package.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Kafka, type Message } from '../src/client/index.ts';
-import { ClusterProcesses } from '../test/support/cluster-processes.ts';
-import { bullMqPath } from './peers/install.ts';
-import { BullMqOnRedis } from './systems/bullmq.ts';
+import { Kafka, type Message } from '../../src/client/index.ts';
+import { ClusterProcesses } from '../../test/support/cluster-processes.ts';
+import { BullMqOnRedis } from '../systems/bullmq.ts';
+import { showSpread } from '../support/statistics.ts';
 
 const JOB_MS = 20;
 const KEYS = 1000;
@@ -148,30 +148,26 @@ async function measureDelays({ cluster, kafka }: Flotilla): Promise<void> {
     }
   }
   for (const [i, late] of lateMs.entries()) {
-    const sorted = late.toSorted((a, b) => a - b);
-    const median = Math.round(sorted[sorted.length >> 1] ?? Number.NaN);
-    console.log(
-      `retries after ${DELAYS[i]}: ${median} ms late (median), ${Math.round(sorted.at(-1) ?? Number.NaN)} ms (worst of ${sorted.length})`,
-    );
+    console.log(`retries after ${DELAYS[i]}: ${showSpread(late)} ms late, of ${late.length}`);
   }
   console.log(`meanwhile ${Math.round((handled * 1000) / LOAD_MS)} jobs/s, always with a backlog`);
 }
 
-const [only] = process.argv.slice(2);
-{
-  await using flotilla = new Flotilla(await ClusterProcesses.start());
-  if (only !== 'delays') await measureJobs(flotilla);
-  if (only !== 'jobs') await measureDelays(flotilla);
-}
-const path = bullMqPath();
-if (path === undefined) console.log('BullMQ is not installed: npm run bench -- --install');
-else if (only !== 'delays') {
+export async function compareJobs(bullMqPath: string): Promise<void> {
+  {
+    await using flotilla = new Flotilla(await ClusterProcesses.start());
+    await measureJobs(flotilla);
+  }
   for (const [name, fsync] of [
     ['BullMQ, Redis syncs once a second', 'everysec'],
     ['BullMQ, Redis syncs each write', 'always'],
   ] as const) {
-    await using bull = await BullMqOnRedis.start(path, fsync);
+    await using bull = await BullMqOnRedis.start(bullMqPath, fsync);
     await measureJobs(jobsOf(name, bull));
   }
 }
-process.exit(0);
+
+export async function showDelays(): Promise<void> {
+  await using flotilla = new Flotilla(await ClusterProcesses.start());
+  await measureDelays(flotilla);
+}

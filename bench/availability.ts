@@ -1,22 +1,22 @@
 /** `npm run bench -- availability`. See docs/reference/benchmarks.md for the method. */
-import type { Command } from 'commander';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describeMachine, type MachineReport } from '../../src/cli/bench/machine-info.ts';
-import { parseAmount } from '../../src/cli/bench/option-value-parsers.ts';
-import { CliError } from '../../src/cli/cli-error.ts';
-import { interruption } from '../../src/cli/shutdown-signals.ts';
-import { ROOT } from '../../test/support/built-command.ts';
-import { kafkaVersion, missingKafka } from '../peers/install.ts';
-import { assertOneCommit, refuse, replaceBetweenMarkers } from '../published/publish.ts';
-import { JavaClient, javaCommand } from '../run/java-client.ts';
-import { startFlotillaBrokers, startKafkaBrokers } from './brokers.ts';
-import { FAULTS, type Fault } from './faults.ts';
-import { PROBE } from './history.ts';
-import { measure, type MeasureOptions, type SystemResult } from './measure.ts';
-import { flotillaProbeCommand } from './probe.ts';
-import { renderTable } from './table.ts';
+import { describeMachine, type MachineReport } from '../src/cli/bench/machine-info.ts';
+import { parseAmount } from '../src/cli/bench/option-value-parsers.ts';
+import { CliError } from '../src/cli/cli-error.ts';
+import { interruption } from '../src/cli/shutdown-signals.ts';
+import { ROOT } from '../test/support/built-command.ts';
+import { kafkaVersion, missingKafka } from './peers/install.ts';
+import { assertOneCommit, refuse, replaceBetweenMarkers } from './published/publish.ts';
+import { JavaClient, javaCommand } from './run/java-client.ts';
+import { startFlotillaBrokers, startKafkaBrokers } from './availability/brokers.ts';
+import { FAULTS, type Fault } from './availability/faults.ts';
+import { PROBE } from './availability/history.ts';
+import { measure, type MeasureOptions, type SystemResult } from './availability/measure.ts';
+import { flotillaProbeCommand } from './availability/probe.ts';
+import { renderTable } from './availability/table.ts';
+import { benchCommand } from './support/arguments.ts';
 
 const PAGE = join(ROOT, 'docs/reference/benchmarks.md');
 const NAMES = FAULTS.map(({ name }) => name);
@@ -27,15 +27,13 @@ interface Flags {
   readonly write?: true;
 }
 
-export function addAvailabilityCommand(parent: Command): void {
-  parent
-    .command('availability')
-    .description('Measures how long writes and reads stall during faults.')
-    .option('--faults <names>', `some of ${NAMES.join(',')}`, parseFaults)
-    .option('--scale <factor>', 'multiplies the durations', parseAmount(0.01, 10), 1)
-    .option('--write', 'write the table into docs/reference/benchmarks.md')
-    .action((flags: Omit<Flags, 'faults'>) => run({ faults: FAULTS, ...flags }));
-}
+await benchCommand('availability')
+  .description('Measures how long writes and reads stall during faults.')
+  .option('--faults <names>', `some of ${NAMES.join(',')}`, parseFaults)
+  .option('--scale <factor>', 'multiplies the durations', parseAmount(0.01, 10), 1)
+  .option('--write', 'write the table into docs/reference/benchmarks.md')
+  .action((flags: Omit<Flags, 'faults'>) => run({ faults: FAULTS, ...flags }))
+  .parseAsync();
 
 async function run(flags: Flags): Promise<void> {
   const missing = process.platform === 'linux' ? missingKafka() : 'The benchmark requires Linux.';
