@@ -46,7 +46,6 @@ import type {
   TopicConfigDecision,
 } from './non-forwarding-broker-api.ts';
 import { METADATA_PARTITION } from './metadata/metadata-partition.ts';
-import { withForwarding } from './add-forwarding-latency-to-trace.ts';
 import { LocalReplicas } from './replicas/local-replica-request-handler.ts';
 import { PartitionPlacements } from './leaders/partition-replica-lookup.ts';
 import { receiptOfNothing, type PartitionService } from './replicas/leader-produce-and-fetch.ts';
@@ -76,6 +75,9 @@ import {
 import { PartialBatches } from './archive/partial-batches.ts';
 import { clockAheadMs } from './cluster-time.ts';
 import type { ClusterContext } from './context.ts';
+import type { ProduceTrace } from '../model/produce-latency-trace.ts';
+import type { Clock } from '../platform/clock.ts';
+import type { ProduceReceipt } from '../api/broker-api.ts';
 
 export interface BrokerOptions {
   readonly self: NodeId;
@@ -600,5 +602,28 @@ export class Broker implements LocalBroker {
 
   private remote(peer: NodeId, timeoutMs: number): RemoteBroker {
     return new RemoteBroker(this.modules.host.peers, peer, timeoutMs);
+  }
+}
+
+/**
+ * Runs a forwarded produce request, and adds the forwarding latency to the trace that the leader
+ * returns. `by` is the forwarding broker.
+ */
+async function withForwarding(
+  by: NodeId,
+  clock: Clock,
+  produce: () => Promise<ProduceReceipt>,
+): Promise<ProduceReceipt> {
+  const startMs = clock.monotonic();
+  const add = (trace: ProduceTrace): ProduceTrace => ({
+    ...trace,
+    forwarded: { by, tookMs: clock.monotonic() - startMs },
+  });
+  try {
+    const receipt = await produce();
+    return receipt.trace === undefined ? receipt : { ...receipt, trace: add(receipt.trace) };
+  } catch (error) {
+    if (error instanceof BrokerError && error.trace !== undefined) error.trace = add(error.trace);
+    throw error;
   }
 }

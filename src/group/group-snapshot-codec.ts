@@ -4,7 +4,6 @@
  * topic is therefore written once instead of in every record.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
-import { plainBytes } from '../base/buffer-to-uint8array.ts';
 import { guarded } from '../protocol/client-frame.ts';
 import { flotilla } from '../protocol/generated/group.js';
 import { bytes, epochOf, text } from '../api/group/size-checked-field-codecs.ts';
@@ -13,6 +12,7 @@ import {
   type GroupRecord,
   type RecordedOffset,
 } from './consumer-offsets-record-codec.ts';
+import { plainBytes } from '../base/bytes.ts';
 
 const { GroupSnapshot } = flotilla.group.v1;
 

@@ -1,7 +1,7 @@
 /** Finds the protocol (that is, the assignor) that the members of a group have in common. */
-import { areSameBytes } from '../base/same-bytes.ts';
 import type { Member } from './classic-group-member.ts';
 import type { GroupProtocol } from '../api/group/requests.ts';
+import { areSameBytes } from '../base/bytes.ts';
 
 /**
  * Counts how many members support each protocol. The counts are kept incrementally, because every

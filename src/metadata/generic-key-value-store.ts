@@ -2,8 +2,8 @@
  * Entries are small opaque values that the metadata stores for other components: permissions,
  * users, quotas and group configs. The writer is responsible for validating them.
  */
-import { areSameBytes } from '../base/same-bytes.ts';
 import type { Properties } from './protobuf-field-conversions.ts';
+import { areSameBytes } from '../base/bytes.ts';
 
 export interface EntryId {
   /** The type of the entry, such as `acl`. */

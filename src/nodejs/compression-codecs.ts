@@ -3,11 +3,11 @@
  * Kafka's compression types and need no optional package.
  */
 import * as zlib from 'node:zlib';
-import { plainBytes } from '../base/buffer-to-uint8array.ts';
 import { compressLz4, decompressLz4 } from '../record/codecs/lz4.ts';
 import { compressSnappy, decompressSnappy } from '../record/codecs/snappy.ts';
 import { decompressZstd, joined, zstdFrames } from '../record/codecs/zstd.ts';
 import { type Decompress, installCodec, TooManyBytes } from '../record/compression.ts';
+import { plainBytes } from '../base/bytes.ts';
 
 /** Node has had zstd since 22.15. */
 const { zstdCompressSync, zstdDecompressSync } = zlib as typeof zlib & {

@@ -1,7 +1,7 @@
 import { close, fdatasync, fstat, ftruncate, read, writev, type Stats } from 'node:fs';
-import { plainBytes } from '../base/buffer-to-uint8array.ts';
 import { DiskFault, type DiskFile } from '../platform/disk.ts';
 import { diskFaultOf } from './os-error-to-disk-fault.ts';
+import { plainBytes } from '../base/bytes.ts';
 
 /** Linux and macOS take at most 1,024 buffers in one writev. */
 const WRITE_CHUNKS_MAX = 1024;

@@ -5,13 +5,13 @@
  */
 import { promisify } from 'node:util';
 import * as zlib from 'node:zlib';
-import { plainBytes } from '../base/buffer-to-uint8array.ts';
 import { joined, zstdFrames } from '../record/codecs/zstd.ts';
 import {
   installBackgroundCodec,
   TooManyBytes,
   type BackgroundCodec,
 } from '../record/compression.ts';
+import { plainBytes } from '../base/bytes.ts';
 
 type Transform = typeof zlib.gunzip;
 

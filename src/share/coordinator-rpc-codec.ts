@@ -5,7 +5,6 @@
  * old leader therefore cannot overwrite newer state.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
-import { plainBytes } from '../base/buffer-to-uint8array.ts';
 import { isUuidText } from '../base/kafka-uuid-base64url.ts';
 import { uuid } from '../model/branded-id-and-offset-types.ts';
 import type { PartitionId } from '../model/topic-partition.ts';
@@ -19,6 +18,7 @@ import {
 } from '../api/share/codec.ts';
 import type { ShareRequest, ShareResponse } from '../api/share/requests.ts';
 import type { EncodedPage } from './persisted-delivery-state.ts';
+import { plainBytes } from '../base/bytes.ts';
 
 const { CoordinatorCall: WireCall, CoordinatorAnswer: WireAnswer } = flotilla.delivery.v1;
 

@@ -4,10 +4,10 @@
  * that is still unfinished.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
-import { plainBytes } from '../base/buffer-to-uint8array.ts';
 import { guarded } from '../protocol/client-frame.ts';
 import { flotilla } from '../protocol/generated/delivery.js';
 import type { OffsetRange, Removed } from '../api/share/requests.ts';
+import { plainBytes } from '../base/bytes.ts';
 
 const { DeliveryState } = flotilla.delivery.v1;
 

@@ -1,4 +1,4 @@
-import { joinAdjacentChunks } from '../base/merge-adjacent-buffers.ts';
+import { joinAdjacentChunks } from '../base/bytes.ts';
 
 /**
  * Chunks up to this size are copied into a shared buffer, which is cheaper than passing each one to

@@ -4,8 +4,8 @@
  * default took 1.0 ms of CPU per MB, while reading directly takes 0.45 ms. Reading directly also
  * leaves less work for the garbage collector.
  */
-import { plainBytes } from '../base/buffer-to-uint8array.ts';
 import { Socket, type OnReadOpts, type SocketConstructorOpts } from 'node:net';
+import { plainBytes } from '../base/bytes.ts';
 
 export interface Reader {
   /**

@@ -3,7 +3,6 @@ import { FrameAssembler, frameHeader } from '../base/frame-assembler.ts';
 import type { FrameBudget } from '../base/inbound-frame-memory-budget.ts';
 import { FrameWatch } from '../base/incomplete-frame-limits.ts';
 import { invariant } from '../base/invariant.ts';
-import { plainBytes } from '../base/buffer-to-uint8array.ts';
 import { takenBytesOf, type WritingSocket } from '../base/socket-write-progress.ts';
 import {
   NO_ANSWER,
@@ -13,6 +12,7 @@ import {
 } from '../platform/network.ts';
 import { coalesce } from './coalesce-chunks.ts';
 import type { ReadTarget } from './read-socket-into-buffer.ts';
+import { plainBytes } from '../base/bytes.ts';
 
 /** The identity proved by the peer's certificate. */
 export type CertifiedIdentity = Pick<Connection, 'certifiedName' | 'isFor'>;

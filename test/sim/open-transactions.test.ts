@@ -10,13 +10,13 @@ import { guardedApi } from '../../src/broker/access-control/authorize.ts';
 import { viewTransactions } from '../../src/broker/diagnostics/health/list-open-transactions.ts';
 import { adviceFor } from '../../src/broker/diagnostics/health/advice-for-hanging-transactions.ts';
 import { groupChecks, groupsOf } from '../../src/cli/doctor/group-checks.ts';
-import { transactionChecks, transactionsOf } from '../../src/cli/doctor/transaction-checks.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { anonymous } from '../../src/model/principal.ts';
 import { commitOf, joinRequest } from '../support/group-member.ts';
 import { batchOf, inWorld, leaderOf, pause, type World } from '../support/sim-broker.ts';
 import { leaveHanging, ScriptedProducer, valuesIn } from '../support/transaction-world.ts';
+import { transactionChecks, transactionsOf } from '../../src/cli/doctor/check-live-cluster.ts';
 
 const A = { topic: 'orders', partition: 0 };
 const B = { topic: 'orders', partition: 1 };

@@ -2,12 +2,12 @@
  * Encodes and decodes group requests and responses, both for the WebSocket and for forwarding to
  * the coordinator. Decoding does not copy byte fields, so they share memory with the input buffer.
  */
-import { plainBytes } from '../../base/buffer-to-uint8array.ts';
 import { guarded } from '../../protocol/client-frame.ts';
 import { flotilla } from '../../protocol/generated/group.js';
 import { requestFromWire, requestToWire } from './request-codec.ts';
 import type { GroupRequest, GroupResponse } from './requests.ts';
 import { responseFromWire, responseToWire } from './response-codec.ts';
+import { plainBytes } from '../../base/bytes.ts';
 
 const wire = flotilla.group.v1;
 

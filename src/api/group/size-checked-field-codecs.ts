@@ -3,13 +3,13 @@
  * that are out of bounds.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
-import { plainBytes } from '../../base/buffer-to-uint8array.ts';
 import { ERRORS, type ErrorName } from '../../model/errors.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { flotilla } from '../../protocol/generated/group.js';
 import type { Maybe } from '../wire/protobuf-field-conversions.ts';
 import type { ConnectionEnd, GroupState, MemberIdentity, PartitionOutcome } from './requests.ts';
 import { isWellFormed } from '../../base/well-formed-unicode.ts';
+import { plainBytes } from '../../base/bytes.ts';
 
 /**
  * The maximum length of any list in a request. The longest list is in the group leader's SyncGroup

@@ -4,7 +4,6 @@
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { unreachable } from '../../base/invariant.ts';
-import { plainBytes } from '../../base/buffer-to-uint8array.ts';
 import { isUuidText } from '../../base/kafka-uuid-base64url.ts';
 import { ERRORS, type ErrorName } from '../../model/errors.ts';
 import { uuid, type Uuid } from '../../model/branded-id-and-offset-types.ts';
@@ -25,6 +24,7 @@ import {
   type ShareResponse,
   type TopicShare,
 } from './requests.ts';
+import { plainBytes } from '../../base/bytes.ts';
 
 const messages = flotilla.share.v1;
 type WireRequest = flotilla.share.v1.ShareRequest.$Properties;

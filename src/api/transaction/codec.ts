@@ -4,7 +4,6 @@
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { unreachable } from '../../base/invariant.ts';
-import { plainBytes } from '../../base/buffer-to-uint8array.ts';
 import { isUuidText } from '../../base/kafka-uuid-base64url.ts';
 import { ERRORS, type ErrorName } from '../../model/errors.ts';
 import { uuid } from '../../model/branded-id-and-offset-types.ts';
@@ -22,6 +21,7 @@ import {
   type TransactionRequest,
   type TransactionResponse,
 } from './requests.ts';
+import { plainBytes } from '../../base/bytes.ts';
 
 const messages = flotilla.transaction.v1;
 type WireRequest = flotilla.transaction.v1.TransactionRequest.$Properties;

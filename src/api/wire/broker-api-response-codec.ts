@@ -24,7 +24,7 @@ import {
   wordOf,
   type Maybe,
 } from './protobuf-field-conversions.ts';
-import { traceFromWire, traceToWire } from './produce-latency-trace-codec.ts';
+import type { ProduceTrace } from '../../model/produce-latency-trace.ts';
 
 const WAITED_FOR = ['synced-on-majority', 'appended-on-leader', 'sent'] as const;
 const CONFIG_SOURCES = ['default', 'broker', 'topic'] as const;
@@ -273,4 +273,22 @@ export const clusterHealth = {
 
 function count(value: Maybe<number>): number {
   return value ?? 0;
+}
+
+type Wire = flotilla.v1.ProduceTrace.$Properties;
+
+/**
+ * Converts a ProduceTrace to and from its flotilla.proto message. Both use the same names and
+ * units, and absent fields are omitted.
+ */
+function traceToWire(trace: ProduceTrace): Wire {
+  return { ...trace, replicas: [...trace.replicas] };
+}
+
+function traceFromWire({ replicas, forwarded, ...rest }: Wire): ProduceTrace {
+  return {
+    ...rest,
+    replicas: (replicas ?? []).map((replica) => ({ ...replica })),
+    ...(forwarded && { forwarded: { ...forwarded } }),
+  } as unknown as ProduceTrace;
 }

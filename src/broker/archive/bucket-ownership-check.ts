@@ -14,7 +14,6 @@ import {
   probeStore,
   requireConditionalWrites,
 } from '../../archive/object-store-compatibility-check.ts';
-import { areSameBytes } from '../../base/same-bytes.ts';
 import { uuidToText } from '../../base/kafka-uuid-base64url.ts';
 import {
   jsonEntry,
@@ -26,6 +25,7 @@ import { entriesBefore } from '../../metadata/generic-key-value-store.ts';
 import { ARCHIVE_LEVEL, requireLevel } from '../../metadata/metadata-feature-level.ts';
 import { ObjectStoreError } from '../../platform/object-store.ts';
 import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
+import { areSameBytes } from '../../base/bytes.ts';
 
 export class BucketCheck {
   /**

@@ -5,7 +5,6 @@
  */
 import { probeStore } from '../../archive/object-store-compatibility-check.ts';
 import { messageOf } from '../../base/error-message.ts';
-import { areSameBytes } from '../../base/same-bytes.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';
 import { StoreMisconfigured, type ObjectStore } from '../../platform/object-store.ts';
@@ -16,6 +15,7 @@ import { StorageRefused } from '../../storage/unusable-directory-error.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Disk } from '../../platform/disk.ts';
 import type { Logger } from '../../platform/logger.ts';
+import { areSameBytes } from '../../base/bytes.ts';
 
 const LOCATION_FILE = 'archive-location';
 const TIMEOUT_MS = 10_000;

@@ -8,7 +8,6 @@
  * Every 256th span also links to the span 256 places before it, as in a skip list. A read near the
  * start of a long stream can therefore skip most of the later spans.
  */
-import { copyIfSmallView } from '../../base/copy-small-view-of-large-buffer.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { baseOffsetAt, maxTimestampAt } from '../../record/batch-header.ts';
 import type { RecordCursor } from '../../record/record-cursor.ts';
@@ -21,6 +20,7 @@ import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
 import { decodeStreamRecord, type StreamChange } from './stream-record-format.ts';
 import type { StreamRow } from './stream-state-transitions.ts';
 import { isContinuation, TAIL_BYTES } from './text.ts';
+import { copyIfSmallView } from '../../base/bytes.ts';
 
 /**
  * Fetches record batches from the partition, starting at `offset`. The result always includes the

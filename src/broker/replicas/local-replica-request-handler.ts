@@ -28,6 +28,7 @@ import type {
   ProduceReceipt,
   ProduceRequest,
   ReplicaState,
+  FollowerProgress,
 } from '../../api/broker-api.ts';
 import { deleteRecordsOf } from './delete-records.ts';
 import {
@@ -50,7 +51,6 @@ import { METADATA_PARTITION, type MetadataPartition } from '../metadata/metadata
 import type { LeaderBalance } from '../reassignments/preferred-leader-rebalance.ts';
 import type { PartitionPlacements } from '../leaders/partition-replica-lookup.ts';
 import type { PartitionService } from './leader-produce-and-fetch.ts';
-import { describeReplica } from './describe-replica-state.ts';
 import type { TopicSettings } from '../metadata/effective-topic-settings.ts';
 import type {
   GroupRequestKind,
@@ -67,6 +67,8 @@ import type { GroupRouter } from '../groups/group-router.ts';
 import type { ShareRouter } from '../share/share-group-request-router.ts';
 import type { TransactionRouter } from '../transactions/transaction-router.ts';
 import { rejectWhileRestoring } from './write-checks.ts';
+import { isInSync } from '../../partition/in-sync-replicas.ts';
+import { logEndOffset, positionPair } from '../../partition/log-position-to-kafka-offset.ts';
 
 export interface LocalReplicasOptions {
   readonly self: NodeId;
@@ -342,4 +344,42 @@ function rejectOtherEpoch(replica: Replica, tp: TopicPartition & LeaderCheck): v
     currentLeaderEpoch < currentTerm ? 'FENCED_LEADER_EPOCH' : 'UNKNOWN_LEADER_EPOCH',
     `The leader epoch of ${showTopicPartition(tp)} is ${currentTerm}, not ${currentLeaderEpoch}.`,
   );
+}
+
+/** Describes a replica's state for clients. */
+function describeReplica(replica: Replica, tickMs: number): ReplicaState {
+  const { raft, log } = replica;
+  const state: ReplicaState = {
+    role: replica.role,
+    term: raft.currentTerm,
+    votedFor: raft.votedFor,
+    leader: raft.leader,
+    logStartOffset: log.logStartOffset,
+    logEnd: positionPair(raft.lastPosition),
+    syncedEnd: positionPair(raft.durable),
+    commitIndex: positionPair(raft.commitIndex),
+    highWatermark: replica.highWatermark,
+    ...(replica.obstacle === undefined ? {} : { fault: replica.obstacle }),
+  };
+  return replica.isLeader ? { ...state, followers: describeFollowers(replica, tickMs) } : state;
+}
+
+function describeFollowers(replica: Replica, tickMs: number): FollowerProgress[] {
+  const end = replica.logEndOffset;
+  return replica.raft.followers().map((follower) => ({
+    nodeId: follower.nodeId,
+    progress: follower.progress,
+    match: positionPair(follower.match),
+    next: positionPair(follower.next),
+    inFlightBytes: follower.inFlightBytes,
+    lag: end - logEndOffset(follower.match),
+    lastContactMs: Number.isFinite(follower.ticksSinceContact)
+      ? follower.ticksSinceContact * tickMs
+      : undefined,
+    isInSync: isInSync(follower, replica.options),
+    ...(Number.isFinite(follower.ticksSinceCaughtUp)
+      ? { lastCaughtUpMs: follower.ticksSinceCaughtUp * tickMs }
+      : {}),
+    ...(follower.isVoter ? {} : { isLearner: true, copiedBytes: follower.copiedBytes }),
+  }));
 }

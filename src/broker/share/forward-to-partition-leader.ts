@@ -4,7 +4,6 @@
  * delivery.proto.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
-import { plainBytes } from '../../base/buffer-to-uint8array.ts';
 import { nodeId } from '../../model/branded-id-and-offset-types.ts';
 import { guarded } from '../../protocol/client-frame.ts';
 import { flotilla } from '../../protocol/generated/delivery.js';
@@ -16,6 +15,7 @@ import {
 } from '../../api/share/codec.ts';
 import type { ShareResponse } from '../../api/share/requests.ts';
 import type { ShareLeader, WorkerFetch } from './inter-broker-request-types.ts';
+import { plainBytes } from '../../base/bytes.ts';
 
 const { LeaderCall, LeaderAnswer } = flotilla.delivery.v1;
 type WireCall = flotilla.delivery.v1.LeaderCall.$Properties;

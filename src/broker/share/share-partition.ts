@@ -33,9 +33,14 @@ import { mayRedeliver, type FetchBudget } from '../../share/records-per-fetch-li
 import type { SuspectLoad } from '../../share/suspect-limit.ts';
 import type { ClusterTime } from '../cluster-time.ts';
 import type { Acknowledgement, FetchRequest } from '../../api/share/requests.ts';
-import { encodeDelivery, encodePages } from '../../share/persisted-delivery-state.ts';
+import {
+  encodeDelivery,
+  encodePages,
+  decodeDelivery,
+  decodePages,
+  type StoredDelivery,
+} from '../../share/persisted-delivery-state.ts';
 import { acquire, type FetchedRecords } from './acquire-records.ts';
-import { begin } from './load-delivery-state.ts';
 import { DeadLetters } from './dead-letter-writer.ts';
 import { BatchReader, type RecentBatches } from './batch-cache.ts';
 import type {
@@ -45,8 +50,10 @@ import type {
   Writer,
 } from './delivery-state-persister.ts';
 import { Readers } from './fetch-wait-queue.ts';
-import { readableStart, archiveTooSlow } from '../../partition/remote-log.ts';
+import { readableStart, archiveTooSlow, confirmedStart } from '../../partition/remote-log.ts';
 import { LeaderTerm } from '../leader-term.ts';
+import { findCommitted } from '../../partition/read-records-below-high-watermark.ts';
+import { highWatermark } from '../../partition/log-position-to-kafka-offset.ts';
 
 export interface SharePartitionKey extends TopicPartition {
   readonly groupId: string;
@@ -546,4 +553,57 @@ export function holdsNothing(tp: TopicPartition): BrokerError {
     'INVALID_RECORD_STATE',
     `The member holds no records of ${showTopicPartition(tp)}: it has acquired none, or another leader delivers them again.`,
   );
+}
+
+interface LoadedState {
+  readonly token: string;
+  readonly stored: StoredDelivery;
+  /**
+   * True if this delivery state was just created, and the coordinator has not stored it yet. It
+   * must be stored before the first delivery. Otherwise, if the group starts at `latest`, the next
+   * leader could choose a later start offset and skip records.
+   */
+  readonly isNew: boolean;
+  /**
+   * The high watermark, read after the state was loaded. If the group's stored offset is higher, it
+   * is moved back to this offset.
+   */
+  readonly logEnd: number;
+}
+
+interface LoadOptions {
+  readonly open: () => Promise<Opened>;
+  /**
+   * Returns the group's config. It must include every change that was committed before the fetch
+   * arrived, because a stale config could select the wrong start offset and skip records
+   * permanently.
+   */
+  readonly currentConfig: () => Promise<GroupConfig['share']>;
+  readonly nowMs: number;
+}
+
+/** Loads or initializes the delivery state when a partition leader starts serving a share group. */
+async function begin(
+  replica: Replica,
+  { open, currentConfig, nowMs }: LoadOptions,
+): Promise<LoadedState> {
+  // `open` makes the coordinator issue a new fencing token for this partition, which invalidates
+  // the previous token. Confirm leadership first, so that a deposed leader does not keep
+  // invalidating the new leader's token.
+  const endBefore = highWatermark(await replica.confirmLeadership());
+  const { token, state, pages = [], begins } = await open();
+  const logEnd = highWatermark(await replica.confirmLeadership());
+  if (state !== undefined) {
+    const stored = { ...decodeDelivery(state), pages: decodePages(pages) };
+    return { token, stored, isNew: false, logEnd };
+  }
+  const defaultStart = begins === undefined ? 'latest' : 'earliest';
+  const reset = begins === 'start' ? undefined : (await currentConfig()).offsetReset;
+  let nextOffset =
+    (reset?.kind ?? defaultStart) === 'earliest' ? await confirmedStart(replica) : endBefore;
+  if (reset?.kind === 'by-duration') {
+    const found = await findCommitted(replica, Math.max(0, nowMs - reset.durationMs), endBefore);
+    nextOffset = found?.offset ?? endBefore;
+  }
+  return { token, stored: { nextOffset, unfinished: [] }, isNew: true, logEnd };
 }

@@ -28,11 +28,11 @@ import { CliError } from '../cli-error.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
 import { Connector } from '../connect/connection-factory.ts';
 import { tlsOptions } from '../connect/tls.ts';
-import { refuseLocalAddress } from './reject-loopback-address.ts';
 import { hasJoined, storedRack } from '../local-brokers/data-directories.ts';
 import { newId } from '../generate-kafka-uuid.ts';
 import { changeCluster, readFromCluster } from '../output-format-and-request-retries.ts';
 import { printNotice } from '../output/non-blocking-stdout-writer.ts';
+import { isLoopback } from '../../config/classify-listener-addresses.ts';
 
 interface JoinOptions {
   readonly urls: readonly string[];
@@ -258,4 +258,22 @@ function newMeta(
     ...(host === undefined ? {} : { others: [{ nodeId: nodeId(id), host, port }] }),
     metadataLevel: list.level,
   };
+}
+
+/**
+ * Throws if the new broker would advertise a loopback `host` to a cluster on other machines. The
+ * cluster's brokers and clients would then connect to their own machines instead. Loopback is
+ * accepted if `advertised.host` is set explicitly, or if all brokers run on one machine.
+ */
+export function refuseLocalAddress(
+  { advertisedHost }: Pick<BrokerConfig, 'advertisedHost'>,
+  host: string,
+  brokers: readonly { readonly host: string }[],
+): void {
+  const far = brokers.find((broker) => !isLoopback(broker.host));
+  if (advertisedHost !== undefined || !isLoopback(host) || far === undefined) return;
+  throw new CliError(
+    `The brokers of this cluster are on other machines, such as ${far.host}, and would be told that this one is at ${host}.`,
+    'set peer.host to the address of this machine, or advertised.host to the name or address at which the others reach it.',
+  );
 }

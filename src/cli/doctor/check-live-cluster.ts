@@ -2,7 +2,12 @@
  * Checks a running cluster from this machine. It connects only to the URLs that the user gave and
  * to the addresses that the cluster advertises.
  */
-import type { BrokerDescription, ClusterDescription, ClusterHealth } from '../../api/broker-api.ts';
+import type {
+  BrokerDescription,
+  ClusterDescription,
+  ClusterHealth,
+  BrokerApi,
+} from '../../api/broker-api.ts';
 import { messageOf } from '../../base/error-message.ts';
 import {
   describeSelf,
@@ -19,9 +24,12 @@ import { readUpgradeState } from '../rolling-upgrade-progress.ts';
 import { brokerChecks, NEEDED_METRICS, type QueriedBroker } from './per-broker-checks.ts';
 import { ok, problem, type Check } from './check-result.ts';
 import { agreementChecks } from './version-and-config-drift-checks.ts';
-import { markConsequences } from './deduplicate-failures.ts';
 import { groupChecks, groupsOf, stuckGroupChecks } from './group-checks.ts';
-import { transactionChecks, transactionsOf } from './transaction-checks.ts';
+import {
+  viewTransactions,
+  type TransactionsView,
+} from '../../broker/diagnostics/health/list-open-transactions.ts';
+import { adviceFor } from '../../broker/diagnostics/health/advice-for-hanging-transactions.ts';
 
 const RESPONSE_MS_MAX = 5000;
 const CONCURRENT_REQUESTS_MAX = 16;
@@ -175,4 +183,76 @@ async function some<T, Result>(
     );
   }
   return results;
+}
+
+interface KnownCauses {
+  /** The brokers that neither this command nor the other brokers can reach. */
+  readonly away: readonly number[];
+  /** The problems that the cluster health report lists. */
+  readonly reasons: readonly string[];
+}
+
+/**
+ * Several `flotilla doctor` checks can fail for the same reason, such as a broker being down. This
+ * module marks the duplicate failures, so that the problem and its fix are reported only once.
+ */
+export function markConsequences(checks: readonly Check[], causes: KnownCauses): Check[] {
+  return checks.map((check) =>
+    !check.isOk && isExplained(check, causes) ? { ...check, isConsequence: true } : check,
+  );
+}
+
+function isExplained({ name, broker, finding }: Check, { away, reasons }: KnownCauses): boolean {
+  const isReported = (...words: readonly string[]): boolean =>
+    reasons.some((reason) => words.every((word) => reason.includes(word)));
+  switch (name) {
+    case 'health':
+      // Treat a "missing replica" failure as a duplicate. It is caused by a problem with a broker,
+      // and the health report already lists that problem.
+      return / missing (?:its replica|their replicas) on broker /.test(finding);
+    case 'websocket':
+    case 'kafka-port':
+      return broker !== undefined && away.includes(broker);
+    case 'ready':
+      return reasons.length > 0;
+    case 'clock':
+      return isReported(`The clock of broker ${broker} `);
+    case 'disk-space':
+      return isReported(`Broker ${broker}, `, ' disk ');
+    case 'settings':
+      return isReported(finding.slice(0, finding.indexOf(' ')));
+    default:
+      return false;
+  }
+}
+
+// Checks for transactions that block consumers for too long. Briefly open transactions are normal.
+
+/** Maximum number of transactions to report. `txn list` shows the rest. */
+const NAMED_MAX = 10;
+
+/**
+ * Returns undefined if the transactions cannot be listed, for example because the brokers run an
+ * older version.
+ */
+export function transactionsOf(
+  broker: Pick<BrokerApi, 'ask' | 'transaction'>,
+): Promise<TransactionsView | undefined> {
+  return viewTransactions(broker).catch(() => undefined);
+}
+
+export function transactionChecks(view: TransactionsView | undefined): Check[] {
+  if (view === undefined) return [];
+  const where = { name: 'transactions' };
+  const overdue = view.transactions.filter(({ isOverdue }) => isOverdue);
+  if (overdue.length > 0) {
+    return overdue.slice(0, NAMED_MAX).map((one) => {
+      const { text, next, command } = adviceFor(one);
+      return problem(where, text, `${next.replace(/\.$/, ':')} ${command}`);
+    });
+  }
+  // If some brokers could not be queried, they may have long-running transactions, so do not report
+  // this check as passed. Other checks report unreachable brokers.
+  const isWhole = view.notAsked.length === 0 && view.coordinatorsProblem === undefined;
+  return isWhole ? [ok(where, 'No long-running transaction is blocking consumers.')] : [];
 }

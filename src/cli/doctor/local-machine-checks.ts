@@ -8,10 +8,6 @@ import { access, readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { endpointOf } from '../../broker/advertised-addresses.ts';
-import {
-  listenersOfSilentClients,
-  SILENT_CLIENTS,
-} from '../../config/warn-if-client-cert-is-optional.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import { isOpenToAll, OPEN_TO_ALL } from '../../nodejs/data-directory-permissions.ts';
 import { diskSpace } from '../../nodejs/disk-space.ts';
@@ -21,6 +17,7 @@ import { examineBroker, isFor } from '../../transport/verify-broker-certificate.
 import { splitStep } from '../extract-hint-from-error-message.ts';
 import { diskSpaceCheck, threadsChecks } from './per-broker-checks.ts';
 import { ok, problem, type Check } from './check-result.ts';
+import { listenersOfSilentClients, SILENT_CLIENTS } from '../../config/warnings.ts';
 
 const NODE_OLDEST = [20, 19] as const;
 const CERTIFICATE_DAYS_MIN = 14;

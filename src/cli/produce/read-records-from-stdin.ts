@@ -13,7 +13,6 @@ import { NoRecord, parseJsonRecord } from '../../gateway/parse-json-record-line.
 import type { LineProducer } from './send-lines-as-records.ts';
 import { LineSplitter } from './line-splitter.ts';
 import type { ProduceReport } from './print-produce-summary.ts';
-import { valueBytesMax } from './record-size.ts';
 
 export type InputFormat = 'text' | 'json';
 
@@ -222,4 +221,37 @@ async function* untilAborted(
     if (step === undefined || step.done === true) return;
     yield step.value;
   }
+}
+
+// Computes record sizes in the v2 batch format, to detect an oversized line before building a
+// batch.
+
+/**
+ * The exact size of a batch with one record. That record's offset delta and timestamp delta are
+ * both 0, so each takes one byte.
+ */
+export function loneRecordBatchBytes(keyBytes: number | undefined, valueBytes: number): number {
+  const key = keyBytes === undefined ? 1 : varintBytes(keyBytes) + keyBytes;
+  const body = 1 + 1 + 1 + key + varintBytes(valueBytes) + valueBytes + 1;
+  return BATCH_HEADER_BYTES + varintBytes(body) + body;
+}
+
+/**
+ * Returns the size of the largest value that fits in a batch of `batchBytesMax` bytes. The result
+ * is negative if even an empty value is too large.
+ */
+export function valueBytesMax(keyBytes: number | undefined, batchBytesMax: number): number {
+  let size = batchBytesMax - loneRecordBatchBytes(keyBytes, 0);
+  while (size >= 0 && loneRecordBatchBytes(keyBytes, size) > batchBytesMax) size -= 1;
+  return size;
+}
+
+/**
+ * Returns how many bytes a non-negative length takes as a zigzag varint. Zigzag encoding doubles
+ * such a number.
+ */
+function varintBytes(length: number): number {
+  let bytes = 1;
+  for (let rest = length * 2; rest >= 0x80; rest = Math.floor(rest / 0x80)) bytes += 1;
+  return bytes;
 }

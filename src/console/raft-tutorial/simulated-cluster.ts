@@ -9,7 +9,6 @@ import type { Position } from '../../model/log-position.ts';
 import { isVoter, membersOf } from '../../raft/quorum.ts';
 import type { Message } from '../../raft/messages.ts';
 import type { Decision } from './simulation-action-types.ts';
-import { letters } from './alphabetic-record-labels.ts';
 import { contentOf, type MessageContent } from './describe-raft-message.ts';
 import { Server, type ServerStart } from './simulated-raft-node.ts';
 import { TIMES } from './raft-timeouts.ts';
@@ -256,4 +255,10 @@ export class World {
 
 export function replicaOf(id: number): ReplicaId {
   return { nodeId: nodeId(id), directoryId: uuid(`${'A'.repeat(20 - `${id}`.length)}${id}Ag`) };
+}
+
+/** Names records a, b, ..., z, aa, ab, ... in the order in which they are written. */
+function letters(count: number): string {
+  const last = String.fromCodePoint(97 + (count % 26));
+  return count < 26 ? last : letters(Math.floor(count / 26) - 1) + last;
 }

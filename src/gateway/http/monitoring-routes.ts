@@ -3,7 +3,7 @@
  * files from disk.
  */
 import type { BrokerApi } from '../../api/broker-api.ts';
-import type { Access } from '../../broker/access-control/authorizer-types.ts';
+import { type Access, transactionalIdOf } from '../../broker/access-control/authorizer-types.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { groupHistory } from '../../broker/admin-operations/describe-group-history.ts';
 import { partitionHistory } from '../../broker/admin-operations/describe-partition-event-history.ts';
@@ -21,7 +21,9 @@ import { explain, showGroup } from './consumer-group-response.ts';
 import type { NamedRoute, Route, RouteModules } from './route-types.ts';
 import { SCHEDULED_ROUTE } from './scheduled-records-route.ts';
 import { SCHEMA_ROUTE } from './get-schema-by-id-route.ts';
-import { showTransactions } from './open-transactions-response.ts';
+import type { TransactionView } from '../../api/views/open-transaction-response-types.ts';
+import { viewTransactions } from '../../broker/diagnostics/health/list-open-transactions.ts';
+import { adviceFor } from '../../broker/diagnostics/health/advice-for-hanging-transactions.ts';
 
 const TEXT = 'text/plain; charset=utf-8';
 /** The content type that Prometheus expects. */
@@ -273,4 +275,24 @@ async function listGroups(broker: BrokerApi): Promise<object> {
 
 function readinessResponse(reasons: readonly string[]): HttpResponse {
   return json(reasons.length === 0 ? 200 : 503, { ready: reasons.length === 0, reasons });
+}
+
+/**
+ * Builds the response for /v1/transactions, which lists the open transactions. Each entry includes
+ * advice for the operator, and says whether this client is allowed to abort the transaction.
+ */
+async function showTransactions({ broker, access }: RouteModules, topic?: string): Promise<object> {
+  const view = await viewTransactions(broker, topic);
+  const transactions = view.transactions.map((one) => ({
+    ...one,
+    ...adviceFor(one),
+    mayAbort: mayAbort(access, one),
+  }));
+  return { ...view, transactions };
+}
+
+function mayAbort(access: Access, { transactionalId }: TransactionView): boolean {
+  return transactionalId === undefined
+    ? access.allows('alter', { kind: 'cluster' })
+    : access.allows('write', transactionalIdOf({ transactionalId }));
 }

@@ -2,7 +2,7 @@
  * Handles WebSocket upgrades and creates a session for each accepted connection. All checks run
  * before the `ws` library sees any data.
  */
-import type { IncomingMessage } from 'node:http';
+import { type IncomingMessage, STATUS_CODES } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { SETTINGS } from '../../config/settings.ts';
@@ -19,7 +19,6 @@ import { challengesOf, principalOf, type LoginPolicy } from '../authenticate-htt
 import type { RejectionLog } from '../rejected-client-logger.ts';
 import { Allowance, SUBSCRIPTIONS_OF_ALL_MAX } from './limits.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
-import { rejectUpgrade } from './reject-upgrade.ts';
 import { Session, type SessionModules } from './session.ts';
 import { FanOut, SLICE_PUSHES } from './coalesce-subscription-fetches.ts';
 import { SharedViews, type ViewSource } from '../shared-json-response-cache.ts';
@@ -470,4 +469,28 @@ function offersOf(header: string | undefined): Iterable<string> {
 function queryOf(url: string): URLSearchParams | undefined {
   const [path, query = ''] = url.split('?', 2);
   return path === '/' ? new URLSearchParams(query) : undefined;
+}
+
+/** Rejects a WebSocket upgrade with a one-sentence HTTP response, and closes the connection. */
+function rejectUpgrade(
+  stream: Duplex,
+  status: number,
+  sentence: string,
+  challenges: readonly string[] = [],
+): void {
+  const body = `${sentence}\n`;
+  stream.end(
+    [
+      `HTTP/1.1 ${status} ${STATUS_CODES[status]}`,
+      'Connection: close',
+      ...challenges.map((challenge) => `WWW-Authenticate: ${challenge}`),
+      'Content-Type: text/plain; charset=utf-8',
+      `Content-Length: ${Buffer.byteLength(body)}`,
+      '',
+      body,
+    ].join('\r\n'),
+  );
+  // Destroy the socket as soon as the response is written, so that a client that never reads the
+  // response cannot keep the connection open.
+  stream.once('finish', () => stream.destroy());
 }

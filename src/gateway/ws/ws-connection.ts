@@ -5,8 +5,6 @@
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { RawData, WebSocket } from 'ws';
-import { joinAdjacentChunks } from '../../base/merge-adjacent-buffers.ts';
-import { plainBytes } from '../../base/buffer-to-uint8array.ts';
 import { takenBytesOf, type WritingSocket } from '../../base/socket-write-progress.ts';
 import {
   NO_ANSWER,
@@ -15,6 +13,7 @@ import {
   type ConnectionHandlers,
 } from '../../platform/network.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
+import { plainBytes, joinAdjacentChunks } from '../../base/bytes.ts';
 
 const KIB = 1024;
 /**

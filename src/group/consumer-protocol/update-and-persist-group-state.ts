@@ -3,7 +3,6 @@
  * matching record, so the two never diverge.
  */
 import { invariant } from '../../base/invariant.ts';
-import { areSameBytes } from '../../base/same-bytes.ts';
 import { bytesOf } from '../classic-group-member.ts';
 import { utf8Length } from '../consumer-offsets-record-codec.ts';
 import type { CoordinatorStep } from '../coordinator-state-and-pending-changes.ts';
@@ -16,6 +15,7 @@ import {
   type RecordKind,
   type RecordValues,
 } from './consumer-offsets-record-codec.ts';
+import { areSameBytes } from '../../base/bytes.ts';
 
 const INT32_MAX = 0x7fff_ffff;
 /**

@@ -12,7 +12,6 @@ import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Address, Listener, Network } from '../../platform/network.ts';
 import type { Random } from '../../platform/random.ts';
-import { sendRemovalNotice, type RemovedBroker } from './notify-removed-broker.ts';
 import {
   handshakeAsDialer,
   handshakeAsListener,
@@ -25,13 +24,13 @@ import {
 } from './handshake.ts';
 import { decodePeerFrame, encodePeerFrame } from '../wire/peer-codec.ts';
 import { UnknownPeers, type MetadataView } from './accept-peers-missing-from-metadata.ts';
-import type { Hello } from './handshake-frame-codec.ts';
+import { type Hello, encodeHello } from './handshake-frame-codec.ts';
 import type { PeerIdentities } from './known-directory-ids-of-peers.ts';
 import type { PartitionItem, PeerItem, PeerRequest } from '../wire/inter-broker-message-types.ts';
 import { PeerLink, type PeerLinkModules, type PeerLinkOptions } from './peer-link.ts';
 import type { Piece } from '../wire/snapshot-chunks.ts';
 import { ForwardedRequests } from './pending-forwarded-requests.ts';
-import { askAt } from './detect-stale-or-duplicate-broker.ts';
+import { askAt, type IdentityCheckModules } from './detect-stale-or-duplicate-broker.ts';
 import { outdatedReason, type StartHistory } from '../files/broker-start-history.ts';
 import type { RemovedPeers } from './removed-peers.ts';
 import type { Tunnel } from './proxied-client-connection.ts';
@@ -630,4 +629,37 @@ function duplicateBrokerRefusal({ nodeId, sinceMs }: Hello, { host, port }: Addr
     `broker ${nodeId} is already running ${place}${since}, and only one process may run with its identity: ` +
     'a copy of a data directory is not a new broker; stop one of the two. To add a broker, start it with an empty directory: npx flotilla broker join';
   return { reason, cause: 'runs-already' };
+}
+
+interface RemovedBroker {
+  readonly nodeId: Hello['nodeId'];
+  readonly directoryId: Hello['directoryId'];
+  readonly address: Address;
+}
+
+/**
+ * Tells a broker that it was removed from the cluster while it was down. Without this notice it
+ * might never find out: the current brokers no longer connect to it, and it might not know any of
+ * them.
+ *
+ * Another broker might have taken over its address, so the notice is sent only after the
+ * recipient's identity is confirmed.
+ */
+async function sendRemovalNotice(
+  { nodeId, directoryId, address }: RemovedBroker,
+  self: Hello,
+  modules: Pick<IdentityCheckModules, 'clock' | 'network'>,
+): Promise<void> {
+  const answer = await askAt(address, self, modules);
+  if (answer === undefined) return;
+  const { connection, opening } = answer;
+  const hello = opening?.kind === 'hello' ? opening.hello : undefined;
+  if (
+    hello?.clusterId === self.clusterId &&
+    hello.nodeId === nodeId &&
+    hello.directoryId === directoryId
+  ) {
+    connection.send([encodeHello({ kind: 'refusal', ...removedFrom(self.clusterId, nodeId) })]);
+  }
+  connection.close('the connection was only for a single query');
 }

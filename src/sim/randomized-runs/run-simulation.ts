@@ -20,12 +20,10 @@ import { SwarmChecks } from './checker-setup.ts';
 import { startClients } from './start-client-workload.ts';
 import { injectOne, USUAL_KINDS } from './faults.ts';
 import { Fleet, type BrokerStart } from './broker-lifecycle.ts';
-import { groupSettings } from './share-and-consumer-group-settings.ts';
 import { consumerSettings, createConsumerTopic } from './groups/consumer-group-workload.ts';
 import { healMajority } from './check-progress-with-minority-down.ts';
 import { noChanges } from './membership-change-counts.ts';
 import { drawPlan, hasGroups, PACES, showPlan, type SwarmPlan } from './derive-plan-from-seed.ts';
-import { isRaftFrame } from './is-raft-frame.ts';
 import { isGrayFailure, noScenarioFaults } from './scenarios/fault-scenario-interface.ts';
 import { createScenario, scenarioSettings } from './scenarios/create-scenario.ts';
 import { checkQueue } from './shares/workload.ts';
@@ -40,6 +38,9 @@ import {
 import { awaitHealth, checkAll, repair } from './end-of-run-invariant-checks.ts';
 import { noteBroken, pause, type SwarmWorld } from './shared-simulation-state.ts';
 import { TOPIC } from './derive-plan-from-seed.ts';
+import { MalformedBytes } from '../../base/byte-reader.ts';
+import { splitFrame } from '../../protocol/peer-frame.ts';
+import type { SimRandom } from '../sim-random.ts';
 
 export interface SwarmOptions extends Pick<SimulationOptions, 'seed' | 'settle'> {
   /** Observes the run without changing it, so the seed still produces the same run. */
@@ -392,4 +393,40 @@ function countResets(world: SwarmWorld): () => number {
     });
   }
   return () => count;
+}
+
+// Identifies the inter-broker frames that contain only Raft messages. The simulator is allowed to
+// drop, duplicate or delay only these frames.
+
+/**
+ * True if the frame contains only Raft messages, which tolerate loss, duplication and delay.
+ * Everything else between brokers relies on the connection being an ordered stream: idle heartbeats
+ * are numbered and answered in order, leadership announcements replace each other, and requests are
+ * executed once.
+ */
+function isRaftFrame(frame: Uint8Array): boolean {
+  try {
+    const { messages, leadership, beats, beatAnswer, requests, responses, places } =
+      splitFrame(frame).header;
+    const others = leadership.length + requests.length + responses.length + places.length;
+    return messages.length > 0 && others === 0 && !beats && !beatAnswer;
+  } catch (error) {
+    // A frame that cannot be parsed does not use the inter-broker protocol, so it contains no Raft
+    // messages.
+    if (error instanceof MalformedBytes) return false;
+    throw error;
+  }
+}
+
+// The broker settings for a simulation run with share groups or KIP-848 consumer groups.
+
+/**
+ * Uses small segments, so that the coordinator's log is replaced by snapshots during a simulation.
+ */
+function groupSettings(random: SimRandom): Readonly<Record<string, number>> {
+  return {
+    'offsets.topic.num.partitions': 1,
+    'offsets.topic.segment.bytes': random.integer(1024, 8000),
+    'group.share.min.partition.max.record.locks': 1,
+  };
 }

@@ -12,8 +12,8 @@
  *
  * A forgotten release costs memory only. Once the pool is full, new batches stay outside it.
  */
-import { copyIfSmallView } from '../../base/copy-small-view-of-large-buffer.ts';
 import { invariant } from '../../base/invariant.ts';
+import { copyIfSmallView } from '../../base/bytes.ts';
 
 export interface SlabPoolOptions {
   /** Larger batches are not pooled. */

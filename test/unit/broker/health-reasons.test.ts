@@ -2,9 +2,11 @@
 // fix it.
 // Method: calls the health checks directly, with made-up data about the other brokers.
 import { expect, it } from 'vitest';
-import { absenceReasons } from '../../../src/broker/diagnostics/health/unreachable-brokers.ts';
-import { clockReasons } from '../../../src/broker/diagnostics/health/clock-skew.ts';
 import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
+import {
+  clockReasons,
+  absenceReasons,
+} from '../../../src/broker/diagnostics/health/compute-cluster-health.ts';
 
 it('the health report lists each unavailable broker, with either the cause or a command that starts the broker', () => {
   const noTls = 'The broker at 10.0.0.3:9090 does not answer with TLS; set peer.ssl there too.';

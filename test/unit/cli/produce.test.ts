@@ -6,7 +6,6 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { SeededRandom } from '../../../src/base/seeded-random.ts';
 import { ClusterClient, type Connection } from '../../../src/cli/connect/cluster-client.ts';
 import { runProduce, type ProduceOptions } from '../../../src/cli/produce/produce-from-stdin.ts';
-import { loneRecordBatchBytes, valueBytesMax } from '../../../src/cli/produce/record-size.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';
 import type { KafkaConfig } from '../../../src/client/types/config.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
@@ -14,6 +13,10 @@ import { BatchBuilder } from '../../../src/record/batch-builder.ts';
 import { MemoryBroker, type Step } from './memory-broker.ts';
 import { kafkaOf } from './memory-socket.ts';
 import { eventually } from '../../support/eventually.ts';
+import {
+  loneRecordBatchBytes,
+  valueBytesMax,
+} from '../../../src/cli/produce/read-records-from-stdin.ts';
 
 const DEFAULTS: ProduceOptions = { acks: -1, batchBytes: 500, lingerMs: 0 };
 

@@ -2,7 +2,7 @@
 // settings show that this is intended.
 import { expect, it } from 'vitest';
 import { resolveBrokerConfig } from '../../../src/config/broker-config.ts';
-import { listenersOfSilentClients } from '../../../src/config/warn-if-client-cert-is-optional.ts';
+import { listenersOfSilentClients } from '../../../src/config/warnings.ts';
 
 const FILES = { 'ssl.certificate.location': 'b.pem', 'ssl.key.location': 'b.key' };
 const ASKS = { ...FILES, 'ssl.ca.location': 'ca.pem', 'ssl.client.auth': 'requested' };

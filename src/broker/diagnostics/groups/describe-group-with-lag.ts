@@ -5,7 +5,7 @@
  * If a partition has no committed offset, all of its records count as lag. For a share group, the
  * share-partition start offset is reported as the committed offset.
  */
-import { trendOf, type LagSample, type LagTrend } from '../../../api/group/lag-trend.ts';
+import { trendOf, type LagSample, type LagTrend, totalOf } from '../../../api/group/lag-trend.ts';
 import type {
   CommittedOffset,
   GroupDescription,
@@ -22,7 +22,6 @@ import {
 } from '../../../model/topic-partition.ts';
 import type { BrokerApi, ListOffsetsRequest, ShareApi } from '../../../api/broker-api.ts';
 import { groupConfigs } from '../../admin-operations/group-configs.ts';
-import { withGroupTrend } from './group-lag-trend.ts';
 import { deliveryIn, rulesIn, sharesOf, type DeliveryView } from './describe-share-group.ts';
 
 export interface GroupView {
@@ -325,4 +324,30 @@ async function eachOf<T, U>(
     results.push(...(await Promise.all(some.map((item, index) => ask(item, at + index)))));
   }
   return results;
+}
+
+interface PartitionTrend {
+  readonly samples: readonly LagSample[];
+  readonly trend: LagTrend | undefined;
+}
+
+/**
+ * Marks partitions as `growing` if the group's total lag is growing. A slow growth can be visible
+ * only in the total. For example, if a consumer works through its partitions one after another, the
+ * lag of each partition keeps rising and falling.
+ */
+export function withGroupTrend<Partition extends PartitionTrend>(
+  partitions: readonly Partition[],
+): readonly Partition[] {
+  // Compute the total lag without the partitions that are already marked `growing` or `unread`. One
+  // such partition could make the total grow on its own, and the healthy partitions would then be
+  // marked `growing` too.
+  const others = partitions.filter(({ trend }) => trend !== 'growing' && trend !== 'unread');
+  const measured = others.filter(({ samples }) => samples.length > 1);
+  if (trendOf(totalOf(measured.map(({ samples }) => samples))) !== 'growing') return partitions;
+  return partitions.map((partition) => {
+    const { trend, samples } = partition;
+    const isAffected = trend === 'keeping-up' || (trend === 'steady' && samples.at(-1)?.lag !== 0);
+    return isAffected ? { ...partition, trend: 'growing' } : partition;
+  });
 }

@@ -17,12 +17,9 @@ import {
 import type { Host } from '../../../host/multi-raft-host.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
 import type { Growth } from '../../../metadata/internal-topic-growth.ts';
-import { absenceReasons } from './unreachable-brokers.ts';
 import type { ClusterHealth } from '../../../api/broker-api.ts';
-import { clockReasons } from './clock-skew.ts';
 import { METADATA_PARTITION } from '../../metadata/metadata-partition.ts';
 import type { Overdue } from '../../scheduled-records/scheduled-record-request-types.ts';
-import { rackReasons } from './rack-violations.ts';
 import {
   Moves,
   unhealthyPartitions,
@@ -31,8 +28,13 @@ import {
   type Reason,
   type ReplicaQueries,
 } from './unhealthy-partitions.ts';
-import { archiveReasons } from './archive-problems.ts';
 import type { ArchiveStatus } from '../../../api/archive-status.ts';
+import { hasArchive } from '../../../metadata/archive-owner-and-restore-status.ts';
+import { placementsOf, eligibleBrokersOf } from '../../../metadata/plan-automatic-reassignments.ts';
+import { crowdedPlacements } from '../../../metadata/plan-replica-balancing.ts';
+import { showPartitions } from '../../../api/views/group-diagnostic-finding.ts';
+import { isLoopback } from '../../../config/classify-listener-addresses.ts';
+import type { BrokerRegistration } from '../../../metadata/broker-and-topic-types.ts';
 
 const REASONS_MAX = 20;
 const OVERDUE_MS_MAX = 5 * 60_000;
@@ -277,4 +279,120 @@ class OutOfSync {
     });
     return (await Promise.all(asked)).flat();
   }
+}
+
+/**
+ * Lists the brokers' problems with the archive. `archives` has the status of each broker that
+ * responded, which is undefined if the broker does not use the archive.
+ */
+function archiveReasons(
+  archives: ReadonlyMap<NodeId, ArchiveStatus | undefined>,
+  image: MetadataImage,
+): Reason[] {
+  const isNeeded =
+    [...archives.values()].some((status) => status !== undefined) ||
+    (hasArchive(image) &&
+      image.topics.some(({ configs }) => /true/i.test(configs.get('remote.storage.enable') ?? '')));
+  if (!isNeeded) return [];
+  return [...archives]
+    .toSorted(([a], [b]) => a - b)
+    .flatMap(([nodeId, status]) => {
+      if (status === undefined) {
+        return {
+          text: `Broker ${nodeId} does not use the archive; set remote.storage.url on every broker.`,
+        };
+      }
+      const { problem } = status;
+      return problem === undefined ? [] : { ...problem, text: `Broker ${nodeId} ${problem.text}.` };
+    });
+}
+
+// Detects clock skew between brokers by comparing the times that they report.
+
+/**
+ * The largest clock skew at which the cluster still counts as healthy. A smaller skew does little
+ * harm, so reporting it is left to `flotilla doctor`.
+ */
+const APART_MS_MAX = 60_000;
+
+/**
+ * Reports brokers whose clocks differ too much from the median clock. `ahead` says how many ms each
+ * broker's clock is ahead of the local one. The median is the reference because the local clock
+ * might itself be wrong.
+ */
+export function clockReasons(ahead: ReadonlyMap<NodeId, number>): Reason[] {
+  const ordered = [...ahead].toSorted(([, a], [, b]) => a - b);
+  const [usual, usualMs] = ordered[(ordered.length - 1) >> 1] ?? [];
+  if (usual === undefined || usualMs === undefined) return [];
+  return ordered.flatMap(([nodeId, ms]) => {
+    const apartMs = ms - usualMs;
+    if (Math.abs(apartMs) <= APART_MS_MAX) return [];
+    const minutes = Math.round(Math.abs(apartMs) / 60_000);
+    const how = `${minutes} min ${apartMs > 0 ? 'ahead of' : 'behind'}`;
+    return [
+      {
+        text:
+          `The clock of broker ${nodeId} is ${how} that of broker ${usual}, but retention, tokens and certificates need the right time; ` +
+          'synchronize both machines with the same NTP servers.',
+      },
+    ];
+  });
+}
+
+/** Reports partitions that have two replicas in one rack although another rack could take one of them. */
+function rackReasons(image: MetadataImage): Reason[] {
+  // Report nothing until every broker has a rack. Operators set `broker.rack` in a rolling restart
+  // and wait for a healthy cluster after each broker, so reporting a violation halfway through
+  // would block the restart.
+  if (image.brokers.some(({ rack }) => rack === undefined)) return [];
+  const crowded = crowdedPlacements(placementsOf(image), eligibleBrokersOf(image, new Set()));
+  if (crowded.length === 0) return [];
+  const names = showPartitions(crowded.map(showTopicPartition));
+  return [
+    {
+      text: `Replicas of ${names} share a rack, so a failure of that rack can lose acknowledged records.`,
+      command: 'npx flotilla cluster balance',
+    },
+  ];
+}
+
+/** Explains why brokers are unreachable, and how to bring each of them back. */
+export function absenceReasons(
+  away: readonly Pick<BrokerRegistration, 'nodeId' | 'host'>[],
+  peers: Pick<Host['peers'], 'absences' | 'insecurityOf' | 'isRemoved' | 'unanswered'>,
+  { startOf }: { readonly startOf: (nodeId: NodeId) => string },
+): Reason[] {
+  const reasons: Reason[] = [];
+  const { absences } = peers;
+  for (const reason of absences.values()) {
+    reasons.push({ text: `${reason.charAt(0).toUpperCase()}${reason.slice(1)}.` });
+  }
+  for (const { nodeId, host } of away) {
+    if (absences.has(nodeId)) continue;
+    if (peers.isRemoved(nodeId)) {
+      reasons.push({
+        text: `Broker ${nodeId} was declared lost, and has not been replaced. Start it with an empty directory; without seeds, join it and then replace it.`,
+        command: `npx flotilla broker replace ${nodeId} NEW-ID`,
+      });
+      continue;
+    }
+    const insecurity = peers.insecurityOf(nodeId);
+    // Include the host in the message, because the suggested command for starting the broker has to
+    // be run on that machine.
+    const place = isLoopback(host) ? '' : ` on ${host}`;
+    const text = `Broker ${nodeId}${place} cannot be reached`;
+    reasons.push(
+      insecurity === undefined
+        ? { text: `${text}.`, command: startOf(nodeId) }
+        : { text: `${text}: ${insecurity}` },
+    );
+  }
+  for (const [nodeId, { host: name, port }] of peers.unanswered) {
+    reasons.push({
+      text:
+        `Broker ${nodeId} is registered at ${name}:${port}, where the other brokers cannot reach it, so it may not reconnect after a network failure; ` +
+        `correct advertised.host or advertised.peer.port of broker ${nodeId}, and put addresses that only clients can use in advertised.listeners and advertised.http.listeners.`,
+    });
+  }
+  return reasons;
 }

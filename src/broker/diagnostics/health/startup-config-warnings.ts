@@ -1,17 +1,17 @@
 /** Logs startup warnings for settings that are valid but may not do what the operator expects. */
-import { ignoredThreads } from '../../../config/warn-about-obsolete-threads-setting.ts';
 import { isLoopback } from '../../../config/classify-listener-addresses.ts';
 import { idleProtection } from '../../../config/find-ineffective-security-settings.ts';
 import { listenersOf } from '../../../config/listeners.ts';
-import {
-  listenersOfSilentClients,
-  SILENT_CLIENTS,
-} from '../../../config/warn-if-client-cert-is-optional.ts';
 import { warnOfJoinedSuperUsers } from '../../../config/super-users.ts';
 import { requiresAuthentication } from '../../../config/validate-tls-settings.ts';
 import type { BrokerConfig } from '../../../config/resolved-config.ts';
 import type { Logger } from '../../../platform/logger.ts';
 import type { Endpoint } from '../../advertised-addresses.ts';
+import {
+  ignoredThreads,
+  listenersOfSilentClients,
+  SILENT_CLIENTS,
+} from '../../../config/warnings.ts';
 
 export function warnOfRisks(config: BrokerConfig, logger: Logger): void {
   const listeners = [...listenersOf(config, 'http'), ...listenersOf(config, 'kafka')];

@@ -1,10 +1,9 @@
 /**
  * Detects whether a key, value or header is JSON, text or binary, and provides the matching views.
  */
-import { hexLines } from './hex-dump.ts';
 import { jsonLines } from './json-pretty-printer.ts';
-import type { ShownLines } from './virtual-scroll-lines.ts';
-import { textLines } from './wrap-plain-text-lines.ts';
+import { type ShownLines, cutBefore, NumberList } from './virtual-scroll-lines.ts';
+import { withInvisibleCharacters } from './highlight-invisible-characters.ts';
 
 export type View = 'json' | 'text' | 'hex';
 
@@ -73,4 +72,56 @@ function textOfPart(bytes: Uint8Array): string | undefined {
     if (text !== undefined) return text;
   }
   return undefined;
+}
+
+/** Shows offset, hex bytes and ASCII, like `hexdump -C`. `perLine` must be a multiple of 8. */
+function hexLines(bytes: Uint8Array, perLine = 16): ShownLines {
+  return {
+    count: Math.max(1, Math.ceil(bytes.length / perLine)),
+    line: (index) => {
+      const from = index * perLine;
+      const some = bytes.subarray(from, from + perLine);
+      return [
+        { kind: 'place', text: `${from.toString(16).padStart(8, '0')}  ` },
+        { kind: 'plain', text: hexOf(some).padEnd(perLine * 3 + perLine / 8 - 1) },
+        { kind: 'string', text: asciiOf(some) },
+      ];
+    },
+  };
+}
+
+function hexOf(bytes: Uint8Array): string {
+  let text = '';
+  for (const [i, byte] of bytes.entries()) {
+    text += `${byte.toString(16).padStart(2, '0')}${i % 8 === 7 ? '  ' : ' '}`;
+  }
+  return text;
+}
+
+function asciiOf(bytes: Uint8Array): string {
+  let text = '';
+  for (const byte of bytes) text += byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : '.';
+  return text;
+}
+
+/** Splits plain text into lines, wrapping those longer than `columns`. */
+export function textLines(text: string, columns: number): ShownLines {
+  const starts = new NumberList();
+  const ends = new NumberList();
+  for (let from = 0; from <= text.length;) {
+    const newline = text.indexOf('\n', from);
+    const end = newline === -1 ? text.length : newline;
+    let at = from;
+    do {
+      const cut = end - at <= columns ? end : cutBefore(text, at + columns);
+      starts.push(at);
+      ends.push(cut);
+      at = cut;
+    } while (at < end);
+    from = end + 1;
+  }
+  return {
+    count: starts.length,
+    line: (index) => withInvisibleCharacters(text.slice(starts.at(index), ends.at(index))),
+  };
 }

@@ -2,7 +2,7 @@
 // Method: calls the address check with different addresses for the new broker and the existing
 // brokers.
 import { expect, test } from 'vitest';
-import { refuseLocalAddress } from '../../../../src/cli/broker/reject-loopback-address.ts';
+import { refuseLocalAddress } from '../../../../src/cli/broker/join-cluster.ts';
 
 const FAR = [{ host: 'localhost' }, { host: '10.0.0.1' }];
 

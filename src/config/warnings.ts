@@ -1,13 +1,24 @@
-/**
- * Finds listeners on which a client certificate is optional, so that the operator can be warned. A
- * client without a certificate gets only the permissions of `User:ANONYMOUS`, and that user might
- * have no permissions at all.
- */
+/** Settings that are valid, but that the broker and `doctor` warn about. */
 import { showUser } from '../model/acl.ts';
 import { ANONYMOUS } from '../model/principal.ts';
 import { listenersOf } from './listeners.ts';
 import { superUsersOf } from './super-users.ts';
 import type { BrokerConfig } from './resolved-config.ts';
+
+/**
+ * The warning that the log and `doctor` show for the `threads` setting. The setting has no effect,
+ * but is still accepted so that brokers with existing configurations start.
+ */
+export function ignoredThreads(threads: number): { consequence: string; next: string } {
+  return {
+    consequence: `threads is ${threads}, but the setting has no effect and the broker runs one thread`,
+    next: `remove the setting; to use ${threads} cores, run that many brokers on the machine: npx flotilla broker start --brokers ${threads}`,
+  };
+}
+
+// Finds listeners on which a client certificate is optional, so that the operator can be warned. A
+// client without a certificate gets only the permissions of `User:ANONYMOUS`, and that user might
+// have no permissions at all.
 
 /**
  * Returns the names of the listeners to warn about: the SSL listeners on which a client certificate

@@ -1,0 +1,65 @@
+/** Small functions on byte arrays. */
+
+/**
+ * Compares two byte arrays. This is several times faster than `every`, which matters when comparing
+ * megabytes.
+ */
+export function areSameBytes(a: Uint8Array, b: Uint8Array): boolean {
+  if (a.length !== b.length) return false;
+  for (let at = 0; at < a.length; at += 1) if (a[at] !== b[at]) return false;
+  return true;
+}
+
+/**
+ * Returns the same bytes as a plain Uint8Array. Node often returns a Buffer, whose `slice` is a
+ * view and not a copy, so all code that brings bytes into the broker passes them through this
+ * function.
+ */
+export function plainBytes(bytes: Uint8Array): Uint8Array {
+  return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
+}
+
+const KEPT_SHARE_MIN = 1 / 4;
+
+/**
+ * Copies `bytes` if it is a small view of a much larger buffer, so that the large buffer can be
+ * garbage collected. Use this for bytes that stay in memory, such as a batch that a log caches.
+ */
+export function copyIfSmallView(bytes: Uint8Array): Uint8Array {
+  const isMostOfIt = bytes.length >= KEPT_SHARE_MIN * bytes.buffer.byteLength;
+  return isMostOfIt ? bytes : bytes.slice();
+}
+
+/**
+ * Chunks smaller than this are never merged, because accessing the `buffer` property of such a
+ * small array forces V8 to allocate an ArrayBuffer for it.
+ */
+const BYTES_MIN = 65;
+
+/**
+ * Merges chunks that are adjacent in memory, without copying. This is common, because batches that
+ * were read from a file together are adjacent in the read buffer.
+ */
+export function joinAdjacentChunks(chunks: readonly Uint8Array[]): Uint8Array[] {
+  const joined: Uint8Array[] = [];
+  for (let at = 0; at < chunks.length;) {
+    const first = chunks[at]!;
+    let bytes = first.length;
+    at += 1;
+    while (at < chunks.length && isBehind(first, bytes, chunks[at]!)) {
+      bytes += chunks[at]!.length;
+      at += 1;
+    }
+    const isOne = bytes === first.length;
+    joined.push(isOne ? first : new Uint8Array(first.buffer, first.byteOffset, bytes));
+  }
+  return joined;
+}
+
+function isBehind(first: Uint8Array, bytes: number, next: Uint8Array): boolean {
+  return (
+    next.byteOffset === first.byteOffset + bytes &&
+    Math.min(first.length, next.length) >= BYTES_MIN &&
+    next.buffer === first.buffer
+  );
+}
