@@ -2,7 +2,7 @@
 import type { z } from 'zod';
 import type { SettingName, SETTINGS } from './settings.ts';
 
-type Camel<Name extends string> = Name extends `${infer Head}.${infer Tail}`
+export type Camel<Name extends string> = Name extends `${infer Head}.${infer Tail}`
   ? `${Head}${Capitalize<Camel<Tail>>}`
   : Name;
 

@@ -7,7 +7,12 @@
  */
 import { z } from 'zod';
 import { DEFAULT_ORIGIN } from '../config/broker-config.ts';
-import { type BrokerConfig, configValue } from '../config/resolved-config.ts';
+import {
+  type BrokerConfig,
+  configValue,
+  type Camel,
+  camelCase,
+} from '../config/resolved-config.ts';
 import { nearestName } from '../base/nearest-name.ts';
 import { readSetting, type Setting, showValue } from '../config/setting-definition.ts';
 import { type SettingName, SETTINGS } from '../config/settings.ts';
@@ -29,8 +34,18 @@ export interface TopicSetting extends Setting {
   readonly isUnlisted?: boolean;
 }
 
-function effective(fallback: SettingName, doc: string): TopicSetting {
-  const { schema, default: value, ...others } = SETTINGS[fallback] as Setting;
+/** A config that has an effect, and therefore a field in `TopicConfig`. */
+interface Effective<Schema extends z.ZodType = z.ZodType> extends TopicSetting {
+  readonly schema: Schema;
+  readonly hasEffect: true;
+}
+
+function effective<Name extends SettingName>(
+  fallback: Name,
+  doc: string,
+): Effective<(typeof SETTINGS)[Name]['schema']> {
+  const { schema } = SETTINGS[fallback];
+  const { default: value, ...others } = SETTINGS[fallback] as Setting;
   const unit = others.unit === undefined ? {} : { unit: others.unit };
   return { schema, default: value, ...unit, doc, fallback, hasEffect: true };
 }
@@ -39,7 +54,7 @@ function ignored(schema: z.ZodType, value: unknown, doc: string): TopicSetting {
   return { schema, default: value, doc, hasEffect: false };
 }
 
-function localRetention(doc: string): TopicSetting {
+function localRetention(doc: string): Effective<z.ZodInt> {
   const schema = z.int().min(-2);
   return {
     schema,
@@ -64,7 +79,7 @@ const DECOMPRESSED_MAX = 2_147_483_639;
 const THROTTLES =
   'The broker throttles all partition moves with `leader.replication.throttled.rate`, whether or not a replica is listed here.';
 
-export const TOPIC_SETTINGS: Readonly<Record<string, TopicSetting>> = {
+const DEFINITIONS = {
   'cleanup.policy': effective(
     'log.cleanup.policy',
     'How old records are removed. `delete` removes them according to `retention.ms` and `retention.bytes`. `compact` keeps the latest record for each key, and requires every record to have a key. `compact,delete` does both. With an empty list, all records are kept.',
@@ -204,38 +219,25 @@ export const TOPIC_SETTINGS: Readonly<Record<string, TopicSetting>> = {
     long,
     'Removed in Kafka 4. Use `message.timestamp.before.max.ms` and `message.timestamp.after.max.ms`.',
   ),
-};
+} satisfies Record<string, TopicSetting>;
 
+type Definitions = typeof DEFINITIONS;
+
+export const TOPIC_SETTINGS: Readonly<Record<string, TopicSetting>> = DEFINITIONS;
 export const TOPIC_SETTING_NAMES: readonly string[] = Object.keys(TOPIC_SETTINGS);
+const FIELDS = TOPIC_SETTING_NAMES.filter((name) => TOPIC_SETTINGS[name]!.hasEffect).map(
+  (name) => [camelCase(name), name] as const,
+);
 
-/** The effective config of one topic, combining its own configs with the broker's. */
-export interface TopicConfig {
-  readonly cleanupPolicy: readonly ('delete' | 'compact')[];
-  readonly maxMessageBytes: number;
-  readonly messageTimestampType: 'CreateTime' | 'LogAppendTime';
-  readonly messageTimestampBeforeMaxMs: number;
-  readonly messageTimestampAfterMaxMs: number;
-  readonly minInsyncReplicas: number;
-  readonly minCompactionLagMs: number;
-  readonly maxCompactionLagMs: number;
-  readonly minCleanableDirtyRatio: number;
-  readonly deleteRetentionMs: number;
-  /** The size limit for retention, or -1 for no limit. */
-  readonly retentionBytes: number;
-  /** The age limit for retention, or -1 for no limit. */
-  readonly retentionMs: number;
-  readonly segmentBytes: number;
-  readonly segmentMs: number;
-  readonly takesDeadLetters: boolean;
-  readonly remoteStorageEnable: boolean;
-  readonly remoteLogCopyDisable: boolean;
-  /** How many bytes stay on the local disk with tiered storage. A negative value means no limit. */
-  readonly localRetentionBytes: number;
-  /**
-   * How long records stay on the local disk with tiered storage. A negative value means no limit.
-   */
-  readonly localRetentionMs: number;
-}
+/**
+ * The effective config of one topic, combining its own configs with the broker's. It has one
+ * camel-case field for each config that has an effect.
+ */
+export type TopicConfig = {
+  readonly [
+    Name in keyof Definitions as Definitions[Name] extends Effective ? Camel<Name> : never
+  ]: z.infer<Definitions[Name]['schema']>;
+};
 
 /**
  * Returns a topic's configs, with the broker's settings as defaults. Every call parses the values
@@ -253,28 +255,8 @@ export function topicConfigOf(
   configs: ReadonlyMap<string, string>,
   brokerConfig: BrokerConfig,
 ): TopicConfig {
-  const value = (name: string) => valueOf(name, configs, brokerConfig).value as never;
-  return {
-    cleanupPolicy: value('cleanup.policy'),
-    maxMessageBytes: value('max.message.bytes'),
-    messageTimestampType: value('message.timestamp.type'),
-    messageTimestampBeforeMaxMs: value('message.timestamp.before.max.ms'),
-    messageTimestampAfterMaxMs: value('message.timestamp.after.max.ms'),
-    minInsyncReplicas: value('min.insync.replicas'),
-    minCompactionLagMs: value('min.compaction.lag.ms'),
-    maxCompactionLagMs: value('max.compaction.lag.ms'),
-    minCleanableDirtyRatio: value('min.cleanable.dirty.ratio'),
-    deleteRetentionMs: value('delete.retention.ms'),
-    retentionBytes: value('retention.bytes'),
-    retentionMs: value('retention.ms'),
-    segmentBytes: value('segment.bytes'),
-    segmentMs: value('segment.ms'),
-    takesDeadLetters: value('errors.deadletterqueue.group.enable'),
-    remoteStorageEnable: value('remote.storage.enable'),
-    remoteLogCopyDisable: value('remote.log.copy.disable'),
-    localRetentionBytes: value('local.retention.bytes'),
-    localRetentionMs: value('local.retention.ms'),
-  };
+  const fields = FIELDS.map(([field, name]) => [field, valueOf(name, configs, brokerConfig).value]);
+  return Object.fromEntries(fields) as TopicConfig;
 }
 
 export function describeTopicConfig(

@@ -99,7 +99,7 @@ function checkDeadLetterTopic(name: string, { image, broker }: ClusterContext): 
       `There is no topic ${name} for dead letters; create it: ${createDeadLetterTopic(name)}`,
     );
   }
-  if (topicConfigOf(topic.configs, broker).takesDeadLetters) return;
+  if (topicConfigOf(topic.configs, broker).errorsDeadletterqueueGroupEnable) return;
   throw invalid(
     `The topic ${name} does not accept dead letters; allow them: npx flotilla topic config ${name} --set errors.deadletterqueue.group.enable=true`,
   );

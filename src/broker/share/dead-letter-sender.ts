@@ -38,7 +38,7 @@ export async function sendDeadLetters(
       `There is no topic ${name}; create it: ${createDeadLetterTopic(name)}`,
     );
   }
-  if (!topicConfigOf(topic.configs, config).takesDeadLetters) {
+  if (!topicConfigOf(topic.configs, config).errorsDeadletterqueueGroupEnable) {
     throw new BrokerError(
       'POLICY_VIOLATION',
       `The topic ${name} does not accept dead letters; enable them with: npx flotilla topic config ${name} --set ${ENABLE}=true`,

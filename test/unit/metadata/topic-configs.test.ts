@@ -35,7 +35,7 @@ describe('the config of a topic', () => {
       retentionMs: 604_800_000,
       segmentBytes: 1_073_741_824,
       segmentMs: 604_800_000,
-      takesDeadLetters: false,
+      errorsDeadletterqueueGroupEnable: false,
       remoteStorageEnable: false,
       remoteLogCopyDisable: false,
       localRetentionBytes: -2,
