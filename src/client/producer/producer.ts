@@ -4,7 +4,6 @@ import type { ClientContext, ClientParts } from '../client-context.ts';
 import { createParts } from '../client-context.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { clientEvents } from '../instrumentation-events.ts';
-import { wholeNumber } from '../parse-numbers.ts';
 import type { Abortable } from '../types/config.ts';
 import type { Producer, ProducerConfig, ProducerEvents, Transaction } from '../types/producer.ts';
 import { CheckedSender } from './validate-and-send-messages.ts';
@@ -184,8 +183,6 @@ class FlotillaProducer {
       signal: ended.signal,
       hasDefaultPartitioner: this.hasDefaultPartitioner,
       newId: () => this.newId(),
-      wholeNumber,
-      Invalid: KafkaJSNonRetriableError,
     };
     const startedMs = cluster.options.platform.clock.monotonic();
     const work = import('./scheduled-records.ts').then((all) => call(all, sending));

@@ -1,18 +1,15 @@
 /**
  * Implements `producer.schedule` and `producer.cancelScheduled`. A browser loads this file only
  * when one of them is called.
- *
- * This file needs some functions that the producer uses too, and receives them as arguments. If it
- * imported them, the bundler would split them into separate shared chunks, which would make the
- * browser's initial download larger.
  */
 import { guarded } from '../../protocol/client-frame.ts';
 import { flotilla } from '../../protocol/generated/cluster.js';
 import type { Cluster } from '../cluster/broker-connections-and-metadata.ts';
-import type { wholeNumber } from '../parse-numbers.ts';
+import { wholeNumber } from '../parse-numbers.ts';
 import type { PartitionMetadata } from '../types/producer.ts';
 import type { Partitioner } from './partitioners.ts';
 import type { CancelCall, ScheduleCall } from './schedule-arguments.ts';
+import { KafkaJSNonRetriableError } from '../errors.ts';
 
 const { ClusterRequest, ClusterResponse } = flotilla.cluster.v1;
 
@@ -26,9 +23,6 @@ export interface Sending {
   };
   readonly hasDefaultPartitioner: boolean;
   readonly newId: () => string;
-  readonly wholeNumber: typeof wholeNumber;
-  /** The error class for invalid arguments. */
-  readonly Invalid: new (message: string) => Error;
 }
 
 /**
@@ -39,7 +33,7 @@ const REQUEST_RECORDS_MAX = 1000;
 const REQUEST_BYTES = 512 * 1024;
 
 export async function schedule(sending: Sending, call: ScheduleCall): Promise<void> {
-  const { cluster, sender, hasDefaultPartitioner, newId, wholeNumber, Invalid } = sending;
+  const { cluster, sender, hasDefaultPartitioner, newId } = sending;
   const { topic, time, messages } = call;
   if (messages.length === 0) return;
   const partitionMetadata = await partitionsOf(sending, call);
@@ -49,7 +43,7 @@ export async function schedule(sending: Sending, call: ScheduleCall): Promise<vo
     const chosen = sender.partitioner({ topic, partitionMetadata, message });
     const partition = wholeNumber('partition', chosen, 0);
     if (!partitionMetadata.some(({ partitionId }) => partitionId === partition)) {
-      throw new Invalid(
+      throw new KafkaJSNonRetriableError(
         `Topic ${topic} has ${partitionMetadata.length} partitions; there is no partition ${partition}.`,
       );
     }
