@@ -1,7 +1,7 @@
 /**
  * Builds the option tables in docs/reference/client.md and docs/reference/queues.md from the doc
- * comments of the client's types, so that editor tooltips and the manual agree. `npx tsx
- * config/tooling/generate-client-options.ts` writes the tables, and a test checks that they are up
+ * comments of the client's types, so that editor tooltips and the manual agree. `npm run
+ * docs` writes the tables, and a test checks that they are up
  * to date.
  */
 import { readFileSync } from 'node:fs';

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { buildProgram } from '../../src/cli/command-registry.ts';
 
-export const GENERATE_COMMANDS_DOC = 'npx tsx config/tooling/generate-commands-doc.ts';
+export const GENERATE_COMMANDS_DOC = 'npm run docs';
 
 /** An option that at least this many commands define identically is described only once. */
 const COMMON_OPTION_USES_MIN = 15;

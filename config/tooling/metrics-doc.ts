@@ -11,7 +11,7 @@ import type { MetricDescription } from '../../src/nodejs/prometheus-meter.ts';
 import { startBroker } from '../../src/server.ts';
 import { freePorts } from '../../test/support/free-ports.ts';
 
-export const GENERATE_METRICS_DOC = 'npx tsx config/tooling/generate-metrics-doc.ts';
+export const GENERATE_METRICS_DOC = 'npm run docs';
 
 const INTRODUCTION = `# Metrics
 

@@ -1,6 +1,6 @@
 /**
  * Generates docs/reference/settings.md and config/broker.yaml from the settings tables, so that they
- * stay in sync. `npx tsx config/tooling/generate-configuration-doc.ts` writes the files, and a test
+ * stay in sync. `npm run docs` writes the files, and a test
  * checks that they are up to date.
  */
 import { rangeOf, type Setting, showValue } from './setting-definition.ts';
@@ -11,7 +11,7 @@ export interface DocumentedConfig extends Setting {
   readonly hasEffect?: boolean;
 }
 
-const GENERATED = 'npx tsx config/tooling/generate-configuration-doc.ts';
+const GENERATED = 'npm run docs';
 
 const INTRODUCTION = `# Settings
 

@@ -11,7 +11,7 @@ import { nodePlatform } from '../../../src/client/node/node-platform.ts';
 import { producerSettings } from '../../../src/client/producer/producer-settings.ts';
 import { shareSettings } from '../../../src/client/share/consumer.ts';
 
-const STALE = 'run: npx tsx config/tooling/generate-client-options.ts';
+const STALE = 'run: npm run docs';
 
 it('the tables of client options in the documentation are up to date', () => {
   for (const page of PAGES.map((url) => readFileSync(url, 'utf8'))) {

@@ -10,7 +10,7 @@ import { GROUP_SETTINGS } from '../../../src/metadata/group-configs.ts';
 import { TOPIC_SETTINGS } from '../../../src/metadata/topic-configs.ts';
 
 const ROOT = new URL('../../../', import.meta.url);
-const STALE = 'run: npx tsx config/tooling/generate-configuration-doc.ts';
+const STALE = 'run: npm run docs';
 
 function file(path: string): string {
   return readFileSync(new URL(path, ROOT), 'utf8');

@@ -149,7 +149,7 @@ describe('errors', () => {
   });
 
   it('are all documented in docs/reference/errors.md', () => {
-    const stale = 'run: npx tsx config/tooling/generate-error-doc.ts';
+    const stale = 'run: npm run docs';
     const page = readFileSync(
       new URL('../../../docs/reference/errors.md', import.meta.url),
       'utf8',

@@ -62,7 +62,7 @@ describe('the registry of Kafka APIs', () => {
 });
 
 it('docs/reference/kafka-api.md is up to date', () => {
-  const stale = 'run: npx tsx config/tooling/generate-kafka-api-doc.ts';
+  const stale = 'run: npm run docs';
   expect(readFileSync(new URL('docs/reference/kafka-api.md', ROOT), 'utf8'), stale).toBe(
     kafkaApiDoc(SERVED),
   );

@@ -1,0 +1,23 @@
+// `npm run docs`: writes the generated parts of the manual, and config/broker.yaml.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { brokerYaml, configurationDoc } from '../../../src/config/generate-settings-reference.ts';
+import { SERVED } from '../../../src/gateway/kafka/dispatch-request-to-api-handler.ts';
+import { GROUP_SETTINGS } from '../../../src/metadata/group-configs.ts';
+import { TOPIC_SETTINGS } from '../../../src/metadata/topic-configs.ts';
+import { errorDoc } from '../../../src/model/generate-error-docs.ts';
+import { kafkaApiDoc } from '../../../src/protocol/kafka/generate-api-reference.ts';
+import { PAGES, withOptions } from '../client-options.ts';
+import { commandsDoc } from '../commands-doc.ts';
+import { metricsDoc } from '../metrics-doc.ts';
+
+const FILES = {
+  'config/broker.yaml': brokerYaml(),
+  'docs/reference/commands.md': await commandsDoc(),
+  'docs/reference/errors.md': errorDoc(),
+  'docs/reference/kafka-api.md': kafkaApiDoc(SERVED),
+  'docs/reference/metrics.md': await metricsDoc(),
+  'docs/reference/settings.md': configurationDoc(TOPIC_SETTINGS, GROUP_SETTINGS),
+};
+
+for (const [path, text] of Object.entries(FILES)) writeFileSync(path, text);
+for (const page of PAGES) writeFileSync(page, withOptions(readFileSync(page, 'utf8')));

@@ -1,2 +1,0 @@
-/** File name -> code. */
-export function compactTables(): Map<string, string>;
